@@ -11,6 +11,8 @@ import type { ClusterInventory } from "../../model/inventory";
 import { LabError } from "../../lab/errors";
 import { DRAINED, RUN_ID, WORKERS } from "./size";
 import { impactOf } from "../../maintenance/checks/disruption/impact";
+import { disruptionFindings } from "../../maintenance/preflight/clusterHealth";
+import { refuseProblems } from "../../maintenance/preflight/preflight";
 
 /** A piece of work that is measured. */
 export interface Work {
@@ -84,13 +86,8 @@ export async function planAll(ports: ClusterPorts, inventory: ClusterInventory):
     const wanted = { drained, sentinelOf: [], underWay: [], beforePlan: { report: unexpected } };
     const facts = await gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
     const selection = { hosts: [], roles: [], onlyRequired: false };
-    const planned = planReboot(facts, {
-        selection,
-        maxParallelWorkers: 1,
-        policy: "block",
-        surge: false,
-        runId: RUN_ID,
-    });
-    if (planned.kind === "refused") unexpected(planned.objections.join("; "));
+    const options = { selection, maxParallelWorkers: 1, policy: "block", surge: false, runId: RUN_ID } as const;
+    const { plan, findings } = planReboot(facts, options);
+    refuseProblems("reboot", [...findings, ...disruptionFindings(plan, facts, options)]);
     impactOf(facts, wanted.drained);
 }

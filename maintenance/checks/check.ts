@@ -47,6 +47,21 @@ export function against(found: string, next: string): Finding {
     return problem({ subject: "", found, expected: "", next });
 }
 
+/** Findings from messages that already name their subject and their fix. */
+export function findingsOf(severity: Finding["severity"], messages: readonly string[]): Finding[] {
+    return messages.map((found) => ({ severity, subject: "", found, expected: "", next: "" }));
+}
+
+/** The same findings with another severity. */
+export function withSeverity(severity: Finding["severity"], findings: readonly Finding[]): Finding[] {
+    return findings.map((finding) => ({ ...finding, severity }));
+}
+
+/** A line for each distinct finding: its subject, what is wrong, and what to do. */
+export function findingLines(findings: readonly Finding[]): string[] {
+    return [...new Set(findings.map(({ subject, found, next }) => [subject, found, next].filter(Boolean).join(": ")))];
+}
+
 /** Joins names as in `cp1, cp2 and cp3`. */
 export function listed(names: readonly string[]): string {
     return [names.slice(0, -1).join(", "), ...names.slice(-1)].filter((part) => part !== "").join(" and ");

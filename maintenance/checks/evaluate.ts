@@ -1,4 +1,4 @@
-import type { Check, Finding, Going } from "./check";
+import { type Check, type Finding, findingLines, type Going } from "./check";
 import { hostsReachable } from "./hostsReachable";
 
 /** A finding with the name of the check that made it. */
@@ -16,8 +16,7 @@ export function evaluate<Facts>(checks: readonly Check<Facts>[], view: Facts & G
 
 /** The same as reasons not to go on, each once: on whom, what is wrong, what to do. */
 export function reasons<Facts>(checks: readonly Check<Facts>[], view: Facts & Going): string[] {
-    const found = evaluate(checks, view).map(({ subject, found, next }) => [subject, found, next]);
-    return [...new Set(found.map((parts) => parts.filter((part) => part !== "").join(": ")))];
+    return findingLines(evaluate(checks, view));
 }
 
 /** The finding as a line of its own. */

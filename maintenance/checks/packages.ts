@@ -1,7 +1,7 @@
 import { FINISH_INSTALLATION } from "../../steps/packages/packageState";
 import type { PackageState } from "../cluster/hosts";
 import type { Observation } from "../facts/clusterFacts";
-import { type Check, type Finding, listed, warning } from "./check";
+import { type Check, type Finding, findingLines, listed, warning, withSeverity } from "./check";
 
 type Rule = (host: string, state: PackageState) => Finding[];
 
@@ -40,14 +40,12 @@ export const packageInstallation: Check<Observation> = {
     findings: onEachHost(installationFindings),
 };
 
-const reason = ({ subject, found, next }: Finding): string => `${subject}: ${found}: ${next}`;
-
 /** Why a host must not be rebooted; empty if it may. */
-export function bootObjections(host: string, state: PackageState): string[] {
-    return state.bootFaults.length === 0 ? [] : installationFindings(host, state).map(reason);
+export function bootFindings(host: string, state: PackageState): Finding[] {
+    return state.bootFaults.length === 0 ? [] : withSeverity("problem", installationFindings(host, state));
 }
 
 /** The findings of both checks for one host, as warnings of a plan. */
 export function packageWarnings(host: string, state: PackageState): string[] {
-    return [...staleServiceFindings(host, state), ...installationFindings(host, state)].map(reason);
+    return findingLines([...staleServiceFindings(host, state), ...installationFindings(host, state)]);
 }

@@ -54,11 +54,6 @@ export function subjectOf(key: string): string {
     return key.startsWith("@") ? "cluster" : key;
 }
 
-/** A plan, or every reason why there is none. */
-export type Planned =
-    | { readonly kind: "plan"; readonly plan: RunPlan; readonly warnings: readonly string[] }
-    | { readonly kind: "refused"; readonly objections: readonly string[] };
-
 /** The same names, one of them at the end: who leads etcd or has the address moves it once. */
 export function withLast(names: readonly string[], last: string | undefined): string[] {
     return [...names.filter((name) => name !== last), ...names.filter((name) => name === last)];
@@ -67,6 +62,11 @@ export function withLast(names: readonly string[], last: string | undefined): st
 /** All hosts of a plan, in their order. */
 export function plannedHosts({ steps }: Plan): string[] {
     return steps.flatMap(({ hosts }) => hosts);
+}
+
+/** The hosts of a plan that are Kubernetes nodes. */
+export function plannedNodes({ steps }: Plan): string[] {
+    return plannedHosts({ steps: steps.filter(({ role }) => role && isNode({ role })) });
 }
 
 /** The nodes that a plan of a draining action drains: those that run the sequence of their role. */

@@ -1,74 +1,22 @@
 import { isDeepStrictEqual } from "node:util";
 import { Duration } from "../../model/duration";
-import { isNode } from "../../model/hosts";
 import { errorLine } from "../base/errorLine";
 import { LockLostError } from "../base/lockErrors";
-import { RefusedError } from "../base/refusedError";
-import { shortList } from "../base/shortList";
 import { untilOrLast } from "../base/until";
 import { isServingOwner, kindToAwait } from "../cluster/awaitedOwners";
 import type { Disrupted } from "../cluster/faultRecord";
 import { ownerKey } from "../cluster/ownerTurns";
-import type { Report } from "../cluster/report";
 import { distributionOf } from "../distributions/distribution";
 import { remainingFaults } from "../facts/disruption/remainingFaults";
-import type { RollingContext } from "../phases/hostScope";
 import { cordon } from "../phases/node/cordon";
 import { recordedWorkloads } from "./awaitWorkloads";
 import { hostsIn } from "../engine/journal/runState";
-import { drainedHosts, type Plan, plannedHosts } from "../engine/plan";
+import { drainedHosts, plannedNodes } from "../engine/plan";
 import type { PlanRun } from "../engine/action";
 import type { RunSettings } from "../phases/runSettings";
 
-/** For pods that are starting, and for an API server that restarts. */
+/** For an API server that restarts. */
 const SETTLING = Duration.seconds(30);
-
-interface PlannedRun {
-    readonly noun: string;
-    readonly plan: Plan;
-    readonly accepted: readonly string[];
-    readonly unattended?: boolean | undefined;
-}
-
-/**
- * Keeps the faults of earlier runs out of the baseline of a new run that changes a node or, unattended, any host.
- * @returns the runs whose faults are gone or accepted; the new run deletes their records
- * @throws RefusedError while any other run's fault remains
- */
-export async function refuseCausedFaults(
-    { inventory, ports }: RollingContext,
-    { noun, plan, accepted, unattended }: PlannedRun,
-    report: Report,
-): Promise<string[]> {
-    if ((unattended ? plannedHosts(plan) : plannedNodes(plan)).length === 0) return [];
-    const record = await ports.faultRecord.read();
-    const observe = async (): Promise<Map<string, string>> => {
-        const found = new Map<string, string>();
-        for (const [runId, disrupted] of Object.entries(record)) {
-            if (accepted.includes(runId)) continue;
-            const { texts } = await remainingFaults(disrupted, inventory, ports);
-            if (texts.length > 0) found.set(runId, `not recovered since run ${runId}: ${shortList(texts)}`);
-        }
-        return found;
-    };
-    const open = await untilOrLast({
-        deadline: SETTLING,
-        interval: Duration.seconds(5),
-        clock: ports.clock,
-        observe,
-        satisfied: ({ size }) => size === 0,
-        describe: (found) => [...found.values()].join("; "),
-        report,
-    });
-    if (open.size === 0) return Object.keys(record);
-    const runs = Object.keys(record).filter((runId) => open.has(runId) || accepted.includes(runId));
-    const how = unattended ? "run `quorate reboot` or `quorate upgrade` on a node by hand," : "continue anyway";
-    throw new RefusedError(
-        noun,
-        [...open.values()],
-        `nothing was changed, because the same could happen on the next host; fix this (\`quorate doctor\` shows the cause), or ${how} with \`--accept-faults ${runs.join(",")}\``,
-    );
-}
 
 /** Before these hosts are touched, records in the cluster what they may break: the process can die at any time. */
 export async function recordDisruption(run: PlanRun, next: readonly string[]): Promise<void> {
@@ -89,10 +37,6 @@ export async function recordDisruption(run: PlanRun, next: readonly string[]): P
 export async function recordRemainingFaults(run: PlanRun): Promise<void> {
     if (plannedNodes(run.plan).length === 0) return;
     await store(run, async () => (await remainingFaults(disruptedBy(run, [], []), run.inventory, run.ports)).remaining);
-}
-
-function plannedNodes({ steps }: Plan): string[] {
-    return plannedHosts({ steps: steps.filter(({ role }) => role && isNode({ role })) });
 }
 
 /** The nodes that the journal has cordoned and their workloads, added to those that come next. */

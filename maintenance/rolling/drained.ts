@@ -1,11 +1,11 @@
 import { type ClusterInventory, inService } from "../../model/inventory";
 import { StoredFormatError } from "../../model/storedFormat";
 import { RefusedError } from "../base/refusedError";
-import { reasons } from "../checks/evaluate";
-import { drainedPeers } from "../checks/disruption/drainedPeers";
 import { drainOf, type DrainRecord, markDrained } from "../cluster/drains";
-import { type Plan, plannedHosts } from "../engine/plan";
+import type { Plan } from "../engine/plan";
 import type { MaintenanceCluster } from "../engine/session";
+import { drainedPeerFindings } from "../preflight/drainedHosts";
+import { refuseProblems } from "../preflight/preflight";
 
 /** Which hosts `quorate drain` has taken out of service. */
 export async function readDrains(cluster: MaintenanceCluster): Promise<DrainRecord> {
@@ -57,14 +57,7 @@ export function withoutDrained(
 
 /** @throws RefusedError if the cluster cannot afford a plan while its drained hosts are away */
 export function refuseWhileDrained(noun: string, plan: Plan, inventory: ClusterInventory): void {
-    // A step without hosts changes the whole cluster, and counts on every control plane and etcd member having been changed.
-    const isClusterWide = plan.steps.some(({ hosts }) => hosts.length === 0);
-    const servers = inventory.hosts.filter(
-        ({ role }) => isClusterWide && (role === "control-plane" || role === "etcd"),
-    );
-    const going = [...plannedHosts(plan), ...servers.map(({ name }) => name)];
-    const objections = reasons([drainedPeers], { inventory, going, runId: "" });
-    if (objections.length > 0) throw new RefusedError(noun, objections, "nothing was changed");
+    refuseProblems(noun, drainedPeerFindings({ plan, inventory }));
 }
 
 /** For a plan that was made before the lock was taken. @throws RefusedError */

@@ -3,13 +3,9 @@ import type { ClusterInventory, InventoryHost } from "../../model/inventory";
 import { errorLine } from "../base/errorLine";
 import { LockLostError } from "../base/lockErrors";
 import { until } from "../base/until";
-import type { Check } from "../checks/check";
-import { PODS, DISRUPTION, WARNINGS } from "../checks/checks";
-import { reasons } from "../checks/evaluate";
 import { batches } from "../checks/disruption/batches";
 import { askPods, gatherDisruptionFacts } from "../facts/disruption/gatherDisruptionFacts";
-import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
-import { type DrainPolicy, type HostScope } from "../phases/hostScope";
+import type { HostScope } from "../phases/hostScope";
 import { cordonForDrain } from "../phases/node/cordon";
 import { evictRest } from "../phases/pods/evictRest";
 import { evictStorage } from "../phases/pods/evictStorage";
@@ -17,9 +13,8 @@ import { surge } from "../phases/pods/surge";
 import { volumesDetached } from "../phases/pods/volumesDetached";
 import { withdrawIngress } from "../phases/traffic/withdrawIngress";
 import type { PlanRun, Steps } from "../engine/action";
-import { drainedHosts, plannedHosts, type Step } from "../engine/plan";
+import { drainedHosts, plannedHosts } from "../engine/plan";
 import type { RunSettings } from "../phases/runSettings";
-import { overriddenBudgets } from "../checks/disruption/evictions";
 import { healthFailures } from "../cluster/health";
 import { isSingleNode } from "../cluster/outages";
 import { summary } from "../phases/awaitNothingLeft";
@@ -152,33 +147,6 @@ async function setTaints({ plan, ports }: PlanRun, hosts: readonly string[], isP
         if (error instanceof LockLostError) throw error;
         return errorLine(error);
     }
-}
-
-/** Every reason against draining the hosts of these steps, and what the operator should know beforehand. Pure. */
-export function judgeDrains(
-    steps: readonly Step[],
-    facts: DisruptionFacts,
-    { policy, runId }: { readonly policy: DrainPolicy; readonly runId: string },
-): { readonly objections: readonly string[]; readonly warnings: readonly string[] } {
-    // Blocked pods are deleted in the end then, those without capacity wait, and the run may be meant to fix what is unhealthy.
-    const isForced = policy === "force";
-    const health = drainedHosts({ steps }).length === 0 ? [] : facts.health;
-    // Hosts of one step are away together, and those of the others are there.
-    const against = (checks: readonly Check<DisruptionFacts>[]): string[] => [
-        ...new Set(
-            steps.flatMap(({ hosts }) =>
-                reasons(checks, { ...facts, health, runId, going: hosts, allowsDowntime: true }),
-            ),
-        ),
-    ];
-    const going = plannedHosts({ steps });
-    return {
-        objections: against(isForced ? DISRUPTION.filter((check) => !PODS.includes(check)) : DISRUPTION),
-        warnings: [
-            ...(isForced ? against(PODS) : []),
-            ...reasons([...WARNINGS, ...(isForced ? [overriddenBudgets] : [])], { ...facts, runId, going }),
-        ],
-    };
 }
 
 /** Without the URL's query, which may hold a secret: the journal stores the route. */

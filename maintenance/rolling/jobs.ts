@@ -1,20 +1,25 @@
-import { drainOf, type DrainRecord } from "../cluster/drains";
-import { refuseMissingHook } from "../endpoints/hook/refuseMissingHook";
+import { Duration } from "../../model/duration";
 import type { Io } from "../base/io";
 import { LockHeldError } from "../base/lockErrors";
-import { RefusedError } from "../base/refusedError";
 import type { ClusterPorts } from "../cluster/clusterPorts";
+import { drainOf, type DrainRecord } from "../cluster/drains";
 import { healthWarnings } from "../cluster/health";
 import type { Report } from "../cluster/report";
-import { gatherReachable } from "../facts/disruption/gatherReachable";
-import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
+import { refuseMissingHook } from "../endpoints/hook/refuseMissingHook";
+import { leaseRequest } from "../engine/lock/clusterLock";
+import type { RunPlan } from "../engine/plan";
+import type { Job, Proposal } from "../engine/run";
+import type { MaintenanceCluster } from "../engine/session";
 import { sharedHosts, upAtWork } from "../facts/upAtWork";
 import type { Context, RollingContext } from "../phases/hostScope";
-import { refuseCausedFaults } from "./causedFaults";
-import { acceptedOutages } from "./downtime";
+import type { RunSettings } from "../phases/runSettings";
+import type { Planned, PlannedRun } from "../preflight/check";
+import { announcedOutages } from "../preflight/downtime";
+import { runsToSettle } from "../preflight/earlierFaults";
+import { refuseUnknownGates } from "../preflight/gates";
+import { preflight, refuseProblems } from "../preflight/preflight";
+import { tryVerification } from "../preflight/verification";
 import { readDrains, refuseChangedDrains, refuseWhileDrained, withoutDrained } from "./drained";
-import { checkGates, refuseUnknownGates } from "./gates";
-import { leaseRequest } from "../engine/lock/clusterLock";
 import {
     type DownWorker,
     downWorkers,
@@ -24,13 +29,9 @@ import {
     withoutDeclared,
     withoutWorkers,
 } from "./outOfService";
-import { type Plan, type Planned } from "../engine/plan";
 import { planNotice } from "./planNotice";
 import { planHeading, planText } from "./planText";
 import { lanesOf, openRolling, refuseUnknownHosts, type RollingAction } from "./rolling";
-import type { Job, Proposal } from "../engine/run";
-import type { MaintenanceCluster } from "../engine/session";
-import { type RunSettings } from "../phases/runSettings";
 import { longestWaitingFirst, type UnattendedRequest } from "./unattendedOrder";
 
 /** A job under the Lease that has no journal: after an interruption, the operator runs its command again. */
@@ -72,25 +73,19 @@ interface NewRun {
     needs(worker: DownWorker, ports: ClusterPorts): boolean | Promise<boolean>;
 }
 
-/** Plans for the hosts in service. Also returns the baseline of its facts, and the nodes whose pod network the run checks. */
-type Planner<Result> = (
-    context: RollingContext,
-    runId: string,
-    report: Report,
-) => Promise<
-    Result &
-        Pick<RunSettings, "baseline"> & {
-            readonly probed?: readonly string[];
-            /** Only of an action that drains nodes. */
-            readonly drainFacts?: DisruptionFacts;
-        }
->;
+/** Plans for the hosts in service. */
+type Planner<Result> = (context: RollingContext, runId: string, report: Report) => Promise<Result & Scope>;
+
+/** What the preflight needs to know about a plan. */
+interface Scope {
+    /** Missing for a run that only returns a host to service, which no check may prevent. */
+    readonly disruption?: Pick<PlannedRun, "facts" | "drains" | "restarts">;
+    /** The nodes whose pod network the run verifies. */
+    readonly probed?: readonly string[];
+}
 
 /** A plan of any shape, with its text and the settings that it has completed. */
-interface Described {
-    readonly kind: "plan";
-    readonly plan: Plan;
-    readonly warnings: readonly string[];
+interface Described extends Planned {
     readonly text: string;
     readonly settings: RunSettings;
 }
@@ -100,11 +95,10 @@ export function rollingJob(
     cluster: MaintenanceCluster,
     wanted: NewRun,
     io: Io,
-    makePlan: Planner<Planned>,
+    makePlan: Planner<Planned<RunPlan>>,
 ): Job<RollingContext> {
     return leaseJob(cluster, wanted, io, async (context, runId, report) => {
         const planned = await makePlan(context, runId, report);
-        if (planned.kind === "refused") return planned;
         const out = (context.inventory.outOfService ?? []).map((host) => ({ host, why: "out of service" }));
         const plan = {
             ...longestWaitingFirst(planned.plan, wanted.request),
@@ -114,97 +108,66 @@ export function rollingJob(
     });
 }
 
-/** A new rolling run. @throws ConfigError for an unknown host */
+/** A new rolling run, which starts only if it passes the preflight. @throws ConfigError for an unknown host */
 export function leaseJob(
     whole: MaintenanceCluster,
-    { action, settings, request, needs }: NewRun,
+    wanted: NewRun,
     io: Io,
-    makePlan: Planner<Described | Extract<Planned, { kind: "refused" }>>,
+    makePlan: Planner<Described>,
 ): Job<RollingContext> {
+    const { action, request } = wanted;
     const declared = withoutDeclared(whole, request);
     // A mistyped name is reported without a connection. Planning checks again, once it knows the drained hosts.
     refuseUnknownHosts(request.host, declared.inventory);
-    const { lock, warn, ...opened } = openRolling(declared, action.command, settings, io);
-    let drains: DrainRecord | undefined;
+    const { lock, warn, ...opened } = openRolling(declared, action.command, wanted.settings, io);
+    const { clock } = opened.context.ports;
+    const report = (line: string) => void io.stderr.write(`quorate: waiting: ${line}\n`);
+    let drained: DrainRecord | undefined;
     return {
         clusterName: declared.inventory.clusterName,
-        clock: opened.context.ports.clock,
+        clock,
         lock,
         async checkLocked() {
             await refuseDuringUp(opened.context);
-            if (drains !== undefined) await refuseChangedDrains(action.noun, drains, whole);
+            if (drained !== undefined) await refuseChangedDrains(action.noun, drained, whole);
         },
         async plan(_, runId) {
-            drains = await readDrains(whole);
-            const cluster = withoutDeclared(
-                withoutDrained(whole, drains, action.takesDrainedHosts && request.host),
-                request,
-            );
-            const { inventory } = cluster;
-            refuseUnknownHosts(request.host, inventory);
-            const { ignoreGate: ignoredGates } = request;
-            refuseUnknownGates(ignoredGates ?? [], inventory);
-            const ports = cluster.ports(settings.route, warn);
-            const down = await downWorkers(inventory, ports);
-            const needed = await Promise.all(down.map(async (worker) => request.strict || needs(worker, ports)));
-            const excused = down.filter((_, index) => !needed[index]);
-            const rest = withoutWorkers(
-                cluster,
-                excused.map(({ name }) => name),
-            );
-            const context = {
-                inventory: rest.inventory,
-                ports: excused.length === 0 ? ports : rest.ports(settings.route, warn),
-                settings,
-            };
-            const report = (line: string) => io.stderr.write(`quorate: waiting: ${line}\n`);
-            const planned = await makePlan(context, runId, report);
-            skipWarnings(rest.inventory, excused).forEach((warning) => warn(warning));
-            const next = "nothing was changed; fix this and run again";
-            if (planned.kind === "refused") {
-                const advice = skipAdvice(down.filter((worker) => !excused.includes(worker)));
-                throw new RefusedError(action.noun, planned.objections, `${next}${advice}`);
-            }
-            const { plan, text, baseline, probed = [], drainFacts } = planned;
-            refuseWhileDrained(action.noun, plan, inventory);
-            const downtime = acceptedOutages(
-                { ...context, settings: { ...context.settings, baseline }, action, plan },
-                drainFacts,
-            );
-            const wanted = {
-                noun: action.noun,
-                plan,
-                accepted: request.acceptFaults ?? [],
-                unattended: request.unattended,
-            };
-            const settledRuns =
-                drainFacts || request.unattended
-                    ? await refuseCausedFaults({ inventory, ports, settings }, wanted, report)
-                    : undefined;
-            const gated: RunSettings = { ...settings, ignoredGates };
-            const deferrals = await checkGates({ ...context, settings: gated, action, plan });
-            const { reachable, objections, warnings } = await gatherReachable(
-                rest.inventory,
-                context.ports,
-                probed,
-                report,
-            );
-            if (objections.length > 0) throw new RefusedError(action.noun, objections, next);
-            [...planned.warnings, ...warnings, ...deferrals].forEach((warning) => warn(warning));
-            // A resumed run reads again which servers are drained.
-            const outOfService = rest.inventory.outOfService?.filter(
-                (name) => !drainOf(inventory, name)?.duties.length,
-            );
-            const health = drainFacts?.health;
-            const stored: RunSettings = {
-                ...planned.settings,
-                baseline,
-                reachable,
-                outOfService,
-                ...(settledRuns && { settledRuns }),
-                ignoredGates,
+            const start = clock.monotonic();
+            drained = await readDrains(whole);
+            const serving = withoutDrained(whole, drained, action.takesDrainedHosts && request.host);
+            const { context, skipped, needed } = await withoutDownWorkers(serving, wanted, warn);
+            const { plan, text, findings, disruption, probed = [], ...own } = await makePlan(context, runId, report);
+            skipWarnings(context.inventory, skipped).forEach((warning) => warn(warning));
+            const settings: RunSettings = {
+                ...own.settings,
+                ...(disruption && { baseline: disruption.facts.baseline }),
+                // A resumed run reads again which servers are drained.
+                outOfService: context.inventory.outOfService?.filter(
+                    (name) => !drainOf(context.inventory, name)?.duties.length,
+                ),
+                ignoredGates: request.ignoreGate,
                 hostDelay: request.hostDelay,
-                healthWarnings: health && healthWarnings(health),
+            };
+            const planned = { ...context, settings, action, plan, runId, findings, report };
+            const run: PlannedRun | undefined = disruption && {
+                ...planned,
+                ...disruption,
+                acceptedFaults: request.acceptFaults ?? [],
+                isUnattended: request.unattended === true,
+                remaining: ({ milliseconds }) =>
+                    Duration.milliseconds(Math.max(0, Math.round(milliseconds - (clock.monotonic() - start)))),
+            };
+            const settledRuns = run && (await runsToSettle(run));
+            const found = run ? await preflight(run) : findings;
+            refuseProblems(action.noun, found, skipAdvice(needed));
+            const trial = await tryVerification(planned, probed);
+            refuseProblems(action.noun, [...found, ...trial.findings]).forEach((warning) => warn(warning));
+            const drainFacts = run?.drains ? run.facts : undefined;
+            const stored: RunSettings = {
+                ...settings,
+                ...trial.settings,
+                ...(settledRuns && { settledRuns }),
+                healthWarnings: drainFacts?.health && healthWarnings(drainFacts.health),
             };
             return {
                 ...opened,
@@ -213,9 +176,37 @@ export function leaseJob(
                 plan,
                 text,
                 heading: planHeading(action),
-                ...planNotice({ ...context, plan }, downtime, drainFacts),
+                ...planNotice({ ...context, plan }, run ? announcedOutages(run) : [], drainFacts),
             };
         },
+    };
+}
+
+/** Leaves out the workers that are down and that the run does not need. @throws ConfigError for an unknown host or gate */
+async function withoutDownWorkers(
+    serving: MaintenanceCluster,
+    { settings, request, needs }: NewRun,
+    warn: (line: string) => void,
+): Promise<{ readonly context: RollingContext; readonly skipped: DownWorker[]; readonly needed: DownWorker[] }> {
+    const cluster = withoutDeclared(serving, request);
+    refuseUnknownHosts(request.host, cluster.inventory);
+    refuseUnknownGates(request.ignoreGate ?? [], cluster.inventory);
+    const ports = cluster.ports(settings.route, warn);
+    const down = await downWorkers(cluster.inventory, ports);
+    const isNeeded = await Promise.all(down.map(async (worker) => request.strict || needs(worker, ports)));
+    const skipped = down.filter((_, index) => !isNeeded[index]);
+    const rest = withoutWorkers(
+        cluster,
+        skipped.map(({ name }) => name),
+    );
+    return {
+        context: {
+            inventory: rest.inventory,
+            ports: skipped.length === 0 ? ports : rest.ports(settings.route, warn),
+            settings,
+        },
+        skipped,
+        needed: down.filter((worker) => !skipped.includes(worker)),
     };
 }
 

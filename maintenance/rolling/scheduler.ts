@@ -1,18 +1,18 @@
 import { isOpen } from "../base/window";
+import { findingLines } from "../checks/check";
 import type { PlanRun, Scheduler, Stopped } from "../engine/action";
 import { type Step, subjectOf } from "../engine/plan";
 import { reasonNotToBegin } from "../engine/runPlan";
 import { summary } from "../phases/awaitNothingLeft";
 import type { RunSettings } from "../phases/runSettings";
 import {
-    alertBlockages,
-    type Blockage,
-    blockageTexts,
+    alertFindings,
     gateAdvice,
     type GatedAction,
-    podBlockages,
+    type GateFinding,
+    podFindings,
     undeferred,
-} from "./gates";
+} from "../preflight/gates";
 
 const INTERVAL_MILLISECONDS = 5000;
 const SECONDS_BETWEEN_OBJECTIONS = 60;
@@ -31,9 +31,9 @@ type ScheduledRun = PlanRun & { readonly action: ScheduledAction };
 export const SCHEDULER: Scheduler = { withoutDeferred, mayOvertake, awaitDeferred, delay, awaitCluster };
 
 async function withoutDeferred(run: PlanRun, hosts: readonly string[]): Promise<string[]> {
-    const blockages = await podBlockages(run, hosts);
-    for (const text of blockageTexts(blockages)) run.reporter.line(text);
-    return undeferred(hosts, blockages);
+    const findings = await podFindings(run, hosts);
+    for (const text of findingLines(findings)) run.reporter.line(text);
+    return undeferred(hosts, findings);
 }
 
 function mayOvertake(run: ScheduledRun, step: Step, deferred: readonly Step[]): boolean {
@@ -42,9 +42,9 @@ function mayOvertake(run: ScheduledRun, step: Step, deferred: readonly Step[]): 
 }
 
 async function awaitDeferred(run: PlanRun, hosts: readonly string[]): Promise<string> {
-    const observe = async (): Promise<Blockage[]> => {
-        const blockages = await podBlockages(run, hosts);
-        return undeferred(hosts, blockages).length > 0 ? [] : blockages;
+    const observe = async (): Promise<GateFinding[]> => {
+        const findings = await podFindings(run, hosts);
+        return undeferred(hosts, findings).length > 0 ? [] : findings;
     };
     return awaitPassing(run, await observe(), observe, "every");
 }
@@ -73,9 +73,9 @@ async function awaitCluster(run: ScheduledRun, next: readonly string[]): Promise
     for (;;) {
         const why = await run.action.awaitNext?.(run, next);
         if (why) return why;
-        const found = await alertBlockages(run);
+        const found = await alertFindings(run);
         if (found.length === 0) return "";
-        const blocked = await awaitPassing(run, found, () => alertBlockages(run), "some");
+        const blocked = await awaitPassing(run, found, () => alertFindings(run), "some");
         if (blocked !== "") return blocked;
     }
 }
@@ -83,18 +83,18 @@ async function awaitCluster(run: ScheduledRun, next: readonly string[]): Promise
 /** A signal and the end of the window also end the wait. @param timedOut how many gates must time out to end it */
 async function awaitPassing(
     { ports: { clock }, stop, window, reporter }: PlanRun,
-    first: readonly Blockage[],
-    observe: () => Promise<Blockage[]>,
+    first: readonly GateFinding[],
+    observe: () => Promise<GateFinding[]>,
     timedOut: "some" | "every",
 ): Promise<string> {
     const start = clock.monotonic();
     let reported = "";
     for (let found = first; found.length > 0; found = await observe()) {
-        const line = summary(blockageTexts(found));
+        const line = summary(findingLines(found));
         const isOverdue = found[timedOut](({ gate }) => clock.monotonic() - start >= gate.timeout.milliseconds);
         if (isOverdue || stop.reason !== undefined || (window !== undefined && !isOpen(window, clock.now())))
             return `${line}; ${gateAdvice(found)}`;
-        if (line !== reported) for (const text of blockageTexts(found)) reporter.line(`waiting: ${text}`);
+        if (line !== reported) for (const text of findingLines(found)) reporter.line(`waiting: ${text}`);
         reported = line;
         await clock.pause(INTERVAL_MILLISECONDS);
     }

@@ -60,7 +60,7 @@ describe("folders", () => {
     });
 
     it("of the engine, the preflight and rolling runs have no import cycle among their files", () => {
-        const files = ["engine", "rolling"].flatMap((layer) => filesIn(`maintenance/${layer}`));
+        const files = ["engine", "preflight", "rolling"].flatMap((layer) => filesIn(`maintenance/${layer}`));
         const arrows = new Map(files.map((file) => [file, new Set(importsOf(file).map((name) => `${name}.ts`))]));
         assert.ok(arrows.get("maintenance/engine/run.ts")?.has("maintenance/engine/action.ts"));
         assert.deepEqual(

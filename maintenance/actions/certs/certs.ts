@@ -7,7 +7,7 @@ import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { type HostPart, outagesOf } from "../../cluster/outages";
 import type { Sequence } from "../../engine/action";
 import { rollingDowntime } from "../../rolling/downtime";
-import { declaredGates } from "../../rolling/gates";
+import { declaredGates } from "../../preflight/gates";
 import type { DownWorker, Tolerance } from "../../rolling/outOfService";
 import { MOVE } from "../../rolling/planText";
 import { rollingJob } from "../../rolling/jobs";
@@ -179,7 +179,7 @@ export function certsJob(
         const { ports } = context;
         const facts = await settleBefore(() => gatherCertsFacts(context, request, report), ports, report);
         const planned = planCerts(facts, { selection: { hosts, within }, now: ports.clock.now(), runId });
-        return { ...planned, baseline: facts.baseline };
+        return { ...planned, disruption: { facts, drains: false, restarts: [] } };
     });
 }
 

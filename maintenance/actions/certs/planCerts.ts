@@ -1,14 +1,16 @@
 import { Duration } from "../../../model/duration";
 import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../model/inventory";
+import { findingsOf, withSeverity } from "../../checks/check";
 import { renewalGate } from "../../checks/expiredWorkers";
-import { reasons } from "../../checks/evaluate";
+import { evaluate, reasons } from "../../checks/evaluate";
 import { withReady } from "../../checks/nodesReady";
 import { knownFaults, waitsCanEnd } from "../../checks/disruption/faults";
 import { endsBy, type HostCertificates } from "../../cluster/certificates";
 import { remediesFor } from "../../distributions/distribution";
-import { type Planned, plannedHosts, type PlanStep } from "../../engine/plan";
+import { plannedHosts, type PlanStep, type RunPlan } from "../../engine/plan";
 import { oneByOne } from "../../rolling/rolling";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import type { Planned } from "../../preflight/check";
 import { etcdWarnings, externalCaObjections, isAllUnmanaged } from "./unmanaged";
 import { certifiedHosts } from "../../facts/topology";
 
@@ -33,20 +35,19 @@ export interface CertsOptions {
 
 /**
  * Decides whose certificates are renewed: hosts of etcd and control planes, of each etcd's leader last (TRAPS 3), then workers, for whose
- * kubelets control planes sign, then load balancers that end TLS; one after the other. Refuses when any step would not be safe as the
- * cluster stands. Pure.
+ * kubelets control planes sign, then load balancers that end TLS; one after the other. The findings include those of the health checks,
+ * which tolerate what a renewal fixes. Pure.
  */
-export function planCerts(facts: CertsFacts, options: CertsOptions): Planned {
+export function planCerts(facts: CertsFacts, options: CertsOptions): Planned<RunPlan> {
     const { hosts, within } = options.selection;
     const meant = certifiedHosts(facts.inventory).filter(({ name }) => hosts.length === 0 || hosts.includes(name));
     const unread = meant.flatMap(({ name }) => {
         const found = facts.certificates[name] ?? "they were not asked for";
-        return typeof found === "string"
+        // The health checks report an unreachable host.
+        return typeof found === "string" && !Object.hasOwn(facts.unreachable, name)
             ? [`the certificates of ${name} cannot be read (${found}): bring it back`]
             : [];
     });
-    const externalCa = externalCaObjections(meant, facts.certificates);
-    if (externalCa.length > 0) return { kind: "refused", objections: externalCa };
     const isDue = (host: InventoryHost) =>
         !isAllUnmanaged(host, facts.certificates) &&
         (within === undefined || endsWithin(facts, host.name, options.now, within));
@@ -56,13 +57,11 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned {
     const found = steps.flatMap(({ hosts }) => {
         const view = { ...withReady(facts, hosts), runId: options.runId, allowsDowntime: true };
         return [
-            ...reasons(gate, { ...view, going: hosts.filter((name) => name !== only) }),
-            ...reasons([waitsCanEnd], { ...view, going: hosts }),
+            ...evaluate(gate, { ...view, going: hosts.filter((name) => name !== only) }),
+            ...evaluate([waitsCanEnd], { ...view, going: hosts }),
         ];
     });
-    const objections = [...new Set([...unread, ...found])];
-    if (objections.length > 0)
-        return { kind: "refused", objections: [...objections, ...endedFirst(steps, facts, options)] };
+    const problems = [...findingsOf("problem", unread), ...withSeverity("problem", found)];
     const skipped = meant
         .filter((host) => !isDue(host))
         .map((host) => ({
@@ -79,9 +78,17 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned {
         );
     const known = reasons([knownFaults], { ...facts, runId: options.runId, going: plannedHosts({ steps }) });
     return {
-        kind: "plan",
         plan: { steps, skipped },
-        warnings: [...known, ...warnings, ...etcdWarnings(remediesFor(facts.inventory), meant, facts.certificates)],
+        findings: [
+            ...findingsOf("problem", externalCaObjections(meant, facts.certificates)),
+            ...problems,
+            ...findingsOf("problem", problems.length > 0 ? endedFirst(steps, facts, options) : []),
+            ...findingsOf("warning", [
+                ...known,
+                ...warnings,
+                ...etcdWarnings(remediesFor(facts.inventory), meant, facts.certificates),
+            ]),
+        ],
     };
 }
 

@@ -2,20 +2,20 @@ import { hostname } from "node:os";
 import { isNode } from "../../../model/hosts";
 import type { Io } from "../../base/io";
 import { operatorName } from "../../base/operator";
-import { RefusedError } from "../../base/refusedError";
+import { withoutName } from "../../base/withoutName";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
+import { against, type Finding, findingsOf, problem, withSeverity } from "../../checks/check";
 import { GATE } from "../../checks/checks";
 import { timeoutAdvice } from "../../checks/hostsReachable";
-import { reasons } from "../../checks/evaluate";
-import { bootObjections } from "../../checks/packages";
-import { surgingPods, withoutSurging } from "../../checks/disruption/singlePods";
-import { drainedText, markDrained } from "../../cluster/drains";
+import { evaluate } from "../../checks/evaluate";
+import { surgingPods } from "../../checks/disruption/singlePods";
+import { drainedText, type DrainRecord, markDrained } from "../../cluster/drains";
 import { outagesOf } from "../../cluster/outages";
 import type { Report } from "../../cluster/report";
 import { remediesFor } from "../../distributions/distribution";
 import { rollingDowntime } from "../../rolling/downtime";
-import { DRAINING, type DrainRequest, drainSettings, judgeDrains } from "../../rolling/draining";
-import { declaredGates } from "../../rolling/gates";
+import { DRAINING, type DrainRequest, drainSettings } from "../../rolling/draining";
+import { declaredGates } from "../../preflight/gates";
 import { plannedHosts } from "../../engine/plan";
 import { MOVE } from "../../rolling/planText";
 import { rollingJob } from "../../rolling/jobs";
@@ -27,7 +27,7 @@ import { writeSettings } from "../../phases/runSettings";
 import { settleBefore } from "../../rolling/settle";
 import { BEFORE_SHUTDOWN } from "../../rolling/beforeShutdown";
 import { gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
-import { rebootObstacles } from "../../facts/disruption/rebootObstacles";
+import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import type { RollingContext } from "../../phases/hostScope";
 import { drainSequence } from "./drainPhases";
 import { readDrainSettings } from "./record";
@@ -93,60 +93,45 @@ export function drainJob(cluster: MaintenanceCluster, host: string, options: Hos
         cluster,
         { action: DRAIN_HOST, settings, request, needs: ({ name }) => name === host },
         io,
-        (context, runId, report) => {
-            // By the declared shape: the gates explain what another drained host prevents.
+        async (context, runId, report) => {
+            const planned = await planDrain(context, host, runId, report);
+            // By the declared shape: other checks explain what another drained host prevents.
             const outages = outagesOf(cluster.inventory, host).filter(({ affects }) => affects.includes("api"));
-            if (outages.length === 0) return planDrain(context, host, runId, report);
-            const next =
-                "nothing was changed; no other host can take over, so announce the downtime and shut the host down by hand";
-            throw new RefusedError(
-                "drain",
-                outages.map(({ detail }) => detail),
-                next,
-            );
+            const next = "no other host can take over, so announce the downtime and shut the host down by hand";
+            return {
+                ...planned,
+                findings: [...outages.map(({ detail }) => against(detail, next)), ...planned.findings],
+            };
         },
     );
 }
 
 async function planDrain({ inventory, ports, settings }: RollingContext, name: string, runId: string, report: Report) {
     const host = inventoryHost(inventory, name);
-    const steps = [{ role: host.role, hosts: [name] }];
     const earlier = (await ports.drains.read())[name];
     const drained = isNode(host) && earlier === undefined ? [name] : [];
     const wanted = { drained, sentinelOf: [], underWay: [], beforePlan: { report, strict: settings.strict } };
     const gather = () => gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
     const facts = await (earlier ? gather() : settleBefore(gather, ports, report));
-    const failure = facts.unreachable[name];
-    if (failure !== undefined) {
-        const declare = remediesFor(inventory).editKey(
-            "if it is a worker that stays down, set its `outOfService: true`",
-        );
-        const next = earlier ? `it stays ${drainedText(earlier)}` : declare;
-        throw new RefusedError(
-            "drain",
-            [failure],
-            `only a running host can be drained${timeoutAdvice(failure)}; ${next}`,
-        );
-    }
-    const { objections, warnings } = earlier
-        ? {
-              objections: reasons(GATE, { ...facts, runId, going: [name], allowsDowntime: true }),
-              warnings: [`${name} was already ${drainedText(earlier)}; repeating the drain`],
-          }
-        : judgeDrains(steps, settings.surge ? withoutSurging(facts) : facts, { policy: settings.policy, runId });
-    const all = [...objections, ...(await rebootObstacles(ports.hosts, [name], []))];
-    if (all.length > 0) return { kind: "refused", objections: all } as const;
-    // The repair may be meant to fix these.
-    const atBoot = [
-        ...bootObjections(name, await ports.hosts.packageState(name)),
-        ...(await rebootObstacles(ports.hosts, [name])),
-    ];
     const surged = settings.surge ? surgingPods(facts, [name]) : [];
+    const repeated = earlier && [
+        ...withSeverity("problem", evaluate(GATE, { ...facts, runId, going: [name], allowsDowntime: true })),
+        ...findingsOf("warning", [`${name} was already ${drainedText(earlier)}; repeating the drain`]),
+    ];
     return {
-        kind: "plan" as const,
-        plan: { steps, skipped: [], ...(surged.length > 0 && { surged }) },
-        warnings: [...warnings, ...atBoot],
-        baseline: facts.baseline,
-        ...(earlier === undefined && { drainFacts: facts, probed: drained }),
+        plan: { steps: [{ role: host.role, hosts: [name] }], skipped: [], ...(surged.length > 0 && { surged }) },
+        findings: [...unreachable(facts, name, earlier), ...(repeated ?? [])],
+        disruption: { facts, drains: earlier === undefined, restarts: [{ host: name, boots: false }] },
+        probed: drained,
     };
+}
+
+function unreachable(facts: DisruptionFacts, name: string, earlier: DrainRecord[string] | undefined): Finding[] {
+    const failure = facts.unreachable[name];
+    if (failure === undefined) return [];
+    const otherwise = earlier
+        ? `it stays ${drainedText(earlier)}`
+        : remediesFor(facts.inventory).editKey("if it is a worker that stays down, set its `outOfService: true`");
+    const next = `only a running host can be drained${timeoutAdvice(failure)}; ${otherwise}`;
+    return [problem({ subject: name, found: withoutName(failure, name), expected: "", next })];
 }

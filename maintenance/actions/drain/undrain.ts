@@ -70,18 +70,16 @@ export function undrainJob(
             const entry = (await context.ports.drains.read())[host];
             const { role } = inventoryHost(context.inventory, host);
             const plan = { steps: entry ? [{ role, hosts: [host] }] : [], skipped: [] };
-            const planned = { kind: "plan", plan, warnings: [], settings } as const;
-            if (entry === undefined) return { ...planned, text: words.nothing };
+            if (entry === undefined) return { plan, findings: [], settings, text: words.nothing };
             const isAccepted = options.acceptFaults?.includes(entry.runId) === true;
             const lines = stepLines(plan.steps, () => `${host} (${role}): ${possibleSteps(words.sequences)[role]}`);
+            const baseline = await baselineFor(context, host, isAccepted ? undefined : entry);
             return {
-                ...planned,
+                plan,
+                findings: [],
                 text: [...lines, `It was ${drainedText(entry)}, in run ${entry.runId}.`].join("\n"),
-                baseline: await baselineFor(context, host, isAccepted ? undefined : entry),
-                ...(isAccepted && {
-                    settings: { ...settings, settledRuns: [entry.runId] },
-                    probed: isNode({ role }) ? [host] : [],
-                }),
+                settings: { ...settings, baseline, ...(isAccepted && { settledRuns: [entry.runId] }) },
+                probed: isAccepted && isNode({ role }) ? [host] : [],
             };
         },
     );

@@ -1,15 +1,17 @@
 import type { InventoryHost } from "../../../model/inventory";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
+import { findingsOf } from "../../checks/check";
 import { PODS } from "../../checks/checks";
 import { evaluate } from "../../checks/evaluate";
 import { batches } from "../../checks/disruption/batches";
 import { surgingPods, withoutSurging } from "../../checks/disruption/singlePods";
 import { primariesLast } from "../../cluster/primaries";
-import { judgeDrains, selectedHosts } from "../../rolling/draining";
-import type { Planned, PlanStep } from "../../engine/plan";
+import { selectedHosts } from "../../rolling/draining";
+import type { PlanStep, RunPlan } from "../../engine/plan";
 import { oneByOne } from "../../rolling/rolling";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import type { DrainPolicy } from "../../phases/hostScope";
+import type { Planned } from "../../preflight/check";
 
 /** Who is meant. Empty lists mean all. */
 export interface RebootSelection {
@@ -30,16 +32,13 @@ export interface PlanOptions {
 
 /**
  * Decides who is rebooted in which order: workers, control planes, hosts of etcd, load balancers; of each the
- * etcd leader, the VIP's owner and the nodes of database primaries last (TRAPS 3).
- * Refuses when any step would not be safe as the cluster stands. Pure.
+ * etcd leader, the VIP's owner and the nodes of database primaries last (TRAPS 3). Pure.
  */
-export function planReboot(asked: DisruptionFacts, options: PlanOptions): Planned {
+export function planReboot(asked: DisruptionFacts, options: PlanOptions): Planned<RunPlan> {
     const { surge } = options;
     const facts = surge ? withoutSurging(asked) : asked;
     const { wanted, skipped } = selected(facts, options);
     const steps = ordered(wanted, facts, options);
-    const { objections, warnings } = judgeDrains(steps, facts, options);
-    if (objections.length > 0) return { kind: "refused", objections };
     const going = steps.flatMap(({ hosts }) => hosts);
     const surged = surge ? surgingPods(asked, going) : [];
     // A run that starts without confirmation does not show its skipped hosts.
@@ -47,9 +46,8 @@ export function planReboot(asked: DisruptionFacts, options: PlanOptions): Planne
         why === ownMachineAdvice(host) ? [`${host} is skipped: ${why}`] : [],
     );
     return {
-        kind: "plan",
         plan: { steps, skipped, ...(surged.length === 0 ? {} : { surged }) },
-        warnings: [...warnings, ...own],
+        findings: findingsOf("warning", own),
     };
 }
 

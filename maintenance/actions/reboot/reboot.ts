@@ -1,12 +1,11 @@
 import { isNode } from "../../../model/hosts";
 import { BlockedError } from "../../base/blockedError";
 import type { Io } from "../../base/io";
-import { bootObjections } from "../../checks/packages";
 import { outagesOf } from "../../cluster/outages";
 import type { Sequences } from "../../engine/action";
 import { rollingDowntime } from "../../rolling/downtime";
 import { DRAINING, type DrainRequest, drainSettings, isSelectedWorker, selectedHosts } from "../../rolling/draining";
-import { declaredGates } from "../../rolling/gates";
+import { declaredGates } from "../../preflight/gates";
 import { plannedHosts } from "../../engine/plan";
 import { MOVE } from "../../rolling/planText";
 import { rollingJob } from "../../rolling/jobs";
@@ -15,8 +14,7 @@ import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { settleBefore } from "../../rolling/settle";
 import { BEFORE_SHUTDOWN } from "../../rolling/beforeShutdown";
-import { askEach, gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
-import { rebootObstacles } from "../../facts/disruption/rebootObstacles";
+import { gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
 import { takeAddressBack } from "../../phases/address/takeAddressBack";
 import { memberBack } from "../../phases/etcd/memberBack";
 import { rebootHost } from "../../phases/host/rebootHost";
@@ -112,16 +110,10 @@ export function rebootJob(cluster: MaintenanceCluster, request: RebootRequest, i
             const facts = await settleBefore(gather, ports, report);
             const selection = { hosts, roles, onlyRequired };
             const planned = planReboot(facts, { selection, maxParallelWorkers, policy, surge: withSurge, runId });
-            const going = planned.kind === "plan" ? plannedHosts(planned.plan) : [];
-            // A host that does not respond here is checked again when its reboot is ordered.
-            const { answers } = await askEach(going, (name) => ports.hosts.packageState(name));
-            const objections = [
-                ...Object.entries(answers).flatMap(([name, state]) => bootObjections(name, state)),
-                ...(await rebootObstacles(ports.hosts, going)),
-            ];
-            if (objections.length > 0) return { kind: "refused", objections };
+            const going = plannedHosts(planned.plan);
+            const restarts = going.map((host) => ({ host, boots: true }));
             const probed = wanted.drained.filter((name) => going.includes(name));
-            return { ...planned, baseline: facts.baseline, drainFacts: facts, probed };
+            return { ...planned, disruption: { facts, drains: true, restarts }, probed };
         },
     );
 }

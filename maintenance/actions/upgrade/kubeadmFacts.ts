@@ -3,6 +3,7 @@ import { isOlder, oldestFirst, packagedRelease, type Release } from "../../../mo
 import type { Addon } from "../../../steps/release/releaseScripts";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { errorLine } from "../../base/errorLine";
+import { findingsOf } from "../../checks/check";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { type KubeadmCluster, type ManualEdit, type NodePreview, tagVersion } from "../../cluster/kubeadm";
 import type { Report } from "../../cluster/report";
@@ -82,11 +83,13 @@ async function inspect(query: KubeadmQuery, nodes: readonly NodeVersions[], invo
         to,
         hosts,
         cluster: { recorded: { kubernetes: cluster.version }, images },
-        obstacles: [
-            ...packages.obstacles,
-            ...etcdTargetObjections(nodes, to.etcd),
-            ...perHost((name) => previews.get(name)?.objections),
-            ...(await apiObstacles(hosts, to, ports).catch((error: unknown) => [errorLine(error)])),
+        findings: [
+            ...packages.findings,
+            ...findingsOf("problem", [
+                ...etcdTargetObjections(nodes, to.etcd),
+                ...perHost((name) => previews.get(name)?.objections),
+                ...(await apiObstacles(hosts, to, ports).catch((error: unknown) => [errorLine(error)])),
+            ]),
         ],
         kubeadm: { ...addons, etcdTag, warnings },
     };

@@ -1,4 +1,5 @@
-import { bootObjections, packageWarnings } from "../../checks/packages";
+import { type Finding, findingsOf } from "../../checks/check";
+import { bootFindings, packageWarnings } from "../../checks/packages";
 import type { HostFacts, UpgradeWishes } from "./upgradeFacts";
 
 /** With `--packages`, an unfinished installation is finished before the reboot, or the run stops there. */
@@ -11,15 +12,20 @@ export function packagesToInstall(facts: HostFacts, wishes: UpgradeWishes): stri
     return [...new Set([...facts.updates, ...packagesToFinish(facts, wishes)])];
 }
 
+/** What the state of a host's packages means for the upgrade. */
+export function packageFindings(facts: HostFacts, wishes: UpgradeWishes): Finding[] {
+    return [...rebootFindings(facts, wishes), ...findingsOf("warning", remainingFaults(facts, wishes))];
+}
+
 /** Why a host that the upgrade would reboot must not be rebooted. */
-export function rebootObjections(facts: HostFacts, wishes: UpgradeWishes): string[] {
+function rebootFindings(facts: HostFacts, wishes: UpgradeWishes): Finding[] {
     const { host, packageState, needsReboot } = facts;
     if (packageState === undefined || !needsReboot || packagesToFinish(facts, wishes).length > 0) return [];
-    return bootObjections(host.name, packageState);
+    return bootFindings(host.name, packageState);
 }
 
 /** Warnings for updates that a host may miss, and for what earlier ones have left there that the upgrade does not fix. */
-export function remainingFaults(facts: HostFacts, wishes: UpgradeWishes): string[] {
+function remainingFaults(facts: HostFacts, wishes: UpgradeWishes): string[] {
     const { host, packageState, needsReboot, updateWarnings = [] } = facts;
     if (packageState === undefined) return [];
     const left = packageWarnings(host.name, {

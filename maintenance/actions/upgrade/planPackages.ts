@@ -1,8 +1,7 @@
 import { surgingPods, withoutSurging } from "../../checks/disruption/singlePods";
-import { judgeDrains } from "../../rolling/draining";
 import { plannedHosts } from "../../engine/plan";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
-import { packagesToInstall, rebootObjections, remainingFaults } from "./packageRules";
+import { packageFindings, packagesToInstall } from "./packageRules";
 import { drainedBy, ordered, type PlannedUpgrade, type Turn, type UpgradeOptions } from "./planUpgrade";
 import type { HostWork } from "./settings";
 import type { PackageFacts, UpgradeWishes } from "./upgradeFacts";
@@ -29,13 +28,6 @@ export function planPackages(health: DisruptionFacts, facts: PackageFacts, optio
     const judged = options.surge ? withoutSurging(health) : health;
     const turns = packageTurns(facts, options);
     const steps = ordered(turns, false, judged, options);
-    const drains = judgeDrains(steps, judged, options);
-    const objections = new Set([
-        ...facts.obstacles,
-        ...drains.objections,
-        ...facts.hosts.flatMap((host) => rebootObjections(host, options)),
-    ]);
-    if (objections.size > 0) return { kind: "refused", objections: [...objections] };
     const inOrder = plannedHosts({ steps }).flatMap((name) => turns.filter(({ host }) => host.name === name));
     const hosts = inOrder.map(({ host, updates, packageState, work }) => ({
         host: host.name,
@@ -47,12 +39,8 @@ export function planPackages(health: DisruptionFacts, facts: PackageFacts, optio
     }));
     const surged = options.surge ? surgingPods(health, drainedBy(turns)) : [];
     return {
-        kind: "plan",
         plan: { steps, hosts, cluster: [], manifestDiff: [], surged },
         upgrade: { hosts: Object.fromEntries(inOrder.map(({ host, work }) => [host.name, work])) },
-        warnings: [
-            ...(steps.length === 0 ? [] : drains.warnings),
-            ...facts.hosts.flatMap((host) => remainingFaults(host, options)),
-        ],
+        findings: [...facts.findings, ...facts.hosts.flatMap((host) => packageFindings(host, options))],
     };
 }

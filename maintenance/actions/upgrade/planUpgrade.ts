@@ -2,20 +2,18 @@ import { isNode } from "../../../model/hosts";
 import { type ClusterInventory, type InventoryHost, inventoryMembers } from "../../../model/inventory";
 import { changedKeys, minorDistance, type Release, type ReleaseKey } from "../../../model/release";
 import { type Addon, addonImage, isOwnAddon, type Service, SERVICES } from "../../../steps/release/releaseScripts";
-import { GATE } from "../../checks/checks";
-import { reasons } from "../../checks/evaluate";
+import { findingsOf } from "../../checks/check";
 import { batches } from "../../checks/disruption/batches";
-import { knownFaults } from "../../checks/disruption/faults";
 import { surgingPods, withoutSurging } from "../../checks/disruption/singlePods";
 import type { ManualEdit } from "../../cluster/kubeadm";
 import { primariesLast } from "../../cluster/primaries";
 import { remediesFor } from "../../distributions/distribution";
-import { judgeDrains } from "../../rolling/draining";
 import { plannedHosts, type Step } from "../../engine/plan";
 import { oneByOne } from "../../rolling/rolling";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import type { DrainPolicy } from "../../phases/hostScope";
-import { packagesToInstall, rebootObjections, remainingFaults } from "./packageRules";
+import type { Planned } from "../../preflight/check";
+import { packageFindings, packagesToInstall } from "./packageRules";
 import type { HostWork, UpgradeSettings } from "./settings";
 import { kubeadmWork, withStaging } from "./staging";
 import type { HostFacts, UpgradeFacts, UpgradeWishes } from "./upgradeFacts";
@@ -59,15 +57,10 @@ export interface UpgradePlan {
     readonly edits?: readonly (ManualEdit & { readonly host?: string })[];
 }
 
-/** A plan, or every reason why there is none. */
-export type PlannedUpgrade =
-    | { readonly kind: "refused"; readonly objections: readonly string[]; readonly edits?: UpgradePlan["edits"] }
-    | {
-          readonly kind: "plan";
-          readonly plan: UpgradePlan;
-          readonly upgrade: UpgradeSettings["upgrade"];
-          readonly warnings: readonly string[];
-      };
+/** A plan, with what the run stores to carry it out. */
+export interface PlannedUpgrade extends Planned<UpgradePlan> {
+    readonly upgrade: UpgradeSettings["upgrade"];
+}
 
 /** The keys whose change restarts each service. */
 const RESTARTED_BY: Readonly<Record<Service, readonly ReleaseKey[]>> = {
@@ -157,49 +150,37 @@ export function planUpgrade(health: DisruptionFacts, facts: UpgradeFacts, option
         ...(needsSnapshot && options.snapshot ? [{ sequence: "snapshot", hosts: [] }] : []),
         ...ordered(turns, cluster.length > 0, judged, { ...options, to }),
     ]);
-    const drains = judgeDrains(
-        steps.filter(({ role, sequence }) => role === sequence),
-        judged,
-        options,
-    );
-    const objections = new Set([
-        ...facts.obstacles,
+    const problems = [
         ...versionObjections(inventory, facts, options.selected),
         ...facts.hosts
-            .filter(({ host }) => options.selected.includes(host.name))
+            .filter(({ host }) => cluster.length > 0 || options.selected.includes(host.name))
             .flatMap((host) => stagingObjections(host, to)),
-        ...(cluster.length > 0 ? facts.hosts.flatMap((host) => stagingObjections(host, to)) : []),
         ...(needsSnapshot && options.snapshot ? snapshotObjections(inventory) : []),
-        ...steps.flatMap(({ hosts }) =>
-            reasons(GATE, { ...judged, runId: options.runId, going: hosts, allowsDowntime: true }),
-        ),
-        ...drains.objections,
-        ...facts.hosts.flatMap((host) => rebootObjections(host, options)),
-    ]);
-    if (objections.size > 0)
-        return { kind: "refused", objections: [...objections], ...(facts.kubeadm && { edits: editsOf(facts) }) };
+    ];
     const inOrder = plannedHosts({ steps }).flatMap((name) => turns.filter(({ host }) => host.name === name));
     const last = lastOfEtcdMinor(inventory, facts, inOrder);
     const work = inOrder.map(
         ({ host, work: each }) => [host.name, { ...each, isIrreversible: host === last }] as const,
     );
-    const known = reasons([knownFaults], { ...judged, runId: options.runId, going: plannedHosts({ steps }) });
     const surged = options.surge ? surgingPods(health, drainedBy(turns)) : [];
     return {
-        kind: "plan",
         plan: {
             steps,
             hosts: inOrder.map((turn) => describe(turn, to)),
             cluster,
             manifestDiff: manifestDiff(inOrder),
             surged,
-            ...(kubeadm && { edits: editsOf(facts) }),
+            ...(facts.kubeadm && { edits: editsOf(facts) }),
         },
         upgrade: { to, hosts: Object.fromEntries(work), ...(kubeadm && { kubeadm }) },
-        warnings: [
-            ...new Set(steps.length === 0 ? [] : [...versionWarnings(to), ...known, ...drains.warnings]),
-            ...(facts.kubeadm?.warnings ?? []),
-            ...facts.hosts.flatMap((host) => remainingFaults(host, options)),
+        findings: [
+            ...facts.findings,
+            ...findingsOf("problem", problems),
+            ...findingsOf("warning", [
+                ...(steps.length === 0 ? [] : versionWarnings(to)),
+                ...(facts.kubeadm?.warnings ?? []),
+            ]),
+            ...facts.hosts.flatMap((host) => packageFindings(host, options)),
         ],
     };
 }

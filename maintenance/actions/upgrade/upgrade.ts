@@ -4,6 +4,9 @@ import { type Addon, ADDONS } from "../../../steps/release/releaseScripts";
 import type { Io } from "../../base/io";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import { RefusedError } from "../../base/refusedError";
+import { findingsOf } from "../../checks/check";
+import { evaluate } from "../../checks/evaluate";
+import { hostsReachable } from "../../checks/hostsReachable";
 import { type HostPart, outagesOf } from "../../cluster/outages";
 import type { Report } from "../../cluster/report";
 import { distributionOf } from "../../distributions/distribution";
@@ -17,8 +20,7 @@ import {
     isSelectedWorker,
     selectedHosts,
 } from "../../rolling/draining";
-import { declaredGates } from "../../rolling/gates";
-import { plannedHosts } from "../../engine/plan";
+import { declaredGates } from "../../preflight/gates";
 import { leaseJob } from "../../rolling/jobs";
 import { type RollingAction, rollingAction } from "../../rolling/rolling";
 import type { Job } from "../../engine/run";
@@ -27,7 +29,6 @@ import { writeSettings } from "../../phases/runSettings";
 import { settleBefore } from "../../rolling/settle";
 import { longestWaitingFirst, type UnattendedRequest } from "../../rolling/unattendedOrder";
 import { askEach, gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
-import { rebootObstacles } from "../../facts/disruption/rebootObstacles";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
 import { moveServiceAddresses } from "../../phases/address/moveServiceAddresses";
@@ -213,34 +214,37 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
             distributionOf(inventory).declaresVersions && !request.unattended
                 ? prepareWithRelease
                 : prepareFromPackages;
-        const prepared = await prepare(context, { ...request, selected, runId }, report);
-        if ("objections" in prepared) return prepared;
-        const { turns, plan } = prepared;
+        const options = { ...request, selected, runId };
+        const { turns, plan } = await prepare(context, options, report).catch((error: unknown) => {
+            if (error instanceof RefusedError) return unprepared(context, selected, error);
+            throw error;
+        });
         const restarted = turns.filter(({ host }) => host.role === "control-plane").map(({ host }) => host.name);
         const beforePlan = { report, strict: request.strict, restarted };
         const wanted = { drained: drainedBy(turns), sentinelOf: [], underWay: [], beforePlan };
         const gather = () => gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
-        const found = await settleBefore(gather, ports, report);
-        const planned = plan(found);
-        if (planned.kind === "refused") {
-            if (planned.edits?.length) io.stderr.write(`${editLines(planned.edits).join("\n")}\n`);
-            return planned;
-        }
-        const names = plannedHosts(planned.plan).filter((name) => name in planned.upgrade.hosts);
-        const mayReboot = names.filter((name) => planned.upgrade.hosts[name]?.reboot !== "never");
-        const objections = await rebootObstacles(ports.hosts, [...new Set(names)], mayReboot);
-        if (objections.length > 0) return { kind: "refused", objections };
+        const facts = await settleBefore(gather, ports, report);
+        const planned = plan(facts);
+        const { edits = [] } = planned.plan;
+        // The edits may be the cause, and a refused plan is not printed.
+        if (edits.length > 0 && planned.findings.some(({ severity }) => severity === "problem"))
+            io.stderr.write(`${editLines(edits).join("\n")}\n`);
+        const restarts = Object.entries(planned.upgrade.hosts).map(
+            ([host, { reboot }]) => ({ host, boots: reboot !== "never", managesPackages: true }) as const,
+        );
         const settings: UpgradeSettings = { ...asked, upgrade: planned.upgrade };
         const rollsOut = planned.plan.steps.some(({ sequence }) => sequence === "cluster");
-        const probed = [...wanted.drained, ...(rollsOut ? [controlPlane(context).name] : [])];
         const ordered = longestWaitingFirst(planned.plan, request);
+        // Of an unreachable host, the first finding is printed, and this one has the advice.
+        const unreachable = evaluate([hostsReachable], { ...facts, runId, going: [] }).filter(({ subject }) =>
+            planned.findings.some((finding) => finding.subject === subject),
+        );
         return {
-            ...planned,
             plan: ordered,
+            findings: [...unreachable, ...planned.findings],
             settings,
-            baseline: found.baseline,
-            drainFacts: found,
-            probed,
+            disruption: { facts, drains: true, restarts },
+            probed: [...wanted.drained, ...(rollsOut ? [controlPlane(context).name] : [])],
             text: upgradeText(ordered, inventory),
         };
     });
@@ -262,6 +266,22 @@ interface Prepared {
     readonly plan: (health: DisruptionFacts) => PlannedUpgrade;
 }
 
+/** For an upgrade that is refused before its work is known. The least disruptive steps let the preflight report what else is wrong. */
+function unprepared({ inventory }: RollingContext, selected: readonly string[], { seen }: RefusedError): Prepared {
+    const steps = inventory.hosts
+        .filter(({ name }) => selected.includes(name))
+        .map(({ name, role }) => ({ role, sequence: "in-place", hosts: [name] }));
+    const work = { reboot: "never", isIrreversible: false } as const;
+    return {
+        turns: [],
+        plan: () => ({
+            plan: { steps, hosts: [], cluster: [], manifestDiff: [], surged: [] },
+            upgrade: { hosts: Object.fromEntries(selected.map((name) => [name, { ...work, restarts: [] }])) },
+            findings: findingsOf("problem", seen),
+        }),
+    };
+}
+
 async function prepareWithRelease(
     { inventory, ports }: RollingContext,
     options: UpgradeOptions,
@@ -269,7 +289,7 @@ async function prepareWithRelease(
 ): Promise<Prepared> {
     if (inventory.release === undefined) {
         const next = "run `pulumi up` with this version of quorate and unchanged `versions` first";
-        throw new RefusedError("upgrade", ["the hosts have not recorded their active release"], next);
+        throw new RefusedError("upgrade", [`the hosts have not recorded their active release: ${next}`], "run again");
     }
     const facts = await gatherUpgradeFacts(inventory, inventory.release, options, ports, report);
     return { turns: turnsOf(inventory, facts, options), plan: (health) => planUpgrade(health, facts, options) };
@@ -279,17 +299,11 @@ async function prepareFromPackages(
     { inventory, ports }: RollingContext,
     options: UpgradeOptions & Pick<UpgradeRequest, "kubernetes">,
     report: Report,
-): Promise<Prepared | Extract<PlannedUpgrade, { kind: "refused" }>> {
+): Promise<Prepared> {
     if (options.kubernetes !== undefined) {
         const query = { inventory, version: options.kubernetes, wishes: options, ports, report };
-        try {
-            const facts = await gatherKubeadmFacts(query);
-            return { turns: turnsOf(inventory, facts, options), plan: (health) => planUpgrade(health, facts, options) };
-        } catch (error) {
-            if (!(error instanceof RefusedError)) throw error;
-            // Only a refusal that is returned gets the advice about workers that are down.
-            return { kind: "refused", objections: error.seen };
-        }
+        const facts = await gatherKubeadmFacts(query);
+        return { turns: turnsOf(inventory, facts, options), plan: (health) => planUpgrade(health, facts, options) };
     }
     const found = await gatherPackageFacts(inventory, options, ports, report);
     const turns = packageTurns(found, options);

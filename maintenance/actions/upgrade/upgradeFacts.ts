@@ -6,6 +6,8 @@ import type { PackageScope } from "../../../steps/packages/packageScript";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { errorLine } from "../../base/errorLine";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
+import { withoutName } from "../../base/withoutName";
+import { type Finding, findingsOf, problem } from "../../checks/check";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { PackageState } from "../../cluster/hosts";
 import type { ManualEdit, NodePreview } from "../../cluster/kubeadm";
@@ -52,8 +54,8 @@ export interface UpgradeFacts {
     /** Those that answered. */
     readonly hosts: readonly HostFacts[];
     readonly cluster: ClusterRelease | undefined;
-    /** Failed queries, and what the API says against the upgrade. */
-    readonly obstacles: readonly string[];
+    /** Failed queries, and what the API reports against the upgrade. */
+    readonly findings: readonly Finding[];
     /** Only with `--kubernetes`. */
     readonly kubeadm?: Omit<KubeadmWork, "staged"> & {
         /** The add-ons' images that every node pulls in advance. */
@@ -65,9 +67,9 @@ export interface UpgradeFacts {
 }
 
 /** The same for an upgrade that has no release. Only the selected hosts are listed. */
-export type PackageFacts = Pick<UpgradeFacts, "hosts" | "obstacles">;
+export type PackageFacts = Pick<UpgradeFacts, "hosts" | "findings">;
 
-/** Queries the packages of the selected hosts. A failed query becomes an obstacle. */
+/** Queries the packages of the selected hosts. A failed query becomes a finding. */
 export async function gatherPackageFacts(
     inventory: ClusterInventory,
     wishes: UpgradeWishes,
@@ -76,10 +78,16 @@ export async function gatherPackageFacts(
 ): Promise<PackageFacts> {
     const query = (name: string) => askPackages(inventoryHost(inventory, name), wishes, ports, report);
     const { answers, failed } = await askEach(wishes.selected, query);
-    return { hosts: wishes.selected.flatMap((name) => answers[name] ?? []), obstacles: Object.values(failed) };
+    return { hosts: wishes.selected.flatMap((name) => answers[name] ?? []), findings: hostFailures(failed) };
 }
 
-/** Asks every host and the API. A failed query becomes an obstacle. @throws StoredFormatError */
+function hostFailures(failed: Readonly<Record<string, string>>): Finding[] {
+    return Object.entries(failed).map(([subject, error]) =>
+        problem({ subject, found: withoutName(error, subject), expected: "", next: "" }),
+    );
+}
+
+/** Asks every host and the API. A failed query becomes a finding. @throws StoredFormatError */
 export async function gatherUpgradeFacts(
     inventory: ClusterInventory,
     to: Release,
@@ -87,20 +95,22 @@ export async function gatherUpgradeFacts(
     ports: ClusterPorts,
     report: Report = () => undefined,
 ): Promise<UpgradeFacts> {
-    const obstacles: string[] = [];
-    const noted = (error: unknown): undefined => {
+    const findings: Finding[] = [];
+    const noted = (error: unknown, host = ""): undefined => {
         if (error instanceof StoredFormatError) throw error;
-        obstacles.push(errorLine(error));
+        findings.push(...hostFailures({ [host]: errorLine(error) }));
     };
     const limit = pLimit(PARALLEL);
     const [controlPlane] = inventoryHosts(inventory, "control-plane");
     const [cluster, ...answers] = await Promise.all([
         ports.addons.cluster(controlPlane?.name ?? "").catch(noted),
-        ...inventory.hosts.map((host) => limit(() => askHost(host, to, wishes, ports, report).catch(noted))),
+        ...inventory.hosts.map((host) =>
+            limit(() => askHost(host, to, wishes, ports, report).catch((error: unknown) => noted(error, host.name))),
+        ),
     ]);
     const hosts = answers.filter((answer) => answer !== undefined);
     const found = await apiObstacles(hosts, to, ports).catch(noted);
-    return { to, hosts, cluster, obstacles: [...obstacles, ...(found ?? [])] };
+    return { to, hosts, cluster, findings: [...findings, ...findingsOf("problem", found ?? [])] };
 }
 
 /** What the API says against another version of the API servers. */

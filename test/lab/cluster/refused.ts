@@ -93,7 +93,7 @@ async function refusal(lab: ClusterLab, words: readonly string[], hosts = HOSTS)
     const { status, stdout, stderr } = await lab.quorate("reboot", ...words, "--no-probe");
     console.log(`      refused after ${((Date.now() - started) / 1000).toFixed(1)} s`);
     assert.equal(status, 4, stderr + stdout);
-    assert.match(stderr, /reboot refused: .*; nothing was changed; fix this and run again/);
+    assert.match(stderr, /reboot refused:[^]*nothing was changed; fix this and run again/);
     assert.deepEqual(await traces(lab, hosts), before);
     assert.deepEqual(runs(lab), runsBefore);
     assert.equal(await lockHolder(lab), "");

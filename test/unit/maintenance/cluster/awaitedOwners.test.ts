@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { planReboot } from "../../../../maintenance/actions/reboot/planReboot";
+import { checkedReboot } from "../../../fakes/checkedPlans";
 import type { EvictablePod } from "../../../../maintenance/cluster/pods";
 import { samplePod, sampleDisruptionFacts } from "../checks/disruption/sampleDisruptionFacts";
 
 /** Warnings of a plan for w1. */
 function warnings(pods: readonly EvictablePod[], guarded: readonly string[] = []): readonly string[] {
     const budgets = [{ namespace: "shop", name: "shop", disruptionsAllowed: 1, pods: guarded }];
-    const planned = planReboot(sampleDisruptionFacts({ pods, budgets }), {
+    const planned = checkedReboot(sampleDisruptionFacts({ pods, budgets }), {
         selection: { hosts: ["w1"], roles: [], onlyRequired: false },
         maxParallelWorkers: 1,
         policy: "block",

@@ -3,7 +3,8 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { readServer } from "../../../../maintenance/adapters/gates/alertServer";
 import { ApiError } from "../../../../maintenance/adapters/kubernetes/apiCaller";
-import { checkGates } from "../../../../maintenance/rolling/gates";
+import { gates as gateCheck } from "../../../../maintenance/preflight/gates";
+import { refuseProblems } from "../../../../maintenance/preflight/preflight";
 import { Duration } from "../../../../model/duration";
 
 const TIMEOUT = Duration.seconds(20);
@@ -46,12 +47,13 @@ describe("a gate that cannot be evaluated", () => {
             return assert.rejects(readServer(api, { service: "monitoring/prometheus:9090" }, "/", TIMEOUT), hint);
         });
 
-    it("gets its own line among several", () => {
+    it("gets its own line among several", async () => {
         const gates = () =>
             ["a", "b"].map((name) => ({ name, isPerNode: false, blockers: () => read("http", "/500") }));
         const plan = { steps: [{ role: "worker", hosts: ["w1"] }] };
-        return assert.rejects(checkGates({ action: { noun: "reboot", gates }, plan }), {
-            message: /^reboot refused:\n {2}gate a .*\n {2}gate b .*\nnothing was changed; .*--ignore-gate a,b`$/,
+        const findings = await gateCheck.evaluate({ action: { gates }, plan });
+        assert.throws(() => refuseProblems("reboot", findings), {
+            message: /^reboot refused:\n {2}gate a .*\n {2}gate b .*--ignore-gate a,b`\nnothing was changed; /,
         });
     });
 });

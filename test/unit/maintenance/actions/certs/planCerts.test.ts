@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { planCerts, type CertsFacts } from "../../../../../maintenance/actions/certs/planCerts";
+import type { CertsFacts } from "../../../../../maintenance/actions/certs/planCerts";
+import { checkedRenewal } from "../../../../fakes/checkedPlans";
 import { renewerOf } from "../../../../../maintenance/cluster/certificates";
 import type { EtcdView } from "../../../../../maintenance/cluster/etcd";
 import { Duration } from "../../../../../model/duration";
@@ -27,7 +28,7 @@ function plan(
             return [name, typeof end === "string" ? end : [{ path, notAfter: inDays(end), serial: "01" }]];
         }),
     );
-    return planCerts({ ...facts, certificates }, { selection: { hosts, within }, now: NOW, runId: "run-1" });
+    return checkedRenewal({ ...facts, certificates }, { selection: { hosts, within }, now: NOW, runId: "run-1" });
 }
 
 const steps = (planned: ReturnType<typeof plan>) =>
@@ -77,7 +78,7 @@ describe("the plan of a certificate renewal", () => {
         for (const { name } of facts.inventory.hosts)
             facts.certificates[name] = [{ path: "/etc/kubernetes/pki/ca.crt", notAfter: inDays(1), serial: "01" }];
         const options = { selection: { hosts: [], within: month }, now: NOW, runId: "run-1" };
-        assert.deepEqual(steps(planCerts(facts, options)), []);
+        assert.deepEqual(steps(checkedRenewal(facts, options)), []);
     });
 
     it("is refused while a host that is meant does not tell its certificates", () => {
@@ -126,7 +127,7 @@ describe("the plan of a certificate renewal on another installer's hosts", () =>
         const facts = sampleDisruptionFacts({}, { ...kubeadmInventory(), installer: "kubespray" });
         const all = Object.fromEntries(certifiedHosts(facts.inventory).map(({ name }) => [name, [certificate(API)]]));
         const options = { selection: { hosts: [], within: month }, now: NOW, runId: "run-1" };
-        return planCerts({ ...facts, certificates: { ...all, ...changed } }, options);
+        return checkedRenewal({ ...facts, certificates: { ...all, ...changed } }, options);
     }
 
     it("is refused, with the manual procedure, if any control plane lacks the CA's key", () => {

@@ -110,7 +110,7 @@ describe("quorate drain and undrain", function () {
             await assert.rejects(quorate(`${verb} w1 --out-of-service w1`), /\n {2}w1: is out of service/);
         }
         world = shapedWorld("lb1 lb2 cp1* cp2* cp3* w1+ w2");
-        await assert.rejects(quorate("drain w1"), /pass --accept-downtime to accept this$/);
+        await assert.rejects(quorate("drain w1"), /pass --accept-downtime to accept this; nothing was changed/);
     });
 
     for (const [first, second, shape] of [

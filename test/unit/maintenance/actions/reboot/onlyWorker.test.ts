@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { planReboot } from "../../../../../maintenance/actions/reboot/planReboot";
+import { checkedReboot } from "../../../../fakes/checkedPlans";
 import { sampleNode, samplePod, sampleDisruptionFacts } from "../../checks/disruption/sampleDisruptionFacts";
 
 describe("the plan for the only worker", () => {
@@ -14,7 +14,7 @@ describe("the plan for the only worker", () => {
     const options = { selection, maxParallelWorkers: 1, policy: "block" as const, surge: false, runId: "r1" };
 
     it("counts on control planes for pods that they take, such as those of cluster DNS", () => {
-        const planned = planReboot(facts, options);
+        const planned = checkedReboot(facts, options);
         assert.ok(planned.kind === "plan", JSON.stringify(planned));
         assert.deepEqual(planned.plan.steps, [{ role: "worker", hosts: ["w1"] }]);
     });
@@ -22,7 +22,7 @@ describe("the plan for the only worker", () => {
     it("is refused while they have no room", () => {
         const full = { cpu: 1950, memory: 0 };
         const nodes = facts.nodes.map((node) => ({ ...node, requested: full }));
-        const planned = planReboot({ ...facts, nodes }, options);
+        const planned = checkedReboot({ ...facts, nodes }, options);
         assert.ok(planned.kind === "refused");
         assert.match(planned.objections.join(), /coredns-1 of w1 fits onto no other node/);
     });

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { oneIngress } from "../../../../../maintenance/checks/disruption/ingress";
-import { planReboot, type PlanOptions } from "../../../../../maintenance/actions/reboot/planReboot";
+import type { PlanOptions } from "../../../../../maintenance/actions/reboot/planReboot";
+import { checkedReboot } from "../../../../fakes/checkedPlans";
 import { plannedHosts, type RunPlan } from "../../../../../maintenance/engine/plan";
 import type { DisruptionFacts } from "../../../../../maintenance/facts/disruption/disruptionFacts";
 import { inventoryWithExternalEtcd } from "../../../../fakes/sampleCluster";
@@ -20,7 +21,7 @@ const options = (
 });
 
 function plan(facts: DisruptionFacts, given = options()): RunPlan {
-    const planned = planReboot(facts, given);
+    const planned = checkedReboot(facts, given);
     assert.ok(planned.kind === "plan", planned.kind === "refused" ? planned.objections.join("\n") : "");
     return planned.plan;
 }
@@ -51,7 +52,7 @@ describe("the plan of a rolling reboot", () => {
 
     it("is refused for a host that cannot say whether it needs a reboot, if that one is meant", () => {
         const facts = sampleDisruptionFacts({ unreachable: { w2: "no SSH" } });
-        const planned = planReboot(facts, options({}, { onlyRequired: true }));
+        const planned = checkedReboot(facts, options({}, { onlyRequired: true }));
         assert.ok(planned.kind === "refused");
         assert.match(planned.objections.join("; "), /^w2: no SSH: check its power/);
         const others = plan(facts, options({}, { onlyRequired: true, hosts: ["w1", "w3"] }));
@@ -60,7 +61,7 @@ describe("the plan of a rolling reboot", () => {
 
     it("is refused for a host without a way to tell that it needs a reboot, with the way out", () => {
         const facts = sampleDisruptionFacts({ rebootRequired: ["w1"], rebootUnknown: ["w2"] });
-        const planned = planReboot(facts, options({}, { onlyRequired: true }));
+        const planned = checkedReboot(facts, options({}, { onlyRequired: true }));
         assert.ok(planned.kind === "refused");
         assert.match(
             planned.objections.join("; "),
@@ -108,7 +109,7 @@ describe("the plan of a rolling reboot", () => {
             });
         const given = options({}, { hosts: ["w1", "cp1"] });
         assert.deepEqual(steps(facts(false), given), ["w1", "cp1"]);
-        assert.equal(planReboot(facts(true), given).kind, "refused");
+        assert.equal(checkedReboot(facts(true), given).kind, "refused");
     });
 
     it("leaves out hosts whose pods are blocked when it is told to, and says so", () => {
@@ -124,7 +125,7 @@ describe("the plan of a rolling reboot", () => {
     it("is refused for what a host's reboot would wait for in vain, by the policy for pods that block", () => {
         const faults = [{ node: "w1", text: "kube-system/flannel-1 is not ready" }];
         const facts = sampleDisruptionFacts({ faults });
-        const planned = planReboot(facts, options());
+        const planned = checkedReboot(facts, options());
         assert.deepEqual(planned, {
             kind: "refused",
             objections: ["kube-system/flannel-1 is not ready, and w1 would wait for that: fix it first"],
@@ -134,7 +135,7 @@ describe("the plan of a rolling reboot", () => {
         assert.deepEqual(skipped, [
             { host: "w1", why: "kube-system/flannel-1 is not ready, and w1 would wait for that" },
         ]);
-        const forced = planReboot(facts, options({ policy: "force" }, { roles: ["worker"] }));
+        const forced = checkedReboot(facts, options({ policy: "force" }, { roles: ["worker"] }));
         assert.ok(forced.kind === "plan");
         assert.deepEqual(plannedHosts(forced.plan), ["w1", "w2", "w3"]);
         assert.match(forced.warnings.join(), /^kube-system\/flannel-1 is not ready, and w1 would wait/);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { GATE, DISRUPTION } from "../../../../../maintenance/checks/checks";
 import { reasons } from "../../../../../maintenance/checks/evaluate";
 import { capacity } from "../../../../../maintenance/checks/disruption/capacity";
-import { planReboot } from "../../../../../maintenance/actions/reboot/planReboot";
+import { checkedReboot } from "../../../../fakes/checkedPlans";
 import type { DisruptionFacts } from "../../../../../maintenance/facts/disruption/disruptionFacts";
 import type { ServerView } from "../../../../../maintenance/cluster/balancers";
 import type { EtcdMemberView, EtcdView } from "../../../../../maintenance/cluster/etcd";
@@ -207,7 +207,7 @@ describe("before a host is taken out", () => {
             ...etcd(({ host }) => (host === "cp3" ? { unhealthy: "refused" } : {})),
             ...nodes("w3", { cordoned: true }),
         });
-        const planned = planReboot(facts, {
+        const planned = checkedReboot(facts, {
             selection: { hosts: ["w1"], roles: [], onlyRequired: false },
             maxParallelWorkers: 1,
             policy: "block",

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { gatherDisruptionFacts } from "../../../../../maintenance/facts/disruption/gatherDisruptionFacts";
-import { planReboot } from "../../../../../maintenance/actions/reboot/planReboot";
+import { checkedReboot } from "../../../../fakes/checkedPlans";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { sampleDisruptionFacts } from "./sampleDisruptionFacts";
 import { random } from "../../engine/simulation/random";
@@ -13,7 +13,7 @@ describe("an ingress proof that would prove no route", () => {
     const warnings = (hosts: readonly string[]) => {
         const selection = { hosts, roles: [], onlyRequired: false };
         const options = { selection, maxParallelWorkers: 1, policy: "block", surge: false, runId: "run-1" } as const;
-        const planned = planReboot(sampleDisruptionFacts({ ingressDoubt: DOUBT }), options);
+        const planned = checkedReboot(sampleDisruptionFacts({ ingressDoubt: DOUBT }), options);
         assert.ok(planned.kind === "plan");
         return planned.warnings;
     };

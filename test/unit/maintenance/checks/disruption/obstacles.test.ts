@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { planReboot } from "../../../../../maintenance/actions/reboot/planReboot";
-import type { Planned } from "../../../../../maintenance/engine/plan";
+import { checkedReboot } from "../../../../fakes/checkedPlans";
 import { plannedHosts } from "../../../../../maintenance/engine/plan";
 import type { DisruptionFacts } from "../../../../../maintenance/facts/disruption/disruptionFacts";
 import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
@@ -9,8 +8,8 @@ import type { DrainPolicy } from "../../../../../maintenance/phases/hostScope";
 import { tryEvictions } from "../../../../../maintenance/facts/disruption/tryEvictions";
 import { samplePod, sampleDisruptionFacts } from "./sampleDisruptionFacts";
 
-const plan = (change: Partial<DisruptionFacts>, policy: DrainPolicy): Planned =>
-    planReboot(sampleDisruptionFacts(change), {
+const plan = (change: Partial<DisruptionFacts>, policy: DrainPolicy) =>
+    checkedReboot(sampleDisruptionFacts(change), {
         selection: { hosts: [], roles: ["worker"], onlyRequired: false },
         maxParallelWorkers: 1,
         policy,

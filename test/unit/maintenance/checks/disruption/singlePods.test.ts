@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { type PlanOptions, planReboot } from "../../../../../maintenance/actions/reboot/planReboot";
+import type { PlanOptions } from "../../../../../maintenance/actions/reboot/planReboot";
+import { checkedReboot } from "../../../../fakes/checkedPlans";
 import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
 import { impactOf } from "../../../../../maintenance/checks/disruption/impact";
 import type { SinglePod } from "../../../../../maintenance/cluster/rollouts";
@@ -27,7 +28,7 @@ function plan(
     change: Parameters<typeof sampleDisruptionFacts>[0] = {},
     more: Partial<PlanOptions> = {},
 ) {
-    return planReboot(sampleDisruptionFacts({ pods, singles: [web, database], ...change }), {
+    return checkedReboot(sampleDisruptionFacts({ pods, singles: [web, database], ...change }), {
         selection: { hosts: [], roles: ["worker"], onlyRequired: false },
         maxParallelWorkers: 1,
         policy: "block",

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { parse } from "yaml";
-import { planReboot } from "../../../../../maintenance/actions/reboot/planReboot";
+import { checkedReboot } from "../../../../fakes/checkedPlans";
 import { parseDescribed } from "../../../../../maintenance/adapters/host/described";
 import { parseKeepalived } from "../../../../../maintenance/endpoints/keepalived/keepalivedSetup";
 import { discoverBalancers } from "../../../../../maintenance/discover/balancers";
@@ -290,7 +290,7 @@ describe("availability gaps", () => {
         });
         const warnings = (hosts: string[]) => {
             const selection = { hosts, roles: [], onlyRequired: false };
-            const planned = planReboot(facts, {
+            const planned = checkedReboot(facts, {
                 selection,
                 maxParallelWorkers: 1,
                 policy: "block",

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { CERTS, CERTS_IN_PLACE } from "../../../../../maintenance/actions/certs/certs";
-import { planCerts } from "../../../../../maintenance/actions/certs/planCerts";
+import { checkedRenewal } from "../../../../fakes/checkedPlans";
 import { gatherDisruptionFacts } from "../../../../../maintenance/facts/disruption/gatherDisruptionFacts";
 import { plannedHosts, type RunPlan } from "../../../../../maintenance/engine/plan";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
@@ -28,7 +28,7 @@ async function planAll(world: World, dice: Random): Promise<RunPlan> {
         ),
     );
     const selection = { hosts: [], within: undefined };
-    const planned = planCerts({ ...facts, certificates }, { selection, now: new Date(world.now), runId: RUN_ID });
+    const planned = checkedRenewal({ ...facts, certificates }, { selection, now: new Date(world.now), runId: RUN_ID });
     assert.ok(planned.kind === "plan", JSON.stringify(planned));
     return planned.plan;
 }

@@ -52,7 +52,10 @@ describe("a pod gate", () => {
     it("drains no node while it cannot be evaluated", async () => {
         const result = await runGated(PODS, () => Promise.reject(new Error("forbidden")), TWO);
         assert.deepEqual([result.code, result.rebooted], [4, []]);
-        assert.match(result.text, /refused: gate own cannot be evaluated \(forbidden\); nothing was changed/);
+        assert.match(
+            result.text,
+            /refused: gate own cannot be evaluated \(forbidden\): .*--ignore-gate own`; nothing was changed/,
+        );
     });
 
     it("sees a Job that starts while the run waits for the cluster", async () => {

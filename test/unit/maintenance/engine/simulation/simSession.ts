@@ -1,7 +1,7 @@
 import { fencedPorts } from "../../../../../maintenance/rolling/fencedPorts";
 import { gatherDisruptionFacts } from "../../../../../maintenance/facts/disruption/gatherDisruptionFacts";
 import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
-import { planReboot } from "../../../../../maintenance/actions/reboot/planReboot";
+import { checkedReboot } from "../../../../fakes/checkedPlans";
 import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
 import type { Action, PlanRun, RunOutcome } from "../../../../../maintenance/engine/action";
 import type { RunPlan } from "../../../../../maintenance/engine/plan";
@@ -136,7 +136,7 @@ export async function planAll(world: World, random: Random, maxParallelWorkers: 
         underWay: [],
         beforePlan: { report: () => undefined },
     });
-    const planned = planReboot(facts, {
+    const planned = checkedReboot(facts, {
         selection: { hosts: [], roles: [], onlyRequired: false },
         maxParallelWorkers,
         policy: "block",

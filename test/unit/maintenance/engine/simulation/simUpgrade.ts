@@ -11,9 +11,11 @@ import { gatherUpgradeFacts, type UpgradeFacts } from "../../../../../maintenanc
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
 import { readPlan } from "../../../../../maintenance/engine/plan";
 import { gatherDisruptionFacts } from "../../../../../maintenance/facts/disruption/gatherDisruptionFacts";
+import { disruptionFindings } from "../../../../../maintenance/preflight/clusterHealth";
 import { Duration } from "../../../../../model/duration";
 import type { Release } from "../../../../../model/release";
 import type { Service } from "../../../../../steps/release/releaseScripts";
+import { checked } from "../../../../fakes/checkedPlans";
 import { assertNothingBroken, assertNothingLeft } from "./invariants";
 import { random } from "./random";
 import { simPorts } from "./simPorts";
@@ -39,7 +41,9 @@ export async function planIn(world: World, more: Partial<UpgradeOptions> = {}, e
     );
     const drained = drainedBy(turnsOf(inventory, facts, options));
     const wanted = { drained, sentinelOf: [], underWay: [], beforePlan: { report: () => undefined } };
-    return planUpgrade(await gatherDisruptionFacts(inventory, ports, wanted), facts, options);
+    const health = await gatherDisruptionFacts(inventory, ports, wanted);
+    const planned = planUpgrade(health, facts, options);
+    return checked(planned, disruptionFindings(planned.plan, health, options));
 }
 
 /** A planned upgrade, with the plan and the settings as they are read from a journal. Each call of `run` or `abort` is a new process. */

@@ -4,13 +4,14 @@ import { gateKind } from "../../model/gates";
 import type { ClusterInventory } from "../../model/inventory";
 import { HEALTH_TIMEOUT } from "../../model/resourceChecks";
 import { errorLine } from "../base/errorLine";
-import { RefusedError } from "../base/refusedError";
 import { shortList } from "../base/shortList";
+import { against, type Finding, withSeverity } from "../checks/check";
 import type { Blocker } from "../cluster/health";
 import type { RollingContext } from "../phases/hostScope";
 import type { Action } from "../engine/action";
 import { drainedHosts, type Plan, plannedHosts } from "../engine/plan";
 import type { RunSettings } from "../phases/runSettings";
+import type { PreflightCheck } from "./check";
 
 /** An operator's condition for starting a host, from `healthChecks`. */
 export interface Gate {
@@ -23,10 +24,8 @@ export interface Gate {
 }
 
 /** Why a gate does not pass. The text has no values or times, so it stays the same while its cause does. */
-export interface Blockage {
+export interface GateFinding extends Finding {
     readonly gate: Gate;
-    readonly text: string;
-    readonly host?: string;
 }
 
 /** An action that honors the operator's gates. */
@@ -53,51 +52,49 @@ export function declaredGates(
         }));
 }
 
+/** No alert gate is blocked, and the pod gates let at least one host start. Each deferred host is a warning. */
+export const gates: PreflightCheck = {
+    name: "the gates",
+    async evaluate(run) {
+        const hosts = plannedHosts(run.plan);
+        const [alerts, pods] = await Promise.all([alertFindings(run), podFindings(run, hosts)]);
+        const isStuck = undeferred(hosts, pods).length === 0;
+        const problems = isStuck ? [...alerts, ...pods] : alerts;
+        const next = gateAdvice(problems);
+        return [...problems.map((finding) => ({ ...finding, next })), ...withSeverity("warning", isStuck ? [] : pods)];
+    },
+};
+
 /** Evaluates the gates that block all hosts. */
-export async function alertBlockages(run: GatedRun): Promise<Blockage[]> {
+export async function alertFindings(run: GatedRun): Promise<GateFinding[]> {
     return (await evaluate(run, false)).flatMap(({ gate, blockers, failure }) => {
         const text = failure ?? (blockers.length > 0 && `gate ${gate.name} is blocked by ${namesOf(blockers)}`);
-        return text ? [{ gate, text }] : [];
+        return text ? [{ ...against(text, ""), gate }] : [];
     });
 }
 
-/** Evaluates the pod gates for those of these hosts that the plan drains. */
-export async function podBlockages(run: GatedRun, hosts: readonly string[]): Promise<Blockage[]> {
+/** Evaluates the pod gates for those of these hosts that the plan drains. Each finding has the `host` that it defers. */
+export async function podFindings(run: GatedRun, hosts: readonly string[]): Promise<GateFinding[]> {
     const drained = drainedHosts(run.plan).filter((host) => hosts.includes(host));
     if (drained.length === 0) return [];
     return (await evaluate(run, true)).flatMap(({ gate, blockers, failure }) =>
         drained.flatMap((host) => {
             const pods = blockers.filter(({ node }) => node === host);
             const text = failure ?? (pods.length > 0 && `gate ${gate.name} defers ${host} for ${namesOf(pods)}`);
-            return text ? [{ gate, text, host }] : [];
+            return text ? [{ ...against(text, ""), gate, host }] : [];
         }),
     );
 }
 
 /** The hosts that nothing defers. */
-export function undeferred(hosts: readonly string[], blockages: readonly Blockage[]): string[] {
-    return hosts.filter((name) => !blockages.some(({ host }) => host === name));
-}
-
-/** Each reason once. */
-export function blockageTexts(blockages: readonly Blockage[]): string[] {
-    return [...new Set(blockages.map(({ text }) => text))];
+export function undeferred(hosts: readonly string[], findings: readonly GateFinding[]): string[] {
+    return hosts.filter((name) => !findings.some(({ host }) => host === name));
 }
 
 /** The way past these gates. */
-export function gateAdvice(blockages: readonly Blockage[]): string {
-    const names = [...new Set(blockages.map(({ gate }) => gate.name))];
+export function gateAdvice(findings: readonly GateFinding[]): string {
+    const names = [...new Set(findings.map(({ gate }) => gate.name))];
     return `resolve this, or start a run with \`--ignore-gate ${names.join()}\``;
-}
-
-/** Evaluates the gates for a new plan, and returns a warning for each deferred host. @throws RefusedError if no host could start */
-export async function checkGates(run: GatedRun): Promise<string[]> {
-    if (run.plan.steps.length === 0) return [];
-    const hosts = plannedHosts(run.plan);
-    const [alerts, pods] = await Promise.all([alertBlockages(run), podBlockages(run, hosts)]);
-    const found = [...alerts, ...(undeferred(hosts, pods).length === 0 ? pods : [])];
-    if (found.length === 0) return blockageTexts(pods);
-    throw new RefusedError(run.action.noun, blockageTexts(found), `nothing was changed; ${gateAdvice(found)}`, "list");
 }
 
 /** @throws ConfigError naming every argument of `--ignore-gate` that is not a gate */

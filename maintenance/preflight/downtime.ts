@@ -1,0 +1,31 @@
+import { against } from "../checks/check";
+import type { Outage } from "../cluster/outages";
+import { plannedOutages } from "../engine/downtime";
+import { plannedHosts } from "../engine/plan";
+import type { PlannedRun, PreflightCheck } from "./check";
+
+/** The operator has accepted every outage that the plan is certain to cause. */
+export const downtime: PreflightCheck = {
+    name: "the plan's downtime",
+    evaluate(run) {
+        if (run.settings.acceptDowntime) return [];
+        const otherwise = plannedHosts(run.plan).length > 1 ? ", or select other hosts with --host" : "";
+        return plannedOutages(run)
+            .filter((outage) => isServing(run, outage) === true && outage.part !== run.action.downtime?.implied)
+            .map(({ detail }) => against(detail, `pass --accept-downtime to accept this${otherwise}`));
+    },
+};
+
+/** The outages that a plan announces: all but those of ingress servers that are known to be down already. */
+export function announcedOutages(run: PlannedRun): Outage[] {
+    return plannedOutages(run).filter((outage) => isServing(run, outage) !== false);
+}
+
+/** Undefined for an ingress server whose state no load balancer reports, as without an admin socket. */
+function isServing({ facts }: PlannedRun, { part, host }: Outage): boolean | undefined {
+    if (part !== "ingress") return true;
+    const servers = facts.balancers
+        .flatMap((view) => view.servers)
+        .filter((server) => server.purpose === "ingress" && server.host === host);
+    return servers.length === 0 ? undefined : servers.some(({ up }) => up);
+}

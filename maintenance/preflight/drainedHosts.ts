@@ -1,0 +1,25 @@
+import type { ClusterInventory } from "../../model/inventory";
+import type { Finding } from "../checks/check";
+import { drainedPeers } from "../checks/disruption/drainedPeers";
+import { type Plan, plannedHosts } from "../engine/plan";
+import type { PreflightCheck } from "./check";
+
+/** The cluster can afford the plan while the hosts that `quorate drain` has taken out of service are away. */
+export const drainedHosts: PreflightCheck = { name: "the drained hosts", evaluate: drainedPeerFindings };
+
+/** The same for any plan. Pure. */
+export function drainedPeerFindings({
+    plan,
+    inventory,
+}: {
+    readonly plan: Plan;
+    readonly inventory: ClusterInventory;
+}): readonly Finding[] {
+    // A step without hosts changes the whole cluster, and counts on every control plane and etcd member having been changed.
+    const isClusterWide = plan.steps.some(({ hosts }) => hosts.length === 0);
+    const servers = inventory.hosts.filter(
+        ({ role }) => isClusterWide && (role === "control-plane" || role === "etcd"),
+    );
+    const going = [...plannedHosts(plan), ...servers.map(({ name }) => name)];
+    return drainedPeers.findings({ inventory, going, runId: "" });
+}

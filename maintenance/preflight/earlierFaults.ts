@@ -1,0 +1,57 @@
+import { Duration } from "../../model/duration";
+import { shortList } from "../base/shortList";
+import { untilOrLast } from "../base/until";
+import { against } from "../checks/check";
+import { plannedHosts, plannedNodes } from "../engine/plan";
+import { remainingFaults } from "../facts/disruption/remainingFaults";
+import type { PlannedRun, PreflightCheck } from "./check";
+
+/** For pods that are starting. */
+const SETTLING = Duration.seconds(30);
+
+/** What an earlier run has broken has recovered, or the operator has accepted it. Otherwise it would enter the new run's baseline. */
+export const earlierFaults: PreflightCheck = {
+    name: "the faults of earlier runs",
+    async evaluate(run) {
+        if (!applies(run)) return [];
+        const { inventory, ports, acceptedFaults: accepted } = run;
+        const record = await ports.faultRecord.read();
+        const observe = async (): Promise<Map<string, string>> => {
+            const found = new Map<string, string>();
+            for (const [runId, disrupted] of Object.entries(record)) {
+                if (accepted.includes(runId)) continue;
+                const { texts } = await remainingFaults(disrupted, inventory, ports);
+                if (texts.length > 0) found.set(runId, `not recovered since run ${runId}: ${shortList(texts)}`);
+            }
+            return found;
+        };
+        const open = await untilOrLast({
+            deadline: run.remaining(SETTLING),
+            interval: Duration.seconds(5),
+            clock: ports.clock,
+            observe,
+            satisfied: ({ size }) => size === 0,
+            describe: (found) => [...found.values()].join("; "),
+            report: run.report,
+        });
+        const runs = Object.keys(record).filter((runId) => open.has(runId) || accepted.includes(runId));
+        const how = run.isUnattended
+            ? "run `quorate reboot` or `quorate upgrade` on a node by hand,"
+            : "continue anyway";
+        const next = `the same could happen on the next host; fix this (\`quorate doctor\` shows the cause), or ${how} with \`--accept-faults ${runs.join(",")}\``;
+        return [...open.values()].map((found) => against(found, next));
+    },
+};
+
+/**
+ * The runs whose fault records the new run deletes if the preflight passes. Call it before the preflight, so that it names no run
+ * that the check has not seen. The check reports a failed query.
+ */
+export async function runsToSettle(run: PlannedRun): Promise<string[]> {
+    return applies(run) ? run.ports.faultRecord.read().then(Object.keys, () => []) : [];
+}
+
+/** To a run that drains or upgrades a node, and to an unattended run that changes any host. */
+function applies({ plan, drains, isUnattended }: PlannedRun): boolean {
+    return isUnattended ? plannedHosts(plan).length > 0 : drains && plannedNodes(plan).length > 0;
+}

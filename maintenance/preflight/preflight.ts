@@ -1,0 +1,59 @@
+import { ConfigError } from "../../model/configError";
+import { StoredFormatError } from "../../model/storedFormat";
+import { errorLine } from "../base/errorLine";
+import { RefusedError } from "../base/refusedError";
+import { against, type Finding, findingLines } from "../checks/check";
+import { bootReadiness } from "./bootReadiness";
+import type { PlannedRun, PreflightCheck } from "./check";
+import { clusterHealth } from "./clusterHealth";
+import { downtime } from "./downtime";
+import { drainedHosts } from "./drainedHosts";
+import { earlierFaults } from "./earlierFaults";
+import { gates } from "./gates";
+
+/** Every safeguard, in the order in which findings are printed. */
+export const PREFLIGHT: readonly PreflightCheck[] = [
+    clusterHealth,
+    bootReadiness,
+    drainedHosts,
+    downtime,
+    earlierFaults,
+    gates,
+];
+
+/**
+ * Evaluates the checks concurrently, and returns their findings after those of the planner. An unreachable host is reported once.
+ * @throws ConfigError, StoredFormatError
+ */
+export async function preflight(run: PlannedRun, checks = PREFLIGHT): Promise<Finding[]> {
+    const found = await Promise.all(run.plan.steps.length === 0 ? [] : checks.map((check) => evaluate(check, run)));
+    const all = [...run.findings, ...found.flat()];
+    const firstProblem = (host: string) =>
+        all.find(({ subject, severity }) => subject === host && severity === "problem");
+    return all.filter((finding) => {
+        const cause = Object.hasOwn(run.facts.unreachable, finding.subject) && firstProblem(finding.subject);
+        return !cause || cause === finding;
+    });
+}
+
+async function evaluate(check: PreflightCheck, run: PlannedRun): Promise<readonly Finding[]> {
+    try {
+        return await check.evaluate(run);
+    } catch (error) {
+        if (error instanceof ConfigError || error instanceof StoredFormatError) throw error;
+        return [against(`${check.name} could not be checked (${errorLine(error)})`, "see `quorate status`")];
+    }
+}
+
+/**
+ * Returns the warnings among these findings, if there is no problem.
+ * @param advice appended to the last line of the refusal
+ * @throws RefusedError with every finding
+ */
+export function refuseProblems(noun: string, findings: readonly Finding[], advice = ""): string[] {
+    const problems = findingLines(findings.filter(({ severity }) => severity === "problem"));
+    const warnings = findingLines(findings).filter((line) => !problems.includes(line));
+    if (problems.length === 0) return warnings;
+    const lines = [...problems, ...warnings.map((line) => `warning: ${line}`)];
+    throw new RefusedError(noun, lines, `nothing was changed; fix this and run again${advice}`, "list");
+}

@@ -1,0 +1,25 @@
+import { planCerts } from "../../maintenance/actions/certs/planCerts";
+import { planReboot } from "../../maintenance/actions/reboot/planReboot";
+import { findingLines } from "../../maintenance/checks/check";
+import type { Planned } from "../../maintenance/preflight/check";
+import { disruptionFindings } from "../../maintenance/preflight/clusterHealth";
+
+/** A planner's result and further findings, as the operator gets them: a refusal, or a plan with its warnings. */
+export function checked<P extends Planned>({ findings, ...planned }: P, more: Planned["findings"] = []) {
+    const all = [...findings, ...more];
+    const objections = findingLines(all.filter(({ severity }) => severity === "problem"));
+    return objections.length > 0
+        ? ({ kind: "refused", objections } as const)
+        : ({ kind: "plan", ...planned, warnings: findingLines(all) } as const);
+}
+
+/** Plans a reboot, and evaluates the pure checks of the preflight. */
+export function checkedReboot(...[facts, options]: Parameters<typeof planReboot>) {
+    const planned = planReboot(facts, options);
+    return checked(planned, disruptionFindings(planned.plan, facts, options));
+}
+
+/** The same for a certificate renewal, whose planner evaluates those checks. */
+export function checkedRenewal(...args: Parameters<typeof planCerts>) {
+    return checked(planCerts(...args));
+}

@@ -1,0 +1,75 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { drainJob } from "../../../../maintenance/actions/drain/drain";
+import { undrainJob } from "../../../../maintenance/actions/drain/undrain";
+import { exitCodeOf, messageOf } from "../../../../maintenance/base/exitCodes";
+import { continueRun } from "../../../../maintenance/cli/commands/runResume";
+import { program } from "../../../../maintenance/cli/main";
+import { rebootCluster, renewCerts, sessionOf, upgradeCluster } from "../../../../maintenance/cli/session";
+import { run } from "../../../../maintenance/engine/run";
+import { fakeIo } from "../../../fakes/fakeIo";
+import { OLD_RELEASE } from "../../../fakes/sampleReleases";
+import { simCluster } from "../cli/simExecution";
+import { random } from "../engine/simulation/random";
+import { shapedWorld } from "../engine/simulation/shapedWorld";
+import { simPorts } from "../engine/simulation/simPorts";
+import { stage } from "../engine/simulation/simReleases";
+
+const COMMANDS = {
+    reboot: rebootCluster,
+    upgrade: upgradeCluster,
+    certs: renewCerts,
+    drain: (cluster, options, io, host) => run(drainJob(cluster, host, options, io), sessionOf(options, io)),
+    undrain: (cluster, options, io, host) => run(undrainJob(cluster, host, options, io), sessionOf(options, io)),
+    resume: (cluster, options, io) => continueRun(cluster, "resume", options, io),
+    abort: (cluster, options, io) => continueRun(cluster, "abort", options, io),
+};
+
+/** An operator's machine and a simulated cluster that has one alert gate, and whose hosts all require a reboot. */
+export class Operator {
+    readonly world;
+    private readonly faults = [];
+    private readonly home = mkdtempSync(join(tmpdir(), "quorate-operator-"));
+
+    /** @param shape as for {@link shapedWorld} */
+    constructor(shape = "lb1 lb2 cp1* cp2* cp3* w1+ w2+ w3+", inventory = {}) {
+        const world = shapedWorld(shape);
+        const healthChecks = [{ name: "alerts", alertmanager: { url: "http://127.0.0.1:9093" } }];
+        this.world = { ...world, inventory: { ...world.inventory, release: OLD_RELEASE, healthChecks, ...inventory } };
+        stage(this.world, OLD_RELEASE, OLD_RELEASE);
+    }
+
+    /** Changes the ports of every later command, until the returned function is called. */
+    inject(fault: (ports) => unknown): () => void {
+        this.faults.push(fault);
+        return () => void this.faults.splice(this.faults.indexOf(fault), 1);
+    }
+
+    /** `error` is the message that the command exits with, and `text` all that it has printed. */
+    async quorate(line: string) {
+        const [verb, ...words] = line.split(" ");
+        const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: this.home } });
+        const top = program(io).commands.find((each) => each.name() === verb)!;
+        const command = top.commands.find((each) => each.name() === words[0]) ?? top;
+        const [host] = command.parseOptions([...words, "--no-probe"]).operands;
+        const ports = () => {
+            const opened = simPorts(this.world, random(1), () => undefined);
+            this.faults.forEach((fault) => fault(opened));
+            return opened;
+        };
+        const cluster = { ...simCluster(this.world, ports()), ports };
+        const start = this.world.now;
+        let error = "";
+        const code = await COMMANDS[verb](cluster, command.opts(), io, host).catch((thrown: unknown) => {
+            error = messageOf(thrown);
+            return exitCodeOf(thrown);
+        });
+        const seconds = (this.world.now - start) / 1000;
+        return { code, error, seconds, text: printed().out + printed().err + error };
+    }
+
+    close(): void {
+        rmSync(this.home, { recursive: true });
+    }
+}
