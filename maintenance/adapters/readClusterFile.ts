@@ -1,6 +1,7 @@
 import { parseDocument } from "yaml";
-import { CLUSTER_FILE_KIND, type ClusterFile, clusterFileInventory, parseClusterFile } from "../../model/clusterFile";
+import { CLUSTER_FILE_KIND, clusterFileInventory, parseClusterFile } from "../../model/clusterFile";
 import { ConfigError } from "../../model/configError";
+import type { ClusterInventory } from "../../model/inventory";
 import { droppedTagProblems } from "../../model/yamlTags";
 import { readTextFile } from "../base/textFile";
 import type { StackOutputs } from "./pulumi/stackOutputs";
@@ -16,17 +17,22 @@ const OTHER_FILES: Readonly<Record<string, string>> = {
 
 /** The cluster of `--cluster FILE`. @throws ConfigError with every problem at once */
 export function readClusterFile(path: string): StackOutputs {
-    const subject = `--cluster ${path}`;
     const text = readTextFile(path, { source: "--cluster", maxMiB: 4, remedy: CREATE, lenient: true });
+    return readClusterText(text, `--cluster ${path}`);
+}
+
+/** The same for a file's text. Discovery reads its own output with this, so it writes nothing that commands refuse. */
+export function readClusterText(text: string, subject: string): StackOutputs {
     const file = parseClusterFile(parseClusterYaml(text, subject), subject);
-    requireBalancers(file, subject);
-    return { inventory: clusterFileInventory(file, subject), kubeconfig: undefined, context: file.context };
+    const inventory = clusterFileInventory(file, subject);
+    requireBalancers(inventory, subject);
+    return { inventory, kubeconfig: undefined, context: file.context };
 }
 
 /** A run would reboot a load balancer that the file does not describe without moving its VIP. */
-function requireBalancers({ hosts, balancers }: ClusterFile, subject: string): void {
-    if (balancers.balancerHook !== undefined) return;
-    const described = balancers.haproxy.flatMap((haproxy) => haproxy.hosts);
+function requireBalancers({ hosts, loadBalancers, balancerHook }: ClusterInventory, subject: string): void {
+    if (balancerHook !== undefined) return;
+    const described = loadBalancers.map(({ host }) => host);
     const problems = hosts
         .filter(({ name, role }) => role === "load-balancer" && !described.includes(name))
         .map(({ name }) => ({

@@ -15,6 +15,7 @@ import { openEtcd } from "../adapters/etcd/etcdctl";
 import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { keyHashes } from "../adapters/host/keyHashes";
 import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
+import { readClusterText } from "../adapters/readClusterFile";
 import type { Remote } from "../adapters/ssh/remote";
 import { errorLine } from "../base/errorLine";
 import { RefusedError } from "../base/refusedError";
@@ -93,10 +94,8 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
         failure === undefined ? [] : [[entry.name, failure] as const],
     );
     const unreached = failures.map(([name]) => name);
-    const inventoryOf = (file: ClusterFileInput) =>
-        inService(clusterFileInventory(parseClusterFile(file, SUBJECT), SUBJECT), unreached);
     // Validated before any discovered value reaches a host.
-    const first = inventoryOf(draft);
+    const first = inService(clusterFileInventory(parseClusterFile(draft, SUBJECT), SUBJECT), unreached);
     const [etcd, balancers] = await Promise.all([
         readMembers(login.remote, first),
         discoverBalancers(
@@ -135,7 +134,8 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
         ),
         ...found.flatMap(encryptionWarning),
     ];
-    return { text: clusterFileText(file, comments), inventory: inventoryOf(file), warnings };
+    const text = clusterFileText(file, comments);
+    return { text, inventory: inService(readClusterText(text, SUBJECT).inventory, unreached), warnings };
 }
 
 /** A host's entry in the file. */

@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { type ClusterFileInput, clusterFileSchema, parseClusterFile } from "../../model/clusterFile";
 import { parseConfig } from "../../model/parseConfig";
 import { refuseNewerFormat } from "../../model/storedFormat";
-import { parseClusterYaml } from "../adapters/readClusterFile";
+import { parseClusterYaml, readClusterText } from "../adapters/readClusterFile";
 import { editYaml, entryKey, isMapping } from "../base/editYaml";
 import { RefusedError } from "../base/refusedError";
 import { refuseUnwritable, replaceFile } from "../base/replaceFile";
@@ -16,7 +16,10 @@ import { withDestinations } from "./sshNames";
 export interface SavedFile {
     /** What it holds; nothing if it is missing or empty. */
     readonly previous: Partial<ClusterFileInput>;
-    /** Writes it atomically, and returns what to report. @throws RefusedError if it was edited since it was opened */
+    /**
+     * Writes it atomically, and returns what to report.
+     * @throws RefusedError if it was edited since it was opened; ConfigError if commands would refuse the result
+     */
     save(discovered: string): string;
 }
 
@@ -42,6 +45,7 @@ export function openSavedFile(path: string): SavedFile {
             if (!read().equals(bytes))
                 throw new RefusedError("discover", [`${path} was edited during discovery`], "run the command again");
             if (isNew) {
+                readClusterText(discovered, subject);
                 replaceFile(path, discovered);
                 return `wrote ${path}`;
             }
@@ -49,6 +53,7 @@ export function openSavedFile(path: string): SavedFile {
             const wanted = withWrittenDefaults(file, previous, parseClusterFile(file, subject));
             const edit = editYaml(decodeText(original, path, KIND), wanted as object);
             if (edit.changes.length === 0) return `${path} is up to date`;
+            readClusterText(edit.text, subject);
             const encoded = encodeLike(original, edit.text);
             replaceFile(`${path}.bak`, bytes, statSync(path).mode);
             replaceFile(path, isLegacy ? Buffer.from(encoded.toString(), "latin1") : encoded);

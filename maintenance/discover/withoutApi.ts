@@ -1,8 +1,8 @@
 import { X509Certificate } from "node:crypto";
 import { isIPv4 } from "node:net";
-import { CLUSTER_FILE_KIND, clusterFileInventory, parseClusterFile } from "../../model/clusterFile";
-import type { ClusterFileInput } from "../../model/clusterFile";
+import { CLUSTER_FILE_KIND, type ClusterFileInput } from "../../model/clusterFile";
 import { STORED_FORMATS } from "../../model/storedFormat";
+import { readClusterText } from "../adapters/readClusterFile";
 import { RefusedError } from "../base/refusedError";
 import { clusterFileText, withoutDefaults } from "./clusterFileText";
 import { ownClusterError } from "./clusterObjects";
@@ -53,9 +53,8 @@ export async function discoverWithoutApi(
         ssh: withoutDefaults(login.ssh, {}),
         hosts: hosts.map((host) => entryOf(host, previous)),
     };
-    const file = withFileSettings(found, previous);
-    const inventory = clusterFileInventory(parseClusterFile(file, SUBJECT), SUBJECT);
-    return { text: clusterFileText(file, new Map()), inventory, warnings: omittedPeers(hosts) };
+    const text = clusterFileText(withFileSettings(found, previous), new Map());
+    return { text, inventory: readClusterText(text, SUBJECT).inventory, warnings: omittedPeers(hosts) };
 }
 
 async function findControlPlane(login: Login, destination: string): Promise<FoundHost> {

@@ -14,6 +14,8 @@ export interface Machine {
     prints: Record<string, string>;
     /** The SSH destinations that lead to it. */
     reachedAt: string[];
+    /** What other scripts print, by their name. */
+    scripts?: Record<string, string>;
     /** Overrides parts of its Node. */
     nodeInfo?: object;
     annotations?: object;
@@ -36,6 +38,28 @@ export const KUBEADM_ETCD = {
 export function machine(name: string, last: number, role: Machine["role"], prints = {}): Machine {
     return { name: `${name}.example.org`, address: `192.0.2.${last}`, role, prints, reachedAt: [`192.0.2.${last}`] };
 }
+
+const KEEPALIVED = `supervisor\tunit keepalived
+nft\tyes
+line\tvrrp_instance api { nopreempt
+line\tvirtual_ipaddress { 192.0.2.10 } }`;
+const HAPROXY = `pid\t7
+supervisor\tunit haproxy
+listens\t5 *:6443
+line\tlisten api
+line\tbind :6443
+${[1, 2, 3].map((index) => `line\tserver cp${index} 192.0.2.2${index}:6443`).join("\n")}`;
+
+/** The `scripts` of a machine that serves the endpoint of {@link ExistingCluster}. */
+export const BALANCER_SCRIPTS = {
+    "keepalived with nginx": {
+        "show-keepalived": KEEPALIVED,
+        "show-listener": "program\tnginx\nsupervisor\tunit nginx",
+    },
+    "keepalived with ipvs": { "show-keepalived": `${KEEPALIVED}\nline\tvirtual_server 192.0.2.10 6443 { lb_kind DR }` },
+    "keepalived with envoy": { "show-keepalived": KEEPALIVED, "show-listener": "program\tenvoy\nsupervisor\tother" },
+    HAProxy: { "show-keepalived": KEEPALIVED, "show-haproxy": HAPROXY },
+};
 
 /** Three control planes with stacked etcd and a worker, as kubeadm creates them: the API's responses, and the hosts behind SSH. */
 export class ExistingCluster implements Remote {
@@ -108,6 +132,8 @@ export class ExistingCluster implements Remote {
             return Object.entries(this.names)
                 .map((pair) => `${pair.join("\t")}\n`)
                 .join("");
+        const printed = on.scripts?.[/^# quorate: (\S+)/.exec(command)?.[1] ?? ""];
+        if (printed !== undefined) return printed;
         const members = this.machines.filter(({ prints }) => "etcd" in prints);
         if (command.includes(" endpoint status "))
             return JSON.stringify([{ Status: { header: { member_id: members.indexOf(on) + 1 }, version: "3.6.10" } }]);

@@ -11,7 +11,6 @@ import { promisify } from "node:util";
 import { until } from "../../../lab/wait";
 import { runningHaproxy } from "../../../maintenance/endpoints/haproxy/haproxySetup";
 import { execOk, type Remote } from "../../../maintenance/adapters/ssh/remote";
-import { discoverBalancers } from "../../../maintenance/discover/balancers";
 import { availabilityGaps } from "../../../maintenance/endpoints/gaps/availabilityGaps";
 import { systemClock } from "../../../maintenance/base/clock";
 import { restoreIngress } from "../../../maintenance/phases/traffic/restoreIngress";
@@ -21,6 +20,7 @@ import { balancerInventory } from "../../../model/clusterFileBalancers";
 import { hostLayoutSchema } from "../../../model/hostLayout";
 import type { ClusterInventory, InventoryHandWritten } from "../../../model/inventory";
 import { closeConnectionsScript } from "../../../steps/handWritten/handWrittenScripts";
+import { discoverReadableBalancers } from "../../fakes/discoveredFile";
 import { edited, printedGaps } from "../../fakes/printedGaps";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { type BalancerPrograms, balancerPrograms } from "../steps/balancerPrograms";
@@ -131,7 +131,7 @@ describe("a hand-written HAProxy", function () {
     async function start(): Promise<void> {
         master = spawn(file("haproxy"), ["-W", "-db", "-f", file("haproxy.cfg")], { stdio: "ignore" });
         const discover = () =>
-            discoverBalancers(remote, HOSTS, HOSTS.slice(1, 3), { address: VIP, port: ENDPOINT_PORT });
+            discoverReadableBalancers(remote, HOSTS, HOSTS.slice(1, 3), { address: VIP, port: ENDPOINT_PORT });
         const found = await eventually("HAProxy to listen", discover, ({ haproxy }) => haproxy.length > 0);
         // No systemd runs them here.
         const haproxy = found.haproxy.map((each) => ({ ...each, keepalived: { advertIntervalMs: 1000 } }));

@@ -4,9 +4,9 @@ import { Progress } from "../../../lab/progress";
 import { until } from "../../../lab/wait";
 import type { Remote } from "../../../maintenance/adapters/ssh/remote";
 import { systemClock } from "../../../maintenance/base/clock";
-import { discoverKeepalived } from "../../../maintenance/endpoints/keepalived/withoutHaproxy";
 import { shellQuote } from "../../../steps/shellQuote";
 import { DetachedHost } from "../../fakes/detachedHost";
+import { discoverReadableBalancers } from "../../fakes/discoveredFile";
 import { keepalivedInventory, openVirtualAddress } from "../../fakes/endpoint";
 import { servicePrograms } from "../steps/servicePrograms";
 import { skipWithoutRoot } from "../steps/startedForEachTest";
@@ -84,7 +84,8 @@ describe("real keepalived without HAProxy", function () {
     ] as const) {
         it(`is discovered with ${proxy ?? "the API server"} behind the VIP, which moves without a failed request`, async () => {
             const { inventory, vip, owner } = await open(port, proxy);
-            assert.deepEqual(await discoverKeepalived(hosts, inventory.hosts, inventory.endpoint), [
+            const { keepalived } = await discoverReadableBalancers(hosts, inventory.hosts, [], inventory.endpoint);
+            assert.deepEqual(keepalived, [
                 { hosts: Object.keys(ADDRESSES), advertIntervalMs: 1000, ...(proxy && { proxy }) },
             ]);
             await assertMoves(vip, owner, port, [RECONNECTING, ...KEEP_ALIVE]);

@@ -5,7 +5,6 @@ import { cpSync } from "node:fs";
 import { until } from "../../../lab/wait";
 import { execOk } from "../../../maintenance/adapters/ssh/remote";
 import { systemClock } from "../../../maintenance/base/clock";
-import { discoverBalancers } from "../../../maintenance/discover/balancers";
 import { findBalancerHosts } from "../../../maintenance/discover/findHosts";
 import { endpointPorts } from "../../../maintenance/endpoints/endpoint";
 import { haproxyServers } from "../../../maintenance/endpoints/haproxy/runtimeSocket";
@@ -13,6 +12,7 @@ import { readKeepalived } from "../../../maintenance/endpoints/keepalived/keepal
 import { balancerInventory } from "../../../model/clusterFileBalancers";
 import { Duration } from "../../../model/duration";
 import { parseInventory } from "../../../model/inventory";
+import { discoverReadableBalancers } from "../../fakes/discoveredFile";
 import { edited } from "../../fakes/printedGaps";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { testAuthority } from "../../fakes/testCertificates";
@@ -151,7 +151,7 @@ describe("real HAProxy and keepalived, as others configure them", function () {
     }
     const reload = () =>
         on("PORT=8443 WEB=80 DIR=/run haproxy -D -f /etc/haproxy.cfg -p /run/pid -st $(cat /run/pid 2>/dev/null)");
-    const discovered = () => discoverBalancers(remote, HOSTS, HOSTS.slice(1, 3), ENDPOINT);
+    const discovered = () => discoverReadableBalancers(remote, HOSTS, HOSTS.slice(1, 3), ENDPOINT);
 
     async function balancers() {
         const { loadBalancers, endpoint } = balancerInventory(await discovered(), HOSTS);

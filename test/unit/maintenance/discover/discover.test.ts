@@ -6,10 +6,11 @@ import { matchedRemote, REFUSES, requireMatch } from "../../../../maintenance/cl
 import { compareWithCluster } from "../../../../maintenance/discover/differences";
 import { discover } from "../../../../maintenance/discover/discover";
 import { identifyingRemote } from "../../../../maintenance/discover/identifyingRemote";
-import { clusterFileInventory, parseClusterFile } from "../../../../model/clusterFile";
+import { describeEndpoint } from "../../../../maintenance/endpoints/design";
 import { Duration } from "../../../../model/duration";
 import { type Answers, startApiServer, type TestApiServer } from "../../../fakes/apiServer";
-import { ExistingCluster, KUBEADM_API, KUBEADM_ETCD, machine } from "../../../fakes/existingCluster";
+import { readAsCommands } from "../../../fakes/discoveredFile";
+import { BALANCER_SCRIPTS, ExistingCluster, KUBEADM_API, KUBEADM_ETCD, machine } from "../../../fakes/existingCluster";
 import { fakeIo } from "../../../fakes/fakeIo";
 import { shownKubeVip } from "../../../fakes/kubeVip";
 import { testAuthority, type TestAuthority } from "../../../fakes/testCertificates";
@@ -46,9 +47,16 @@ describe("a cluster of another installer", () => {
 
     async function discovered({ destinations = {}, balancers = [] as string[], other = {} } = {}) {
         const login = { remote: cluster, ssh: {}, destinations, timeout };
-        const found = await discover({ ...open(other), login, balancers, context: "kubernetes-admin@kubernetes" });
-        const file = parse(found.text);
-        return { ...found, file, saved: clusterFileInventory(parseClusterFile(file, "test"), "test") };
+        const { api, access } = open(other);
+        const found = await discover({ api, access, login, balancers, context: "kubernetes-admin@kubernetes" });
+        const saved = readAsCommands(found.text);
+        const { differences, apiFailure } = await compareWithCluster(saved, {
+            remote: cluster,
+            api: () => api,
+            timeout,
+        });
+        assert.deepEqual([differences, apiFailure], [[], undefined]);
+        return { ...found, file: parse(found.text), saved };
     }
 
     describe("when it is discovered", () => {
@@ -88,6 +96,19 @@ describe("a cluster of another installer", () => {
             assert.deepEqual(file.balancers, { kubeVip: { controlPlane: true, services: false } });
             assert.equal(saved.endpoint.kind, "kube-vip");
         });
+
+        for (const [design, scripts] of Object.entries(BALANCER_SCRIPTS))
+            for (const names of [["lb1", "lb2"], ["lb1"], ["cp1", "lb1"], ["cp1", "cp2", "cp3"], ["w1", "lb1"]])
+                it(`records ${design} on ${names.join(", ")}`, async () => {
+                    cluster.machines.push(machine("lb1", 11, "load-balancer"), machine("lb2", 12, "load-balancer"));
+                    const machines = names.map((name) => Object.assign(cluster.machine(name), { scripts }));
+                    const { saved } = await discovered({ balancers: machines.map(({ address }) => address) });
+                    assert.ok(describeEndpoint(saved).startsWith(`${design} on ${names.length} host`));
+                    assert.deepEqual(
+                        saved.loadBalancers.map(({ host }) => host),
+                        machines.map(({ name }) => name),
+                    );
+                });
 
         it("gives every host a layout, and each control plane a member", async () => {
             const { saved } = await discovered();

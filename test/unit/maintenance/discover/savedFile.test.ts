@@ -11,10 +11,10 @@ import { run } from "../../../../maintenance/cli/main";
 import { discover } from "../../../../maintenance/discover/discover";
 import { openSavedFile } from "../../../../maintenance/discover/savedFile";
 import { discoverWithoutApi } from "../../../../maintenance/discover/withoutApi";
-import { clusterFileInventory, parseClusterFile } from "../../../../model/clusterFile";
+import { describeEndpoint } from "../../../../maintenance/endpoints/design";
 import { Duration } from "../../../../model/duration";
 import { startApiServer } from "../../../fakes/apiServer";
-import { CLUSTER_FILE, CLUSTER_ID, ExistingCluster, machine } from "../../../fakes/existingCluster";
+import { BALANCER_SCRIPTS, CLUSTER_FILE, CLUSTER_ID, ExistingCluster, machine } from "../../../fakes/existingCluster";
 import { fakeIo } from "../../../fakes/fakeIo";
 import { testAuthority } from "../../../fakes/testCertificates";
 import { bashHost } from "../../steps/bashHost";
@@ -46,13 +46,15 @@ describe("quorate discover --save", function () {
     after(() => server.close());
     beforeEach(() => (cluster = new ExistingCluster(authority.pem)));
 
-    async function save(file = path()) {
+    async function save(file = path(), balancers = []) {
         Object.assign(answers, cluster.answers());
         const access = readKubeconfig({ subject: "test", text: kubeconfig(server.url) });
         const { previous, save } = openSavedFile(file);
         const login = { remote: cluster, ssh: {}, destinations: {}, timeout, known: previous.hosts };
         const api = openApiCaller(access, [server.url], timeout);
-        return save((await discover({ api, access, login, balancers: [], previous })).text);
+        const report = save((await discover({ api, access, login, balancers, previous })).text);
+        readClusterFile(file);
+        return report;
     }
 
     async function quorate(...args) {
@@ -64,7 +66,7 @@ describe("quorate discover --save", function () {
         for (const name of ["cp1", "cp2", "w1"]) cluster.machine(name).reachedAt = [`${name}.example.org`];
         await save();
         assert.doesNotMatch(text(), /address: \w+\.example/);
-        const { hosts } = clusterFileInventory(parseClusterFile(parse(text()), "test"), "test");
+        const { hosts } = readClusterFile(path()).inventory;
         assert.deepEqual(
             hosts.map(({ ssh }) => ssh.address),
             ["cp1.example.org", "cp2.example.org", "192.0.2.23", "w1.example.org"],
@@ -125,6 +127,30 @@ describe("quorate discover --save", function () {
         await save();
         change("hosts:\n", "$&  - { name: lb1, role: load-balancer, address: 192.0.2.11 }\n");
         await assert.rejects(save(), /SSH does not reach load balancer lb1/);
+    });
+
+    it("follows separate load balancers from one proxy to another, also behind a hook", async () => {
+        cluster.machines.push(machine("lb1", 11, "load-balancer"), machine("lb2", 12, "load-balancer"));
+        const replaceProxy = async (design, balancers = []) => {
+            for (const name of ["lb1", "lb2"]) cluster.machine(name).scripts = BALANCER_SCRIPTS[design];
+            await save(path(), balancers);
+            assert.equal(describeEndpoint(readClusterFile(path()).inventory), `${design} on 2 hosts`);
+        };
+        await replaceProxy("keepalived with nginx", ["192.0.2.11", "192.0.2.12"]);
+        await replaceProxy("HAProxy");
+        await replaceProxy("keepalived with ipvs");
+        change("balancers:\n", "$&  balancerHook: /usr/local/bin/drain\n");
+        await replaceProxy("keepalived with nginx");
+        assert.equal(readClusterFile(path()).inventory.balancerHook.program, "/usr/local/bin/drain");
+    });
+
+    it("writes no file that commands would refuse", () => {
+        const refused = `${CLUSTER_FILE}  - { name: lb1, role: load-balancer, address: 192.0.2.11 }\n`;
+        for (const before of ["", CLUSTER_FILE]) {
+            writeFileSync(path(), before);
+            assert.throws(() => openSavedFile(path()).save(refused), /lacks the load balancer lb1/);
+            assert.equal(text(), before);
+        }
     });
 
     it("fills an empty file through a link, and keeps its mode", async () => {

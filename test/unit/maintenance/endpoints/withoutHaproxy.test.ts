@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { discoverBalancers } from "../../../../maintenance/discover/balancers";
 import { describeEndpoint } from "../../../../maintenance/endpoints/design";
 import { gapsText } from "../../../../maintenance/report/gapsText";
 import { packageScript } from "../../../../steps/packages/packageScript";
+import { discoverReadableBalancers } from "../../../fakes/discoveredFile";
 import { DetachedHost } from "../../../fakes/detachedHost";
 import { inventoryBehind, keepalivedInventory, openBalancerControl, openVirtualAddress } from "../../../fakes/endpoint";
 import { fakeClock } from "../../../fakes/fakeClock";
@@ -44,7 +44,7 @@ function cluster(changes: Record<string, string> = {}) {
         exec: async ({ name }, command) => ({ code: 0, stdout: output(name, command), stderr: "" }),
         close() {},
     });
-    const discover = () => discoverBalancers(remote, UNLISTED.hosts, [], UNLISTED.endpoint);
+    const discover = () => discoverReadableBalancers(remote, UNLISTED.hosts, [], UNLISTED.endpoint);
     const gaps = (inventory) => openBalancerControl(remote, inventory).gaps();
     const gapIds = async (inventory) => (await gaps(inventory)).map(({ id }) => id);
     const vip = async () => openVirtualAddress(remote, inventoryBehind(await discover()), fakeClock());

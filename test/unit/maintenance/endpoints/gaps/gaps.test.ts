@@ -4,12 +4,12 @@ import { parse } from "yaml";
 import { checkedReboot } from "../../../../fakes/checkedPlans";
 import { parseDescribed } from "../../../../../maintenance/adapters/host/described";
 import { parseKeepalived } from "../../../../../maintenance/endpoints/keepalived/keepalivedSetup";
-import { discoverBalancers } from "../../../../../maintenance/discover/balancers";
 import { availabilityGaps } from "../../../../../maintenance/endpoints/gaps/availabilityGaps";
 import { gapsText } from "../../../../../maintenance/report/gapsText";
 import { balancerInventory, balancersSchema } from "../../../../../model/clusterFileBalancers";
 import { parseInventory } from "../../../../../model/inventory";
 import { SHOW_KEEPALIVED } from "../../../../../steps/handWritten/handWrittenScripts";
+import { discoverReadableBalancers } from "../../../../fakes/discoveredFile";
 import { edited, printedGaps } from "../../../../fakes/printedGaps";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { bashHost } from "../../../steps/bashHost";
@@ -93,7 +93,7 @@ function cluster(more: Record<string, string> = {}, readyz: Record<string, strin
             return Promise.resolve({ code: 0, stdout, stderr: "" });
         },
     };
-    const discover = () => discoverBalancers(remote, SAMPLE.hosts, CONTROL_PLANES, SAMPLE.endpoint);
+    const discover = () => discoverReadableBalancers(remote, SAMPLE.hosts, CONTROL_PLANES, SAMPLE.endpoint);
     const gaps = async (balancers?: unknown) =>
         availabilityGaps(remote, inventoryWith(balancers ?? (await discover())));
     return { files, discover, gaps, remote };
