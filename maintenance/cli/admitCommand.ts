@@ -3,7 +3,7 @@ import { clusterFileNote } from "../../model/installers";
 import { RefusedError } from "../base/refusedError";
 import { incompleteFileError } from "../cluster/fileDifference";
 
-/** Reads `--cluster` into the option `clusterFile`. @throws ConfigError; RefusedError for an unsupported command */
+/** Reads `--cluster` into the options `clusterFile` and `commandName`. @throws ConfigError; RefusedError for an unsupported command */
 export function admitCommand(command: Command): void {
     const { cluster, packages, kubernetes } = command.opts<{
         cluster?: string;
@@ -17,6 +17,7 @@ export function admitCommand(command: Command): void {
     command.setOptionValue("clusterFile", clusterFile);
     const { inventory } = clusterFile;
     const name = `${nameOf(command)}${kubernetes ? " --kubernetes" : packages ? " --packages" : ""}`;
+    command.setOptionValue("commandName", name);
     if (inventory.foundingId === undefined && !/^(certs|resume|abort|unlock)\b/.test(name))
         throw incompleteFileError(name);
     const { name: creator, limitOf } = distributions.distributionOf(inventory);

@@ -51,12 +51,13 @@ export async function matchedRemote(
     const { inventory } = outputs;
     if (distributionOf(inventory).pinsHosts) return remote;
     const comparison = await compareClusterFile(outputs, remote, options, io);
-    requireMatch(comparison, refuses, io);
+    requireMatch(options.commandName ?? "the command", comparison, refuses, io);
     return identifyingRemote(remote, { inventory, comparison, timeout: options.timeout, refuses });
 }
 
 /** Reports a comparison. @throws RefusedError with the differences that `refuses` selects */
 export function requireMatch(
+    command: string,
     { differences, apiFailure }: Comparison,
     refuses: (difference: FileDifference) => boolean,
     { stderr }: Io,
@@ -64,7 +65,7 @@ export function requireMatch(
     const inWords = ({ subject, found }: FileDifference) => `${subject}: ${found}`;
     if (differences.some(refuses))
         throw new RefusedError(
-            "the command",
+            command,
             ["the cluster file does not match the cluster", ...differences.map(inWords)],
             UPDATE_FILE,
         );

@@ -8,15 +8,20 @@ import { clusterFileText } from "../../maintenance/discover/clusterFileText";
 import type { ClusterInventory } from "../../model/inventory";
 import { CLUSTER_FILE } from "./existingCluster";
 
-/** The inventory that every command gets from `--cluster` for a file with this text. */
-export function readAsCommands(text: string): ClusterInventory {
+/** Calls `read` with the path of a temporary file that has this text. */
+export function withClusterFile<T>(text: string, read: (path: string) => T): T {
     const directory = mkdtempSync(join(tmpdir(), "quorate-discovered-"));
     try {
         writeFileSync(join(directory, "cluster.yaml"), text);
-        return readClusterFile(join(directory, "cluster.yaml")).inventory;
+        return read(join(directory, "cluster.yaml"));
     } finally {
         rmSync(directory, { recursive: true });
     }
+}
+
+/** The inventory that every command gets from `--cluster` for a file with this text. */
+export function readAsCommands(text: string): ClusterInventory {
+    return withClusterFile(text, readClusterFile).inventory;
 }
 
 /** `discoverBalancers`, which fails unless commands accept a cluster file with its result. */

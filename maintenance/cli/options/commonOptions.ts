@@ -9,6 +9,8 @@ export interface ClusterOptions {
     readonly cluster?: string;
     /** The content of `--cluster`, which `admitCommand` reads before the command runs. */
     readonly clusterFile?: StackOutputs;
+    /** For refusals, as in `snapshot create`; set together with `clusterFile`. */
+    readonly commandName?: string;
     readonly outputs?: string;
     readonly stack?: string;
     readonly cwd: string;

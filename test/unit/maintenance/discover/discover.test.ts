@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { openApiCaller } from "../../../../maintenance/adapters/kubernetes/apiCaller";
 import { readKubeconfig } from "../../../../maintenance/adapters/kubernetes/kubeconfig";
+import { admitCommand } from "../../../../maintenance/cli/admitCommand";
+import { program } from "../../../../maintenance/cli/main";
 import { matchedRemote, REFUSES, requireMatch } from "../../../../maintenance/cli/matchClusterFile";
 import { compareWithCluster } from "../../../../maintenance/discover/differences";
 import { discover } from "../../../../maintenance/discover/discover";
@@ -9,7 +11,7 @@ import { identifyingRemote } from "../../../../maintenance/discover/identifyingR
 import { describeEndpoint } from "../../../../maintenance/endpoints/design";
 import { Duration } from "../../../../model/duration";
 import { type Answers, startApiServer, type TestApiServer } from "../../../fakes/apiServer";
-import { readAsCommands } from "../../../fakes/discoveredFile";
+import { readAsCommands, withClusterFile } from "../../../fakes/discoveredFile";
 import { BALANCER_SCRIPTS, ExistingCluster, KUBEADM_API, KUBEADM_ETCD, machine } from "../../../fakes/existingCluster";
 import { fakeIo } from "../../../fakes/fakeIo";
 import { shownKubeVip } from "../../../fakes/kubeVip";
@@ -305,10 +307,10 @@ describe("a cluster of another installer", () => {
             const comparison = await compared(() => cluster.machines.splice(3, 1, machine("w2", 32, "worker")));
             const { io, printed } = fakeIo();
             assert.throws(
-                () => requireMatch(comparison, REFUSES.all, io),
+                () => requireMatch("reboot", comparison, REFUSES.all, io),
                 /w2\.example\.org: this worker node is not in the file; w1\.example\.org: .* no such node; .*quorate discover/,
             );
-            for (const refuses of [REFUSES.data, REFUSES.none]) requireMatch(comparison, refuses, io);
+            for (const refuses of [REFUSES.data, REFUSES.none]) requireMatch("reboot", comparison, refuses, io);
             assert.equal(printed().err.match(/warning: w2/g)?.length, 2);
         });
 
@@ -336,6 +338,24 @@ describe("a cluster of another installer", () => {
                 cluster.machine(name).prints = prints;
                 await remote.exec(host, "change");
                 assert.equal(changes, 1);
+            });
+
+        for (const name of ["reboot", "snapshot create"])
+            it(`names the command that it refuses: ${name}`, async () => {
+                const { text } = await discovered();
+                cluster.machine("cp1").prints["etcd.data-dir"] = "/data";
+                const { io } = fakeIo();
+                const command = name
+                    .split(" ")
+                    .reduce((parent, word) => parent.commands.find((each) => each.name() === word), program(io));
+                withClusterFile(text, (path) => {
+                    command.parseOptions(["--cluster", path, "--kubeconfig", "/dev/null"]);
+                    admitCommand(command);
+                });
+                const options = command.opts();
+                await assert.rejects(matchedRemote(options.clusterFile, cluster, options, io, REFUSES.data), {
+                    message: new RegExp(`^${name} refused: the cluster file does not match`),
+                });
             });
 
         it("identifies a worker behind NAT by its boot ID", async () => {
@@ -368,7 +388,10 @@ describe("a cluster of another installer", () => {
             const other = testAuthority().pem;
             assert.deepEqual((await withCa(other + authority.pem)).differences, []);
             const comparison = await withCa(other);
-            assert.throws(() => requireMatch(comparison, REFUSES.data, fakeIo().io), /cp1\S+ .*another cluster/);
+            assert.throws(
+                () => requireMatch("reboot", comparison, REFUSES.data, fakeIo().io),
+                /cp1\S+ .*another cluster/,
+            );
         });
 
         it("refuses a snapshot for a new encryption file, even while the API is down", async () => {
@@ -376,7 +399,7 @@ describe("a cluster of another installer", () => {
             const comparison = await compared(encrypt, { "/api/v1/nodes": { status: 503, body: "down" } });
             assert.match(comparison.apiFailure ?? "", /503/);
             assert.throws(
-                () => requireMatch(comparison, REFUSES.data, fakeIo().io),
+                () => requireMatch("reboot", comparison, REFUSES.data, fakeIo().io),
                 /cp1\.example\.org: layout\.encryptionFile is \/etc\/enc\.yaml, but not set in the file/,
             );
         });
