@@ -1,0 +1,150 @@
+import assert from "node:assert/strict";
+import { podRisks, restartsAfterOneTimeout } from "../../../../../maintenance/adapters/kubernetes/podRisks";
+
+const SAFE_TO_EVICT = "cluster-autoscaler.kubernetes.io/safe-to-evict";
+const RUNNING = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] };
+const liveness = (failureThreshold?: number) => ({ name: "app", livenessProbe: { failureThreshold } });
+const sidecar = (container: object) => ({ ...container, name: "sidecar", restartPolicy: "Always" });
+
+function pod(name: string, spec = {}, metadata = {}, status: object = RUNNING) {
+    const ownerReferences = [{ apiVersion: "apps/v1", kind: "StatefulSet", name: "db", uid: "db", controller: true }];
+    return {
+        metadata: { name, uid: name, namespace: "shop", labels: { app: "db" }, ownerReferences, ...metadata },
+        spec: { nodeName: "w1", containers: [{ name: "app" }], ...spec },
+        status,
+    };
+}
+
+/** The risks of evicting the pod `db-0`. */
+async function risksIn(pods: object[], services: object[] = [], owner = "StatefulSet/db") {
+    const reads = { list: async (resource) => (resource === "v1/pods" ? pods : services) };
+    return (await podRisks(reads, [{ uid: "db-0", namespace: "shop", owner }]))["db-0"];
+}
+const risksOf = (spec: object, metadata = {}) => risksIn([pod("db-0", spec, metadata)]);
+
+describe("a liveness probe that one timeout fails", () => {
+    for (const [where, spec, expected] of [
+        ["a container", { containers: [{ name: "first" }, liveness(1)] }, true],
+        ["a native sidecar", { initContainers: [sidecar(liveness(1))] }, true],
+        ["no container, with two failures allowed", { containers: [liveness(2)] }, false],
+        ["no container, with the default threshold", { containers: [liveness()] }, false],
+    ] as const)
+        it(`is found in ${where}`, () => assert.equal(restartsAfterOneTimeout(pod("db-0", spec)), expected));
+
+    it("does not count in a pod that is not running, or is being deleted", () => {
+        const spec = { containers: [liveness(1)] };
+        assert.equal(restartsAfterOneTimeout(pod("db-0", spec, {}, { phase: "Succeeded" })), false);
+        assert.equal(restartsAfterOneTimeout(pod("db-0", spec, { deletionTimestamp: "2026-11-21T12:00:00Z" })), false);
+    });
+
+    it("is a risk for the pods of its own node only", async () => {
+        const initContainers = [sidecar(liveness(1))];
+        const pods = [pod("db-0"), pod("near", { initContainers }), pod("far", { initContainers, nodeName: "w2" })];
+        assert.deepEqual((await risksIn(pods)).pauseBlockers, ["shop/near"]);
+    });
+});
+
+describe("the risks of evicting a pod", () => {
+    it("are not reported for a pod that is gone", async () => assert.equal(await risksIn([pod("db-1")]), undefined));
+
+    it("count the replicas that serve in its namespace", async () => {
+        const pods = [
+            pod("db-0"),
+            pod("db-1"),
+            pod("unready", {}, {}, { phase: "Running" }),
+            pod("leaving", {}, { deletionTimestamp: "2026-11-21T12:00:00Z" }),
+            pod("other", {}, { namespace: "test" }),
+        ];
+        assert.equal((await risksIn(pods)).readyReplicas, 2);
+    });
+
+    it("say whether it runs to completion", async () => {
+        const found = [
+            await risksOf({}),
+            await risksOf({ restartPolicy: "OnFailure" }),
+            await risksIn([pod("db-0")], [], "Job/migrate"),
+        ];
+        assert.deepEqual(
+            found.map(({ runsToCompletion }) => runsToCompletion),
+            [false, true, true],
+        );
+    });
+
+    for (const [key, value, expected] of [
+        [SAFE_TO_EVICT, "false", 'safe-to-evict: "false"'],
+        ["karpenter.sh/do-not-disrupt", "true", 'do-not-disrupt: "true"'],
+        ["karpenter.sh/do-not-evict", "true", 'do-not-evict: "true"'],
+        ["karpenter.sh/do-not-disrupt", "false", undefined],
+    ])
+        it(`${expected ? "include" : "omit"} the annotation ${key}: ${value}`, async () =>
+            assert.equal((await risksOf({}, { annotations: { [key]: value } })).doNotEvict, expected));
+
+    describe("name a volume whose data is lost", () => {
+        const mounting = (...mounts: object[]) => ({
+            name: "app",
+            volumeMounts: mounts.map((mount) => ({ name: "data", mountPath: "/data", ...mount })),
+        });
+        const volumes = async (volume: object, spec: object = { containers: [mounting({})] }, annotations = {}) =>
+            (await risksOf({ volumes: [{ name: "data", ...volume }], ...spec }, { annotations })).localVolumes;
+        const EMPTY_DIR = [{ text: "emptyDir data", staysOnNode: false }];
+
+        for (const [volume, expected] of [
+            [{ emptyDir: {} }, EMPTY_DIR],
+            [{ ephemeral: {} }, [{ text: "ephemeral volume data", staysOnNode: false }]],
+            [{ hostPath: { path: "/srv/db" } }, [{ text: "hostPath /srv/db", staysOnNode: true }]],
+            [{ hostPath: { path: "/var/log/pods" } }, []],
+            [{ hostPath: { path: "/srv/db.sock", type: "Socket" } }, []],
+            [{ configMap: {} }, []],
+        ])
+            it(`for ${JSON.stringify(volume)}`, async () => assert.deepEqual(await volumes(volume), expected));
+
+        for (const [how, spec, expected] of [
+            ["read-only", { containers: [mounting({ readOnly: true })] }, []],
+            ["at /tmp", { containers: [mounting({ mountPath: "/tmp" })] }, []],
+            ["below /tmp", { containers: [mounting({ mountPath: "/tmp/kafka-logs" })] }, EMPTY_DIR],
+            ["by no running container", { initContainers: [mounting({})] }, EMPTY_DIR],
+            [
+                "writable by an init container only",
+                { initContainers: [mounting({})], containers: [mounting({ readOnly: true })] },
+                [],
+            ],
+            [
+                "writable by a native sidecar only",
+                { initContainers: [sidecar(mounting({}))], containers: [mounting({ readOnly: true })] },
+                EMPTY_DIR,
+            ],
+        ] as const)
+            it(`${expected.length > 0 ? "if" : "unless"} it is mounted ${how}`, async () =>
+                assert.deepEqual(await volumes({ emptyDir: {} }, spec), expected));
+
+        it("unless an annotation calls it safe to evict", async () => {
+            const annotated = (annotations) => volumes({ emptyDir: {} }, undefined, annotations);
+            assert.deepEqual(await annotated({ [SAFE_TO_EVICT]: "true" }), []);
+            assert.deepEqual(await annotated({ [`${SAFE_TO_EVICT}-local-volumes`]: "cache, data" }), []);
+            assert.deepEqual(await annotated({ [`${SAFE_TO_EVICT}-local-volumes`]: "database" }), EMPTY_DIR);
+        });
+    });
+
+    describe("name the containers that serve without a readiness probe", () => {
+        const http = { name: "app", ports: [{ name: "http" }] };
+        const service = (spec = {}, namespace = "shop") => ({
+            metadata: { namespace },
+            spec: { selector: { app: "db" }, ports: [{ name: "sql" }], ...spec },
+        });
+
+        for (const [what, spec, services, expected] of [
+            ["a port", { containers: [http] }, [], ["app"]],
+            ["a port and a probe", { containers: [{ ...http, readinessProbe: {} }] }, [], []],
+            ["a native sidecar's port", { initContainers: [sidecar(http)] }, [], ["sidecar"]],
+            ["a metrics port", { containers: [{ name: "app", ports: [{ name: "metrics" }] }] }, [service()], []],
+            ["a Service", {}, [service()], ["app"]],
+            ["a Service and a probe", { containers: [{ name: "app", readinessProbe: {} }] }, [service()], []],
+            ["a Service for metrics", {}, [service({ ports: [{ name: "metrics" }] })], []],
+            ["a Service without a selector", {}, [service({ selector: undefined })], []],
+            ["a Service of other pods", {}, [service({ selector: { app: "db", tier: "cache" } })], []],
+            ["a Service in another namespace", {}, [service({}, "test")], []],
+        ] as const)
+            it(`with ${what}`, async () =>
+                assert.deepEqual((await risksIn([pod("db-0", spec)], services)).unprobed, expected));
+    });
+});
