@@ -1,7 +1,7 @@
 /** A change that the operator makes to a file. */
 export interface GapEdit {
     readonly file: string;
-    /** The line that opens the section, without indentation; missing for the end of the file. */
+    /** The line that opens the section, without indentation; if missing, lines are deleted anywhere, and added at the end. */
     readonly under?: string;
     /** Lines of that section to delete. */
     readonly remove: readonly string[];

@@ -17,8 +17,9 @@ function gapLines({ id, hosts, problem, edits, install, next }: AvailabilityGap)
 }
 
 function editLines({ file, under, remove, add }: GapEdit): string[] {
+    const atEnd = add.length === 0 ? "" : ", at the end";
     return [
-        `  In ${file}, ${under === undefined ? "at the end" : `below "${under}"`}:`,
+        `  In ${file}${under === undefined ? atEnd : `, below "${under}"`}:`,
         ...remove.map((line) => `    -${line}`),
         ...add.map((line) => `    +${line}`),
     ];

@@ -67,3 +67,5 @@ done < <(listening -t 4)
 # A socket of any level lists the servers.
 [ -z "$admin_socket" ] || admin <<<"$commands" 2>/dev/null | sed -n -e '1,/^$/s/^/state\t/p' \
     -e 's/^ *\([0-9]*\) : .* l\.st=.* fe=\([^ ]*\).*/frontend\t\1 \2/p'
+# Column 37 is `check_status`; HAProxy only appends columns.
+[ -z "$admin_socket" ] || admin <<<"show stat" 2>/dev/null | awk -F, '$37 ~ /L[46]OK$/ { print "non-http-check\t" $1 }'

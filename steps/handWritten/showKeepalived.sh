@@ -11,24 +11,30 @@ while IFS= read -r -d '' argument; do
     previous=$argument
 done <"/proc/$pid/cmdline"
 
-# show FILE DEPTH: without the password, and followed by the files that it includes.
+# show FILE DEPTH: without the password, and with the files that it includes in their place.
 show() {
-    local pattern included
-    printf 'file\t%s\n' "$(on_host "$1" /etc/keepalived)"
-    tr '\t\r' '  ' <"$1" | awk '{ sub(/auth_pass +[^ ]+/, ""); print "line\t" $0 }'
-    [ "$2" -lt 3 ] || return 0
-    while read -r pattern; do
-        if [[ $pattern != /* ]]; then pattern=${1%/*}/$pattern; elif [[ $1 == /proc/* ]]; then pattern=/proc/$pid/root$pattern; fi
-        while read -r included; do show "$included" $(($2 + 1)); done < <(compgen -G "$pattern")
-    done < <(awk '$1 == "include" { gsub(/"/, ""); print $2 }' "$1")
+    local heading line pattern included
+    heading=$(printf 'file\t%s' "$(on_host "$1" /etc/keepalived)")
+    echo "$heading"
+    while IFS= read -r line; do
+        if [[ $2 -lt 5 && $line =~ ^\ *include[rmwba]?\ +\"?([^\ \"]+) ]]; then
+            pattern=${BASH_REMATCH[1]}
+            if [[ $pattern != /* ]]; then pattern=${1%/*}/$pattern; elif [[ $1 == /proc/* ]]; then pattern=/proc/$pid/root$pattern; fi
+            while read -r included; do show "$included" $(($2 + 1)); done < <(compgen -G "$pattern" | LC_ALL=C sort)
+            echo "$heading"
+        else
+            printf 'line\t%s\n' "$line"
+        fi
+    done < <(tr '\t\r' '  ' <"$1" | awk '{ sub(/auth_pass +[^ ]+/, ""); print }')
 }
 
-# On SIGUSR1, keepalived writes its effective settings to /tmp. The files hold its password, so those that are new are removed.
+# On SIGUSR1, keepalived writes its effective settings to its temporary directory. The files hold its password, so those that are new are removed.
 show_running() (
     blocked=$(awk '$1 == "SigBlk:" { print substr($2, 13) }' "/proc/$pid/status")
     # It reads signals from a descriptor. Until it has blocked this one for that purpose, the signal would terminate it.
     ((0x${blocked:-0} >> ($(kill -l USR1) - 1) & 1)) || exit 0
-    flock -w 8 9 && cd "/proc/$pid/root/tmp" || exit 0
+    directory=$(tr '\0' '\n' <"/proc/$pid/environ" | sed -n 's|^TMPDIR=/|/|p')
+    flock -w 8 9 && cd "/proc/$pid/root${directory:-/tmp}" || exit 0
     dumps() { find . -maxdepth 1 -type f -name 'keepalived*.data' -uid "$(stat -c %u "/proc/$pid")" -printf '%f %T@\n'; }
     before=$(dumps) settings=
     kill -USR1 "$pid"
@@ -46,12 +52,10 @@ show_running() (
 ) 9<"/proc/$pid/cmdline"
 
 # A container's own files come first: the host may have one at the other default path.
-lines=
 for file in "${candidates[@]/#//proc/$pid/root}"; do
     [ -f "$file" ] || continue
-    lines=$(show "$(seen_by "$pid" "${file#/proc/"$pid"/root}")" 0)
+    show "$(seen_by "$pid" "${file#/proc/"$pid"/root}")" 0
     break
 done
-echo "$lines"
-# Only keepalived knows what its variables, conditions, sequences and other includes yield.
-if [[ $lines != *virtual_ipaddress* ]] || grep -qE '^line. *([@~]|[^#!"]*\$|include[a-z])' <<<"$lines"; then show_running; fi
+# It may be stopping.
+show_running || true

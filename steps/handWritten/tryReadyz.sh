@@ -13,7 +13,7 @@ exec 4< <(exec timeout -s KILL 10 "${program[@]}" -db -f /dev/stdin <&3 2>&1)
 trial=$!
 declare -A checked=()
 while ((${#checked[@]} < count)) && read -r line <&4; do
-    if [[ $line =~ Health\ check\ for\ server\ ([^ ]+)\ ([a-z ]+),\ reason:\ (.*),\ check\ duration ]]; then
+    if [[ $line =~ Health\ check\ for\ [a-z\ ]*server\ ([^ ]+)\ ([a-z ]+),\ reason:\ (.*),\ check\ duration ]]; then
         checked[${BASH_REMATCH[1]}]=yes
         printf '%s\t%s: %s\n' "${BASH_REMATCH[@]:1}"
     elif [[ $line =~ ^(\[ALERT\]|timeout:|nsenter:) ]]; then

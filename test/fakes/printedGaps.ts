@@ -15,7 +15,7 @@ export function printedGaps(output: string): PrintedGap[] {
     return [...blocks].map(([, id = "", hosts, body = ""]) => ({
         id,
         hosts: hosts?.split(", ") ?? [],
-        edits: [...body.matchAll(/^ {2}In (\S+), (?:below "(.*)"|at the end):\n((?: {4}[-+].*\n)+)/gm)].map(
+        edits: [...body.matchAll(/^ {2}In (\S+?)(?:, below "(.*)"|, at the end)?:\n((?: {4}[-+].*\n)+)/gm)].map(
             ([, file = "", under, lines = ""]) => {
                 const marked = (sign: string) =>
                     lines.split("\n").flatMap((line) => (line[4] === sign ? [line.slice(5)] : []));
@@ -35,8 +35,8 @@ export function edited(content: string, { under, remove, add }: GapEdit): string
         assert.notEqual(index, -1, `no line ${wanted} in\n${content}`);
         return index;
     };
-    const start = under === undefined ? lines.length : indexOf(under, 0) + 1;
+    const start = under === undefined ? 0 : indexOf(under, 0) + 1;
     for (const line of remove) lines.splice(indexOf(line, start), 1);
-    lines.splice(start, 0, ...add);
+    lines.splice(under === undefined ? lines.length : start, 0, ...add);
     return `${lines.join("\n")}\n`;
 }

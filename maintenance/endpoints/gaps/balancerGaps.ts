@@ -1,3 +1,4 @@
+import { groupBy } from "../../../model/groupBy";
 import type { InventoryHandWritten, InventoryHost } from "../../../model/inventory";
 import type { AvailabilityGap, GapEdit } from "../../cluster/gaps";
 import type { ConfigLine, Described, Supervisor } from "../../adapters/host/described";
@@ -106,9 +107,13 @@ function below({ file, text }: ConfigLine, remove: readonly ConfigLine[], add: r
 
 /** A block's opening brace may be on the next line; new lines then go below one of its settings. */
 function within(block: Block, remove: readonly ConfigLine[], add: readonly string[]): GapEdit[] {
+    const own = remove.filter(({ file }) => file === block.file);
+    const included = [...groupBy(remove, ({ file }) => file)]
+        .filter(([file]) => file !== block.file)
+        .map(([file, lines]) => ({ file, remove: lines.map(({ text }) => text), add: [] }));
     const setting = block.children.find(({ text, children }) => children.length === 0 && !/[{}]/.test(text));
-    if (block.text.includes("{") || setting === undefined) return [below(block, remove, add)];
-    return [below(setting, [], add), below(block, remove, [])];
+    if (block.text.includes("{") || setting === undefined) return [below(block, own, add), ...included];
+    return [below(setting, [], add), below(block, own, []), ...included];
 }
 
 function reload(program: string, supervisor: Supervisor): string {
@@ -142,7 +147,7 @@ function adminSocket(balancer: InventoryHandWritten, haproxy: HaproxySetup): Ava
     ];
 }
 
-/** The API backends that do not check /readyz. */
+/** The API backends whose configuration does not check /readyz. */
 export function withoutReadyz(balancer: InventoryHandWritten, haproxy: HaproxySetup): Section[] {
     return declared(balancer, haproxy, "api").filter((backend) => !checksReadyz(backend));
 }
@@ -154,8 +159,12 @@ function readyzCheck(
     tried: Described,
 ): AvailabilityGap[] {
     const blind = withoutReadyz(balancer, haproxy);
-    if (blind.length === 0) return [];
-    const obstacle = readyzObstacle(blind, resolve, tried);
+    const isUnloaded = declared(balancer, haproxy, "api").some(({ hasNonHttpCheck }) => hasNonHttpCheck);
+    if (blind.length === 0 && !isUnloaded) return [];
+    const obstacle =
+        blind.length > 0
+            ? readyzObstacle(blind, resolve, tried)
+            : { next: `HAProxy has not loaded the check in its file; ${reload("HAProxy", haproxy.supervisor)}` };
     const edit = (backend: Section) => below(backend.header, checkDirectives(backend.own), readyzLines(backend));
     return [
         {
@@ -207,13 +216,18 @@ export function preemption(
     const remove = [
         ...(state === "MASTER" ? own("state") : []),
         ...(priority === wanted ? [] : own("priority")),
-        ...(hasWeights ? own("nopreempt") : []),
+        ...own(hasWeights ? "nopreempt" : "preempt"),
     ];
     const add = [
         ...(state === "MASTER" ? ["state BACKUP"] : []),
         ...(priority === wanted ? [] : [`priority ${wanted}`]),
         ...(hasWeights || named(instance.children, "nopreempt").length > 0 ? [] : ["nopreempt"]),
     ];
+    const edits = within(instance, remove, add).filter((edit) => edit.remove.length + edit.add.length > 0);
+    const unloaded =
+        edits.length > 0
+            ? ""
+            : "; if the gap remains, remove the `preempt` that a variable or a conditional include adds";
     const why = hasWeights
         ? "; every host needs the same priority, because with nopreempt a weighted check cannot move the VIP"
         : "";
@@ -223,8 +237,8 @@ export function preemption(
             hosts: [host],
             affects: [host],
             problem: "keepalived can take the VIP back when it starts, which resets every connection through the VIP",
-            edits: within(instance, remove, add).filter((edit) => edit.remove.length + edit.add.length > 0),
-            next: reload("keepalived", supervisor) + why,
+            edits,
+            next: reload("keepalived", supervisor) + why + unloaded,
         },
     ];
 }

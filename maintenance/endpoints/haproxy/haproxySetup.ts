@@ -28,6 +28,8 @@ export interface Section {
     /** What the running HAProxy reports; each is undefined without a socket that tells. */
     readonly servers?: readonly RunningServer[] | undefined;
     readonly listeners?: readonly Socket[] | undefined;
+    /** Whether a server has passed its last health check with a mere TCP or TLS handshake. */
+    readonly hasNonHttpCheck?: boolean | undefined;
 }
 
 /** A running HAProxy, with its configuration as it is on disk. */
@@ -86,6 +88,7 @@ export function parseHaproxy(described: Described): HaproxySetup | undefined {
         ...section,
         servers: servers?.filter(({ backend }) => backend === section.name),
         listeners: frontends.length === 0 ? undefined : listenersOf(section.name),
+        hasNonHttpCheck: servers && described.values("non-http-check").includes(section.name),
     }));
     const hasMaster = described.has("master") || sections.some(({ own }) => find(own, "master-worker").length > 0);
     const sockets = described.values("socket").filter((path) => /^(\/[\w.@+-]+)+$/.test(path));

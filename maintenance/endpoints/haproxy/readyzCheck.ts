@@ -68,9 +68,10 @@ function trialSections(backend: Section, resolve: Resolver): string[] {
             ...checkDirectives(lines),
             ...lines.filter(({ text }) => /^ *(mode|source|timeout +(connect|check)) /.test(text)),
         ].map(({ text }) => text);
+    // A `disabled` server may have been enabled at runtime.
     const servers = enabledServers({ ...backend, own, effective: [...inherited, ...own] }, resolve).map(
         ({ name, address, port = "", options }) =>
-            `server ${name} ${address}:${port} ${options.join(" ").replace(/\bresolvers \S+/g, "")}`,
+            `server ${name} ${address}:${port} ${options.join(" ").replace(/\bresolvers \S+/g, "")} enabled`,
     );
     return [
         "defaults",
@@ -136,11 +137,13 @@ export function readyzObstacle(
     if (backends.some((backend) => hasUnknownServer(backend, resolve)))
         return untried("HAProxy has not reported the address of every server");
     const results = serverNames(backends, resolve).map((name) => ({ name, result: tried.values(name)[0] }));
-    if (results.every(({ result }) => result === undefined))
-        return untried(printable(tried.values("error")[0] ?? "no result"));
-    const failed = results.filter(({ result = "" }) => !/^succeeded: .*code: 200\b/.test(result));
-    if (failed.length === 0) return undefined;
-    const seen = printable(failed.map(({ name, result = "has no result" }) => `${name} ${result}`).join("; "));
+    const failed = results.filter(({ result }) => result !== undefined && !/^succeeded: .*code: 200\b/.test(result));
+    if (failed.length === 0) {
+        const unchecked = results.filter(({ result }) => result === undefined).map(({ name }) => name);
+        if (unchecked.length === 0) return undefined;
+        return untried(printable(tried.values("error")[0] ?? `no result for ${unchecked.join(", ")}`));
+    }
+    const seen = printable(failed.map(({ name, result }) => `${name} ${result}`).join("; "));
     const remedy = /code: 40[13]/.test(seen)
         ? "allow anonymous requests to /readyz only: an AuthenticationConfiguration with `anonymous.conditions` must replace the flag --anonymous-auth"
         : "fix that, or wait until every API server is ready";

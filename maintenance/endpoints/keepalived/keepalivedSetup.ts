@@ -76,7 +76,7 @@ type Instance = Pick<KeepalivedSetup, "instance" | "state" | "priority" | "nopre
     readonly addresses: readonly string[];
 };
 
-/** As keepalived reports them; it is queried unless its files are plain. */
+/** As the running keepalived reports them; without a report, as the plain lines of its files define them. */
 function instancesOf(described: Described): Instance[] {
     const blocks = named(blocksOf(described.lines), "vrrp_instance");
     const reports = described
@@ -92,12 +92,14 @@ function instancesOf(described: Described): Instance[] {
         const instance =
             blocks.find(({ words }) => words[1] === name) ?? blocks.find(() => blocks.length === 1) ?? unseen;
         const lists = report.match(/^ {3}Virtual IP.*(\n {5}.*)+/gm) ?? [];
+        // After a reboot, keepalived runs with the file, which may have been edited since it was loaded.
+        const preemptsAtNextStart = isPlain(instance) && !configuredInstance(instance).nopreempt;
         return {
             instance,
             // The report lacks the initial state, so any line that could yield MASTER counts.
             state: settingLines(instance, "state").every(({ words }) => words.includes("BACKUP")) ? "BACKUP" : "MASTER",
             priority: Number(value("Priority")),
-            nopreempt: value("Preempt") === "disabled",
+            nopreempt: value("Preempt") === "disabled" && !preemptsAtNextStart,
             advertIntervalMs:
                 parseFloat(value("Advert interval")) * (value("Advert interval").includes("milli") ? 1 : 1000) || 1000,
             addresses: lists.flatMap((list) => list.match(/(?<=^ {5})[\da-f.:]+/gm) ?? []),
@@ -109,15 +111,22 @@ function configuredInstance(instance: Block): Instance {
     const value = (keyword: string) => named(instance.children, keyword).at(-1)?.words[1];
     const state = value("state")?.toUpperCase() ?? "BACKUP";
     const priority = Number(value("priority")) || 100;
+    const lastSetting = instance.children
+        .map(({ words }) => words[0] ?? "")
+        .findLast((word) => /^(no)?preempt$/.test(word));
     return {
         instance,
         state,
         priority,
-        nopreempt:
-            named(instance.children, "nopreempt").length > 0 && state !== "MASTER" && priority !== OWNER_PRIORITY,
+        nopreempt: lastSetting === "nopreempt" && state !== "MASTER" && priority !== OWNER_PRIORITY,
         advertIntervalMs: Number(value("advert_int")) * 1000 || 1000,
         addresses: addressesOf(instance),
     };
+}
+
+/** Whether an instance's settings are spelled out, without variables, conditions, sequences or unread files. */
+function isPlain({ children }: Block): boolean {
+    return children.length > 0 && !children.some(({ words }) => /^[@~]|\$|^include/.test(words.join(" ")));
 }
 
 /** The lines of an instance that set a keyword, also behind a condition. */

@@ -7,6 +7,7 @@ import { execOk } from "../../../maintenance/adapters/ssh/remote";
 import { systemClock } from "../../../maintenance/base/clock";
 import { findBalancerHosts } from "../../../maintenance/discover/findHosts";
 import { endpointPorts } from "../../../maintenance/endpoints/endpoint";
+import { preemption as preemptionGaps } from "../../../maintenance/endpoints/gaps/balancerGaps";
 import { haproxyServers } from "../../../maintenance/endpoints/haproxy/runtimeSocket";
 import { readKeepalived } from "../../../maintenance/endpoints/keepalived/keepalivedSetup";
 import { balancerInventory } from "../../../model/clusterFileBalancers";
@@ -249,6 +250,38 @@ describe("real HAProxy and keepalived, as others configure them", function () {
                 else assert.match(config, /connect ssl sni api/);
             });
 
+        for (const options of ["backup", "disabled"])
+            it(`is tried on a running server with ${options}`, async () => {
+                await haproxy({ api: `${API_SERVERS} ${options}` });
+                const socket = { host: HOSTS[0], adminSocket: "/run/admin.sock" };
+                await haproxyServers(remote, socket, ["enable server api/b"]);
+                const control = await balancers();
+                const { edits, next } = await gap(control, "readyz-check");
+                assert.equal(edits.length, 1, next);
+                await on("touch /run/closed");
+                assert.match((await gap(control, "readyz-check")).next, /would fail.*api\/b failed: .*code: 401/);
+            });
+
+        it("stays a gap until HAProxy has loaded it", async () => {
+            await haproxy({});
+            const control = await balancers();
+            const checked = (result) =>
+                eventually(
+                    result,
+                    () => servers(control),
+                    (all) => all.every(({ lastCheck }) => lastCheck === result),
+                );
+            await checked("L4OK");
+            const { edits } = await gap(control, "readyz-check");
+            files.write("haproxy.cfg", edits.reduce(edited, files.read("haproxy.cfg")));
+            const unloaded = await gap(control, "readyz-check");
+            assert.deepEqual(unloaded?.edits, []);
+            assert.match(unloaded.next, /has not loaded/);
+            await reload();
+            await checked("L7OK");
+            assert.equal(await gap(control, "readyz-check"), undefined);
+        });
+
         it("is tried inside the container of an unprivileged HAProxy", async () => {
             await haproxy({ global: "", api: `default-server ca-file /etc/ca.pem\n${API_SERVERS}` });
             const control = await balancers();
@@ -292,17 +325,77 @@ describe("real HAProxy and keepalived, as others configure them", function () {
             });
     });
 
-    describe("keepalived with variables and conditions", () => {
-        const read = () => readKeepalived(remote, HOSTS[0], ENDPOINT.address);
-        beforeEach(async () => {
-            files.write("keepalived/keepalived.conf", KEEPALIVED);
-            await on("keepalived");
-            await eventually(
-                "the VIP",
-                () => on("ip address"),
-                (text) => text.includes(`${ENDPOINT.address}/`),
-            );
+    const read = () => readKeepalived(remote, HOSTS[0], ENDPOINT.address);
+    async function keepalived(config, environment = "") {
+        files.write("keepalived/keepalived.conf", config);
+        await on(`${environment} keepalived`);
+        await eventually(
+            "the VIP",
+            () => on("ip address"),
+            (text) => text.includes(`${ENDPOINT.address}/`),
+        );
+    }
+
+    describe("keepalived without variables", () => {
+        const instance = (lines, addresses = ENDPOINT.address) =>
+            `vrrp_instance api {\n${lines}\ninterface e0\nvirtual_router_id 5\nversion 3\nadvert_int 0.1\nvirtual_ipaddress {\n${addresses}\n}\n}\n`;
+        const preemption = async () => {
+            const setup = await read();
+            return preemptionGaps({ host: "lb1" }, setup, [setup, { priority: 100 }])[0];
+        };
+        const apply = ({ edits }) => {
+            for (const edit of edits) {
+                const file = edit.file.replace("/etc/", "");
+                files.write(file, edited(files.read(file), edit));
+            }
+        };
+
+        for (const [what, lines, included = ""] of [
+            ["a preempt line", "priority 150\npreempt"],
+            ["preempt after nopreempt", "priority 150\nnopreempt\npreempt"],
+            ["preempt in an included file", "priority 150\nnopreempt\ninclude more", "preempt"],
+            ["its state in an included file", "includer /etc/keepalived/more", "state MASTER\npriority 150"],
+            ["state MASTER and the default priority", "state MASTER\nnopreempt"],
+        ])
+            it(`has a gap with ${what}, until it has loaded the printed lines`, async () => {
+                files.write("keepalived/more", `${included}\n`);
+                await keepalived(instance(lines));
+                apply(await preemption());
+                assert.notEqual(await preemption(), undefined);
+                await on("kill -HUP $(cat /run/keepalived.pid)");
+                await eventually("no gap", preemption, (found) => found === undefined);
+            });
+
+        it("has a gap if it would preempt after its next start", async () => {
+            await keepalived(instance("priority 150\npreempt\nnopreempt"));
+            assert.equal(await preemption(), undefined);
+            files.write("keepalived/keepalived.conf", instance("priority 150"));
+            assert.deepEqual((await preemption()).edits[0].add, ["    nopreempt"]);
         });
+
+        it("is discovered with an include in its list of addresses", async () => {
+            files.write("keepalived/addresses", `${ENDPOINT.address}/24\n192.0.2.9\n`);
+            await keepalived(instance("", "include addresses"));
+            await haproxy({});
+            assert.deepEqual((await discovered()).haproxy[0].keepalived, { advertIntervalMs: 100 });
+            assert.deepEqual((await read()).otherAddresses, ["192.0.2.9"]);
+        });
+
+        for (const [where, environment] of [
+            ["/tmp", ""],
+            ["TMPDIR", "TMPDIR=/run/dumps"],
+        ])
+            it(`manages the addresses that it has loaded, and leaves no dump in ${where}`, async () => {
+                await on("mkdir /run/dumps");
+                await keepalived(instance(""), environment);
+                files.write("keepalived/keepalived.conf", instance("", "192.0.2.9"));
+                assert.deepEqual((await read())?.otherAddresses, []);
+                assert.equal(await on("find /tmp /run/dumps -type f"), "");
+            });
+    });
+
+    describe("keepalived with variables and conditions", () => {
+        beforeEach(() => keepalived(KEEPALIVED));
 
         it("reports its own settings, and leaves neither a file nor its password", async () => {
             for (const found of await Promise.all([read(), read()]))

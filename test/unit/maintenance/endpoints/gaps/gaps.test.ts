@@ -223,6 +223,21 @@ describe("availability gaps", () => {
         assert.deepEqual([edit!.remove, edit!.add], [["    state MASTER"], ["    state BACKUP"]]);
     });
 
+    it("include a nopreempt that a later preempt line overrides", async () => {
+        const { files, gaps } = cluster();
+        files[KEEPALIVED] = UNWEIGHTED.replace("state MASTER", "nopreempt\n    preempt");
+        files[`lb2:${KEEPALIVED}`] = files[KEEPALIVED]!.replace("101", "100");
+        const [edit] = (await gaps()).find(({ id }) => id === "nopreempt")!.edits;
+        assert.deepEqual([edit!.remove, edit!.add], [["    preempt"], []]);
+    });
+
+    it("name the included file that has a line to delete", async () => {
+        const { files, gaps } = cluster({ lb1: "file\t/etc/keepalived/role\nline\tstate MASTER\nline\t}" });
+        files[KEEPALIVED] = `vrrp_instance VI_1 {\nvirtual_ipaddress {\n${VIP}\n}`;
+        const { edits } = printedGaps(gapsText(await gaps())).find(({ id }) => id === "nopreempt")!;
+        assert.deepEqual(edits.at(-1), { file: "/etc/keepalived/role", remove: ["state MASTER"], add: [] });
+    });
+
     it("put lines inside a block whose brace is on a line of its own", async () => {
         const { files, gaps } = cluster();
         files[KEEPALIVED] = UNWEIGHTED.replace("VI_1 {", "VI_1\n{");
@@ -249,6 +264,18 @@ describe("availability gaps", () => {
         remote.exec = (host, command) =>
             command.startsWith("# quorate: try-readyz") ? Promise.reject(new Error("timed out")) : exec(host, command);
         assert.deepEqual((await gaps()).find(({ id }) => id === "readyz-check")!.edits, []);
+    });
+
+    it("do not call a check without a result a failed one", async () => {
+        const { gaps, remote } = cluster();
+        const { exec } = remote;
+        remote.exec = async (host, command) => {
+            const result = await exec(host, command);
+            return { ...result, stdout: result.stdout.replace(/^api\/cp2_x.*$/m, "") };
+        };
+        const { edits, next } = (await gaps()).find(({ id }) => id === "readyz-check")!;
+        assert.deepEqual(edits, []);
+        assert.match(next, /^quorate cannot try a check of \/readyz \(no result for api\/cp2_x\)/);
     });
 
     for (const [line, printed] of Object.entries({
@@ -313,7 +340,8 @@ describe("inspecting keepalived", () => {
 
     it("follows its command line and includes, and leaves the password on the host", () => {
         host().write("/etc/vrrp/main.conf", "include conf.d/*.conf\n");
-        host().write("/etc/vrrp/conf.d/api.conf", FILES[KEEPALIVED]!);
+        host().write("/etc/vrrp/conf.d/api.conf", FILES[KEEPALIVED]!.replace(`${VIP}/24 dev eth0`, "include ../vips"));
+        host().write("/etc/vrrp/vips", `${VIP}/24\n`);
         const daemon = spawn("bash", ["-c", "read -r", "keepalived", "-f", host().at("/etc/vrrp/main.conf")]);
         try {
             host().fake("pgrep", `echo ${daemon.pid}`);
