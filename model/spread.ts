@@ -1,7 +1,8 @@
 import { z } from "zod";
 
 const HOSTNAME = "kubernetes.io/hostname";
-const ZONE = "topology.kubernetes.io/zone";
+/** The node label that names a failure zone. */
+export const ZONE_LABEL = "topology.kubernetes.io/zone";
 
 /**
  * Where replicas may stand. `required`: one node never has two more than another, and a replica waits rather than break
@@ -48,7 +49,7 @@ export function spreadRules(
     return {
         topologySpreadConstraints: [
             evenly(HOSTNAME, nodes === "required" ? "DoNotSchedule" : "ScheduleAnyway"),
-            ...(zones ? [evenly(ZONE, "ScheduleAnyway")] : []),
+            ...(zones ? [evenly(ZONE_LABEL, "ScheduleAnyway")] : []),
         ],
         affinity: {
             podAntiAffinity: {

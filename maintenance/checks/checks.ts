@@ -35,19 +35,14 @@ import { snapshots } from "./snapshotAge";
 import { availabilityGaps } from "./disruption/availabilityGaps";
 import { budgetsTogether, capacity } from "./disruption/capacity";
 import { drainedPeers } from "./disruption/drainedPeers";
-import {
-    evictionsAfterCordon,
-    evictionsPermitted,
-    oneStatefulHost,
-    podCaveats,
-    podsCanMove,
-} from "./disruption/evictions";
+import { evictionsAfterCordon, evictionsPermitted, podCaveats, podsCanMove } from "./disruption/evictions";
 import { degradedData, knownFaults, waitsCanEnd } from "./disruption/faults";
 import { replacementsAdmitted } from "./disruption/impact";
 import { ingressProof, oneIngress } from "./disruption/ingress";
 import { oneMember } from "./disruption/oneMember";
 import { otherRebooters, toleratedRebooters } from "./disruption/rebooters";
 import { rebootNeeds } from "./disruption/rebootNeeds";
+import { oneStatefulHost } from "./disruption/statefulHosts";
 import { unawaitedPods } from "./disruption/unawaitedPods";
 import { unattendedRuns } from "./unattended";
 import { undeclared } from "./undeclared";

@@ -14,6 +14,8 @@ export interface Resources {
 export interface NodeView extends NodeFacts {
     /** Its InternalIP, once the kubelet has reported one. */
     readonly address?: string;
+    /** Its label `topology.kubernetes.io/zone`, unless that is empty. */
+    readonly zone?: string;
     readonly podCidr: string | undefined;
     /** Ready, but flannel has not announced its podCIDR. */
     readonly lacksFlannel: boolean;

@@ -81,6 +81,14 @@ export interface BudgetView {
     readonly disrupted?: { readonly pods: readonly string[]; readonly allowedAfterExpiry: number };
 }
 
+/** Where a storage operator that manages PDBs by failure domain keeps its data. */
+export interface StorageLayout {
+    /** By pod UID. After the first eviction in a domain, the operator allows the others there, and blocks all other domains. */
+    readonly domains: Readonly<Record<string, string>>;
+    /** UIDs of its pods that are bound to a node and hold no data. */
+    readonly dataless: readonly string[];
+}
+
 /** The disruptions that a PDB allows once its interrupted evictions have expired. */
 export function settledDisruptions({ disrupted, disruptionsAllowed }: BudgetView): number {
     return disrupted?.allowedAfterExpiry ?? disruptionsAllowed;
@@ -132,6 +140,8 @@ export interface PodReadings {
     evictable(nodes: readonly string[]): Promise<readonly EvictablePod[]>;
     /** Of all namespaces, or of one. */
     budgets(namespace?: string): Promise<readonly BudgetView[]>;
+    /** Of the operators that manage any of these PDBs. */
+    storageLayout(budgets: readonly BudgetView[]): Promise<StorageLayout>;
     readyEndpoints(namespace: string): Promise<ReadyEndpoints>;
     /** Whether something else than a budget, such as an admission webhook, has a say in evictions. */
     evictionsAreWatched(): Promise<boolean>;

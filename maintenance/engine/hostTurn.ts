@@ -69,7 +69,7 @@ export class HostTurn<C extends Context> {
             ...shared,
             // Notes of an earlier turn that was rolled back do not count.
             notes: {
-                read: (name) => this.record()?.notes[name],
+                read: (name, of = key) => runState(journal.entries)[of]?.notes[name],
                 write: (name, value) => journal.append({ kind: "note", host: key, key: name, value }),
             },
             progress: {

@@ -3,11 +3,12 @@ import { ROLES } from "../../model/cluster/hosts";
 import { isNode } from "../../model/hosts";
 
 const role = z.enum(ROLES);
+const zone = z.string().exactOptional();
 
 /** Written into the journal, so a resumed run reads the plan of its first start. */
 export const planSchema = z.object({
     /** One after the other; the hosts of one step go together. */
-    steps: z.array(z.object({ role, hosts: z.array(z.string()).min(1) })),
+    steps: z.array(z.object({ role, hosts: z.array(z.string()).min(1), zone })),
     /** Hosts that were asked for and are left alone, with the reason. */
     skipped: z.array(z.object({ host: z.string(), why: z.string() })),
     /** Deployments whose only pod is moved by a rollout, with the host; missing when there are none. */
@@ -25,6 +26,8 @@ export interface Step {
     readonly role?: PlanStep["role"];
     /** May be empty for a lockstep sequence. */
     readonly hosts: readonly string[];
+    /** Of its hosts, when the plan was made. */
+    readonly zone?: string;
     /** After an interruption: `finish` rolls nothing back, whatever happens; `undo` only rolls back the phases before the change. */
     readonly mode?: "finish" | "undo" | undefined;
 }
@@ -36,7 +39,7 @@ export interface Plan {
 
 /** A plan whose steps name their sequences; a lockstep one may have no host. */
 const namedPlanSchema = z.object({
-    steps: z.array(z.object({ sequence: z.string(), role: role.exactOptional(), hosts: z.array(z.string()) })),
+    steps: z.array(z.object({ sequence: z.string(), role: role.exactOptional(), hosts: z.array(z.string()), zone })),
 });
 
 /** Reads a rolling action's plan from its journal. @throws ZodError */

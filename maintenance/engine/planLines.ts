@@ -7,7 +7,7 @@ import { plannedHosts, type RunPlan, type Step } from "./plan";
 /** Steps that are shown before a summary. */
 const FIRST_STEPS = 3;
 
-/** The numbered steps of a plan. Of many consecutive steps with one role and sequence, only the first ones and the last. */
+/** The numbered steps of a plan. Of many consecutive steps with one role, sequence and zone, only the first ones and the last. */
 export function stepLines(steps: readonly Step[], text: (step: Step) => string): string[] {
     const width = String(steps.length).length;
     const line = (step: Step) => `  ${String(steps.indexOf(step) + 1).padStart(width)}. ${text(step)}`;
@@ -23,11 +23,21 @@ export function stepLines(steps: readonly Step[], text: (step: Step) => string):
     });
 }
 
+/** As in `w1, w4 (worker, zone a)`. */
+export function hostsText({ hosts, zone }: Step, kind: string): string {
+    return `${hosts.join(", ")} (${kind}${zone === undefined ? "" : `, zone ${zone}`})`;
+}
+
 function similarSteps(steps: readonly Step[]): Step[][] {
     const groups: Step[][] = [];
     for (const step of steps) {
         const group = groups.at(-1) ?? [];
-        if (group.some(({ role, sequence }) => role === step.role && sequence === step.sequence)) group.push(step);
+        if (
+            group.some(
+                ({ role, sequence, zone }) => role === step.role && sequence === step.sequence && zone === step.zone,
+            )
+        )
+            group.push(step);
         else groups.push([step]);
     }
     return groups;

@@ -53,7 +53,8 @@ export interface DisruptionSettings {
  * mutation that it describes, for example the boot id before the order to reboot.
  */
 export interface HostNotes {
-    read(key: string): string | undefined;
+    /** @param host another one of the batch */
+    read(key: string, host?: string): string | undefined;
     /** Returns when it is on disk. */
     write(key: string, value: string): Promise<void>;
 }

@@ -15,7 +15,7 @@ const UNSCHEDULED_NOTE = "unscheduled";
 export interface WorkloadRecord extends Workload {
     /** Its ready pods that can run only on this node. */
     readonly bound: readonly PodIdentity[];
-    /** Only of a custom resource: whether a PDB selects its pods. */
+    /** Only of a custom resource, or with bound pods: whether a PDB selects its pods. */
     readonly hasBudget?: boolean;
     /** UIDs of its pods with volumes whose PDB allowed no disruption, such as a primary. */
     readonly guarded?: readonly string[];
@@ -35,15 +35,14 @@ export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | 
     const pods = (await ports.pods.evictable([host.name])).filter(({ owner }) => isServingOwner(owner));
     if (pods.length === 0) return;
     const before = baseline?.ready ?? {};
-    const operated = pods.filter(({ owner, storage }) => storage || kindToAwait(owner) === undefined);
+    const isBound = boundTest(await ports.pods.obstacles([host.name]));
+    const operated = pods.filter((pod) => pod.storage || isBound(pod) || kindToAwait(pod.owner) === undefined);
     const namespaces = [...new Set(operated.map(({ namespace }) => namespace))];
-    const [obstacles, faults, budgets] = await Promise.all([
-        ports.pods.obstacles([host.name]),
+    const [faults, budgets] = await Promise.all([
         pods.some((pod) => ownerKey(pod) in before) ? ports.pods.faults([host.name]) : [],
         Promise.all(namespaces.map((namespace) => ports.pods.budgets(namespace))).then((all) => all.flat()),
     ]);
     const now = baselineOf(faults).ready;
-    const isBound = boundTest(obstacles);
     const exhausted = new Set(budgets.flatMap((budget) => (settledDisruptions(budget) > 0 ? [] : budget.pods)));
     const records: WorkloadRecord[] = [];
     for (const [key, own] of groupBy(pods, ownerKey)) {
@@ -55,7 +54,12 @@ export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | 
         const primaries = primaryBudgets({ pods: own, budgets });
         const record = { namespace, owner, bound, guarded, ...(guarded.length > 0 && { primaries }) };
         const hasBudget = own.some(({ uid }) => budgets.some((budget) => budget.pods.includes(uid)));
-        if (kindToAwait(owner) !== undefined) records.push({ ...record, readyBefore: stricter(before[key], now[key]) });
+        if (kindToAwait(owner) !== undefined)
+            records.push({
+                ...record,
+                ...(hasBudget && bound.length > 0 && { hasBudget }),
+                readyBefore: stricter(before[key], now[key]),
+            });
         else if (hasBudget || bound.length > 0) {
             const { ready, unready } = await ports.pods.replicas(record);
             const isWorse = baseline !== undefined && unready > 0 && ready < (before[key] ?? Infinity);
@@ -79,11 +83,24 @@ export function parseWorkloads(note = "[]"): readonly WorkloadRecord[] {
     return JSON.parse(note) as WorkloadRecord[];
 }
 
-/** The record of a pod's workload; that of the run's baseline if the pod came later. */
-export function workloadOf({ notes, settings }: HostScope, { namespace, owner }: Workload): WorkloadRecord {
+/**
+ * The record of a pod's workload; that of the run's baseline if the pod came later. If it has bound pods here and a PDB, `bound` also has
+ * those on the other hosts of the batch: the PDB decides how many may be down.
+ */
+export function workloadOf(scope: HostScope, { namespace, owner }: Workload): WorkloadRecord {
+    const { notes, settings, host, together } = scope;
     const key = ownerKey({ namespace, owner });
-    const recorded = parseWorkloads(notes.read(WORKLOADS_NOTE)).find((record) => ownerKey(record) === key);
-    return recorded ?? { namespace, owner, readyBefore: settings.baseline?.ready[key], bound: [] };
+    const recordOn = (name: string) =>
+        parseWorkloads(notes.read(WORKLOADS_NOTE, name)).find((record) => ownerKey(record) === key);
+    const own: WorkloadRecord = recordOn(host.name) ?? {
+        namespace,
+        owner,
+        readyBefore: settings.baseline?.ready[key],
+        bound: [],
+    };
+    if (own.bound.length === 0 || !own.hasBudget) return own;
+    const others = together.filter((name) => name !== host.name).flatMap((name) => recordOn(name)?.bound ?? []);
+    return { ...own, bound: [...own.bound, ...others] };
 }
 
 /** UIDs of the pods that had no node before the cordon. They do not wait for this one. */

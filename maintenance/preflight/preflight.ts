@@ -9,6 +9,7 @@ import { clusterHealth } from "./clusterHealth";
 import { downtime } from "./downtime";
 import { drainedHosts } from "./drainedHosts";
 import { earlierFaults } from "./earlierFaults";
+import { etcdZones } from "./etcdZones";
 import { gates } from "./gates";
 
 /** Every safeguard, in the order in which findings are printed. */
@@ -18,6 +19,7 @@ export const PREFLIGHT: readonly PreflightCheck[] = [
     drainedHosts,
     downtime,
     earlierFaults,
+    etcdZones,
     gates,
 ];
 

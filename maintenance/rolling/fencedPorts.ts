@@ -48,6 +48,7 @@ const READINGS: Record<
     pods: {
         evictable: true,
         budgets: true,
+        storageLayout: true,
         readyEndpoints: true,
         evictionsAreWatched: true,
         obstacles: true,

@@ -1,7 +1,7 @@
 import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
 import { isSingleNode, needsEveryMember } from "../cluster/outages";
 import type { RunPlan } from "../engine/plan";
-import { hostLines, skippedLines, stepLines } from "../engine/planLines";
+import { hostLines, hostsText, skippedLines, stepLines } from "../engine/planLines";
 
 /** A step that needs another host to take over. */
 interface Move {
@@ -47,7 +47,7 @@ export function planText(
 ): string {
     if (steps.length === 0) return [words.nothing, ...skippedLines(skipped)].join("\n");
     return [
-        ...stepLines(steps, ({ role, hosts }) => `${hosts.join(", ")} (${role})`),
+        ...stepLines(steps, (step) => hostsText(step, step.role ?? "")),
         ...hostLines(steps, possibleSteps(words.sequences, inventory)),
         ...surged.map((deployment) => `New pod first: ${deployment}`),
         ...skippedLines(skipped),

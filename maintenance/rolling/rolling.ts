@@ -1,6 +1,7 @@
 import { ConfigError } from "../../model/configError";
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
 import { drainOf } from "../cluster/drains";
+import { zoneOrder } from "../cluster/zones";
 import { refuseMissingHook } from "../endpoints/hook/refuseMissingHook";
 import { systemClock } from "../base/clock";
 import type { Io } from "../base/io";
@@ -111,9 +112,13 @@ export function refuseUnknownHosts(wanted: readonly string[], inventory: Cluster
 export function oneByOne(
     hosts: readonly InventoryHost[],
     role: InventoryHost["role"],
-    { etcd, addressOwners }: Pick<DisruptionFacts, "etcd" | "addressOwners">,
+    facts: Pick<DisruptionFacts, "etcd" | "addressOwners" | "inventory" | "nodes">,
 ): PlanStep[] {
-    const names = hosts.filter((host) => host.role === role).map(({ name }) => name);
+    const { etcd, addressOwners } = facts;
+    const names = hosts
+        .filter((host) => host.role === role)
+        .map(({ name }) => name)
+        .sort(zoneOrder(facts));
     const leader = typeof etcd === "string" ? undefined : etcd.leader;
     return withLast(withLast(names, onlyOwner(addressOwners)), leader).map((name) => ({ role, hosts: [name] }));
 }

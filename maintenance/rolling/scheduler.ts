@@ -37,6 +37,8 @@ async function withoutDeferred(run: PlanRun, hosts: readonly string[]): Promise<
 }
 
 function mayOvertake(run: ScheduledRun, step: Step, deferred: readonly Step[]): boolean {
+    // The hosts of a role finish one zone before the next.
+    if (deferred.some(({ role, zone }) => role === step.role && zone !== step.zone)) return false;
     if (deferred.length === 0 || run.action.isOrdered?.(run) !== true) return true;
     return [step, ...deferred].every(({ role }) => role === "worker");
 }

@@ -1,3 +1,4 @@
+import { groupBy } from "../../model/groupBy";
 import type { Plan, Step } from "../engine/plan";
 
 /** What `--unattended` adds to the request for a rolling run. */
@@ -8,8 +9,8 @@ export interface UnattendedRequest {
 }
 
 /**
- * Moves the hosts that earlier windows did not reach to the front. Hosts that became due together keep the plan's order. Only for
- * plans that change no Kubernetes version, whose steps do not depend on each other.
+ * Moves the hosts that earlier windows did not reach to the front, each with the rest of its role and zone. Hosts that became due
+ * together keep the plan's order. Only for plans that change no Kubernetes version, whose steps do not depend on each other.
  */
 export function longestWaitingFirst<P extends Plan>(plan: P, { waitingSince }: UnattendedRequest): P {
     if (waitingSince === undefined) return plan;
@@ -17,5 +18,7 @@ export function longestWaitingFirst<P extends Plan>(plan: P, { waitingSince }: U
         Math.min(
             ...hosts.map((host) => (waitingSince[host] ? Date.parse(waitingSince[host]) : Number.MAX_SAFE_INTEGER)),
         );
-    return { ...plan, steps: plan.steps.toSorted((a, b) => since(a) - since(b)) };
+    const sorted = plan.steps.toSorted((a, b) => since(a) - since(b));
+    const zones = groupBy(sorted, (step) => (step.zone === undefined ? step : `${step.role} ${step.zone}`));
+    return { ...plan, steps: [...zones.values()].flat() };
 }

@@ -50,7 +50,8 @@ export const hostSchema = z.strictObject({
     sshUser: userSchema.optional().meta({ description: "Overrides `ssh.user` for this host.", later: "yes" }),
     sshPort: portSchema.optional().meta({ description: "Overrides `ssh.port` for this host.", later: "yes" }),
     zone: nameSchema.optional().meta({
-        description: "Failure zone (rack, room, power feed); becomes `topology.kubernetes.io/zone`.",
+        description:
+            "Failure zone (rack, room, power feed); becomes `topology.kubernetes.io/zone`. Runs go zone by zone.",
         later: "yes",
     }),
     pool: nameSchema.optional().meta({

@@ -9,6 +9,7 @@ import { endsBy, type HostCertificates } from "../../cluster/certificates";
 import { remediesFor } from "../../distributions/distribution";
 import { plannedHosts, type PlanStep, type RunPlan } from "../../engine/plan";
 import { oneByOne } from "../../rolling/rolling";
+import { zoneByZone } from "../../rolling/zoneByZone";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import type { Planned } from "../../preflight/check";
 import { etcdWarnings, externalCaObjections, isAllUnmanaged } from "./unmanaged";
@@ -120,6 +121,6 @@ function endsWithin(facts: CertsFacts, host: string, now: Date, within: Duration
 
 function ordered(hosts: readonly InventoryHost[], facts: DisruptionFacts): PlanStep[] {
     return (["etcd", "control-plane", "worker", "load-balancer"] as const).flatMap((role) =>
-        oneByOne(hosts, role, facts),
+        zoneByZone(oneByOne(hosts, role, facts), facts),
     );
 }

@@ -6,9 +6,11 @@ import { evaluate } from "../../checks/evaluate";
 import { batches } from "../../checks/disruption/batches";
 import { surgingPods, withoutSurging } from "../../checks/disruption/singlePods";
 import { primariesLast } from "../../cluster/primaries";
+import { zoneOrder } from "../../cluster/zones";
 import { selectedHosts } from "../../rolling/draining";
 import type { PlanStep, RunPlan } from "../../engine/plan";
 import { oneByOne } from "../../rolling/rolling";
+import { zoneByZone } from "../../rolling/zoneByZone";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import type { DrainPolicy } from "../../phases/hostScope";
 import type { Planned } from "../../preflight/check";
@@ -31,7 +33,7 @@ export interface PlanOptions {
 }
 
 /**
- * Decides who is rebooted in which order: workers, control planes, hosts of etcd, load balancers; of each the
+ * Decides who is rebooted in which order: workers, control planes, hosts of etcd, load balancers; each zone by zone, with the
  * etcd leader, the VIP's owner and the nodes of database primaries last (TRAPS 3). Pure.
  */
 export function planReboot(asked: DisruptionFacts, options: PlanOptions): Planned<RunPlan> {
@@ -76,10 +78,14 @@ function mayNeedReboot({ rebootRequired, rebootUnknown, unreachable }: Disruptio
 function ordered(wanted: readonly InventoryHost[], facts: DisruptionFacts, options: PlanOptions): PlanStep[] {
     const workers = wanted.filter(({ role }) => role === "worker").map(({ name }) => name);
     const compare = primariesLast(facts);
-    return [
-        ...batches(workers.toSorted(compare), facts, options).map((hosts) => ({ role: "worker" as const, hosts })),
-        ...(["control-plane", "etcd", "load-balancer"] as const).flatMap((role) =>
+    const byRole: PlanStep[][] = [
+        batches(workers.sort(zoneOrder(facts)).sort(compare), facts, options).map((hosts) => ({
+            role: "worker",
+            hosts,
+        })),
+        ...(["control-plane", "etcd", "load-balancer"] as const).map((role) =>
             oneByOne(wanted, role, facts).sort((a, b) => compare(a.hosts[0], b.hosts[0])),
         ),
     ];
+    return byRole.flatMap((steps) => zoneByZone(steps, facts));
 }

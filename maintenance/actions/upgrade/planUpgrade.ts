@@ -7,9 +7,11 @@ import { batches } from "../../checks/disruption/batches";
 import { surgingPods, withoutSurging } from "../../checks/disruption/singlePods";
 import type { ManualEdit } from "../../cluster/kubeadm";
 import { primariesLast } from "../../cluster/primaries";
+import { zoneOrder } from "../../cluster/zones";
 import { remediesFor } from "../../distributions/distribution";
 import { plannedHosts, type Step } from "../../engine/plan";
 import { oneByOne } from "../../rolling/rolling";
+import { zoneByZone } from "../../rolling/zoneByZone";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import type { DrainPolicy } from "../../phases/hostScope";
 import type { Planned } from "../../preflight/check";
@@ -219,20 +221,21 @@ export function ordered(
             turn.host.role === "worker" && turn.sequence === sequence ? [turn.host.name] : [],
         );
         const limits = { ...options, isInPlace: sequence === "in-place" };
-        return batches(names.toSorted(compare), facts, limits).map((hosts) => ({
+        return batches(names.sort(zoneOrder(facts)).sort(compare), facts, limits).map((hosts) => ({
             role: "worker" as const,
             hosts,
             sequence,
         }));
     });
+    const zoned = (steps: readonly Step[]): Step[] => zoneByZone(steps, facts);
     const controlPlanes = [
-        ...stepsOf("control-plane", turns).sort((a, b) => compare(a.hosts[0], b.hosts[0])),
+        ...zoned(stepsOf("control-plane", turns).sort((a, b) => compare(a.hosts[0], b.hosts[0]))),
         ...(hasClusterStep ? [{ sequence: "cluster", hosts: [] }] : []),
     ];
     const { to } = options;
     const isBack = turns.some(({ from }) => from && to && minorDistance(from.kubernetes, to.kubernetes) < 0);
-    const nodes = isBack ? [...workers, ...controlPlanes] : [...controlPlanes, ...workers];
-    return [...stepsOf("etcd", turns), ...nodes, ...stepsOf("load-balancer", turns)];
+    const nodes = isBack ? [...zoned(workers), ...controlPlanes] : [...controlPlanes, ...zoned(workers)];
+    return [...zoned(stepsOf("etcd", turns)), ...nodes, ...zoned(stepsOf("load-balancer", turns))];
 }
 
 /** Empty also while a control plane keeps another release. */

@@ -2,7 +2,7 @@ import { groupBy } from "../../../model/groupBy";
 import type { ClusterInventory } from "../../../model/inventory";
 import { shortList } from "../../base/shortList";
 import type { Step } from "../../engine/plan";
-import { stepLines, hostLines } from "../../engine/planLines";
+import { stepLines, hostLines, hostsText } from "../../engine/planLines";
 import { type ActionWords, MOVE, possibleSteps } from "../../rolling/planText";
 import type { UpgradePlan, VersionChange } from "./planUpgrade";
 
@@ -77,7 +77,7 @@ export function editLines(edits: NonNullable<UpgradePlan["edits"]>): string[] {
 }
 
 function stepText(step: Step): string {
-    return CLUSTER_STEPS[step.sequence ?? ""] ?? `${step.hosts.join(", ")} (${hostKind(step)})`;
+    return CLUSTER_STEPS[step.sequence ?? ""] ?? hostsText(step, hostKind(step));
 }
 
 function hostKind({ role, sequence }: Step): string {

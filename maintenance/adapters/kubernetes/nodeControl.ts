@@ -1,5 +1,6 @@
 import type { V1Node, V1Taint } from "@kubernetes/client-node";
 import pLimit from "p-limit";
+import { ZONE_LABEL } from "../../../model/spread";
 import { EXCLUSION, type NodeControl, type NodeView, type Resources } from "../../cluster/nodes";
 import { orUndefined, type ApiCaller } from "./apiCaller";
 import { attachedVolumes } from "./attachedVolumes";
@@ -131,8 +132,10 @@ function nodeView(node: Node, { requested, pods }: Load = UNKNOWN): NodeView {
     const facts = nodeFacts(node);
     const taints = node.spec?.taints ?? [];
     const address = node.status?.addresses?.find(({ type }) => type === "InternalIP")?.address;
+    const zone = node.metadata?.labels?.[ZONE_LABEL];
     return {
         ...facts,
+        ...(zone && { zone }),
         ...(address !== undefined && { address }),
         podCidr: node.spec?.podCIDR,
         lacksFlannel: lacksFlannel(node),

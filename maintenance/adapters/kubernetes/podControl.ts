@@ -24,6 +24,7 @@ import { controlledPods, ownerNames, shortOwners } from "./podOwners";
 import { lacking } from "./lacking";
 import { podsOnNodes } from "./podsOnNodes";
 import { podRisks } from "./podRisks";
+import { rookLayout } from "./rookLayout";
 import { tryReplacements } from "./tryReplacements";
 
 const UNAUTHORIZED = 401;
@@ -43,6 +44,7 @@ export function openPodControl(api: ApiCaller, reads: ClusterReads = freshReads(
             return pods.map((pod, index) => evictablePod(pod, owners[index] ?? ""));
         },
         budgets: (namespace) => budgets(reads, namespace),
+        storageLayout: (known) => rookLayout(api, reads, known),
         readyEndpoints: (namespace) => readyEndpoints(reads, namespace),
         evict: (pod, { dryRun }) => evict(api, pod, dryRun),
         delete: (pod) => deletePod(api, pod),

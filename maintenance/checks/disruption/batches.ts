@@ -1,7 +1,11 @@
 import { outagesOf } from "../../cluster/outages";
+import { byZone, hostZones } from "../../cluster/zones";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import { TOGETHER } from "../checks";
 import { capacity } from "./capacity";
+
+/** A worker in a zone may join any of this many latest batches, so that a conflict of two hosts leaves no batch half empty. */
+const OPEN_BATCHES = 8;
 
 /** What limits a batch besides the facts. */
 export interface BatchOptions {
@@ -11,7 +15,7 @@ export interface BatchOptions {
     readonly isInPlace?: boolean;
 }
 
-/** Workers in groups that may go at the same time, in the given order. Pure. */
+/** Workers in groups that may go at the same time: zone by zone, and in the given order as far as possible. Pure. */
 export function batches(
     workers: readonly string[],
     facts: DisruptionFacts,
@@ -21,13 +25,18 @@ export function batches(
     // No other host could be drained or verified during an outage.
     const alone = new Set(workers.filter((host) => outagesOf(facts.inventory, host).length > 0));
     const fits = (going: readonly string[]) =>
+        going.length <= maxParallelWorkers &&
         !going.some((host) => alone.has(host)) &&
         checks.every(({ findings }) => findings({ ...facts, runId, going }).length === 0);
-    const groups: string[][] = [];
-    for (const worker of workers) {
-        const group = groups.at(-1);
-        if (group !== undefined && group.length < maxParallelWorkers && fits([...group, worker])) group.push(worker);
-        else groups.push([worker]);
-    }
-    return groups;
+    const zones = hostZones(facts);
+    return byZone(workers, (host) => zones.get(host)).flatMap((sameZone) => {
+        const groups: string[][] = [];
+        for (const worker of sameZone) {
+            const open = groups.slice(zones.has(worker) ? -OPEN_BATCHES : -1);
+            const group = open.find((each) => fits([...each, worker]));
+            if (group === undefined) groups.push([worker]);
+            else group.push(worker);
+        }
+        return groups;
+    });
 }

@@ -10,16 +10,21 @@ const obstaclesByPod = groupedOnce(({ pod }: PodObstacle) => pod);
 /** What fits onto so many nodes fits onto all: a plan need not add hundreds up for each of them. */
 const FEW = 16;
 
-/** Hosts that go together take no more pods of a budget than it allows at once. */
+/** A batch evicts no more pods than their PDB allows. The pods of one failure domain count as one. */
 export const budgetsTogether: Check<DisruptionFacts> = {
     name: "budgets-together",
     title: "budgets allow the pods of all hosts that go together to be away",
 
     findings(view) {
         if (view.going.length < 2) return [];
-        const leaving = new Set(leavingPods(view).map(({ uid }) => uid));
+        const pods = leavingPods(view);
+        const leaving = new Set(pods.map(({ uid }) => uid));
+        const namespaces = new Set(pods.map(({ namespace }) => namespace));
+        const disruptions = (uids: readonly string[]): number =>
+            new Set(uids.filter((uid) => leaving.has(uid)).map((uid) => view.storageLayout?.domains[uid] ?? uid)).size;
         return view.budgets
-            .map((budget) => ({ ...budget, taken: budget.pods.filter((uid) => leaving.has(uid)).length }))
+            .filter(({ namespace }) => namespaces.has(namespace))
+            .map((budget) => ({ ...budget, taken: disruptions(budget.pods) }))
             .filter(({ taken, disruptionsAllowed }) => taken > 1 && taken > disruptionsAllowed)
             .map(({ namespace, name, taken, disruptionsAllowed }) =>
                 against(

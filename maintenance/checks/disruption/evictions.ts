@@ -61,7 +61,8 @@ function mayBeOperated(pod: EvictablePod, { budgets }: PodFacts): boolean {
     return !isStateless(pod) || budgets.some(({ isManaged, pods }) => isManaged && pods.includes(pod.uid));
 }
 
-function isStateless({ owner }: EvictablePod): boolean {
+/** Whether its owner's pods are interchangeable, as a Deployment's are. */
+export function isStateless({ owner }: EvictablePod): boolean {
     return ![undefined, "StatefulSet"].includes(kindToAwait(owner));
 }
 
@@ -100,21 +101,6 @@ export const evictionsAfterCordon: Check<PodFacts> = {
             ({ budget }) =>
                 `${unfinishedEviction(budget, view) ?? "an operator may lift this after the cordon"}; otherwise --policy applies at --drain-timeout`,
         ),
-};
-
-/** Nodes with such pods may hold copies of the same data, whatever their PDBs say. */
-export const oneStatefulHost: Check<PodFacts> = {
-    name: "one-stateful-host",
-    title: "hosts with bound pods or operator-guarded pods go one at a time",
-
-    findings({ going, obstacles, blocked }) {
-        const hosts = going.filter(
-            (host) =>
-                obstacles.some(({ node, isBound }) => isBound && node === host) ||
-                blocked.some(({ pod }) => pod.node === host && !isStateless(pod)),
-        );
-        return hosts.length < 2 ? [] : [against(`${listed(hosts)} have stateful pods`, "drain them one at a time")];
-    },
 };
 
 /** For `--policy force`. */

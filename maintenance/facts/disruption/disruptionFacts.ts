@@ -4,7 +4,7 @@ import type { BalancerView } from "../../cluster/balancers";
 import type { EtcdView } from "../../cluster/etcd";
 import type { AvailabilityGap } from "../../cluster/gaps";
 import type { NodeView, Rebooter } from "../../cluster/nodes";
-import type { BudgetView, EvictablePod, PodFault, PodObstacle } from "../../cluster/pods";
+import type { BudgetView, EvictablePod, PodFault, PodObstacle, StorageLayout } from "../../cluster/pods";
 import type { SinglePod } from "../../cluster/rollouts";
 import type { HealthResult } from "../../cluster/health";
 import type { RunBaseline } from "../../cluster/runBaseline";
@@ -47,6 +47,8 @@ export interface DisruptionFacts {
     /** Pods to evict from the hosts in question. */
     readonly pods: readonly EvictablePod[];
     readonly budgets: readonly BudgetView[];
+    /** Only where hosts of a zone could share a batch. */
+    readonly storageLayout?: StorageLayout | undefined;
     /** Empty when it was not asked for, as the next two. */
     readonly blocked: readonly BlockedPod[];
     /** Those of the pods to evict that are the only one of their owner; empty when it was not asked for. */

@@ -7,11 +7,12 @@ import { distributionOf } from "../../distributions/distribution";
 import type { DisruptionFacts } from "./disruptionFacts";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { ownerKey } from "../../cluster/ownerTurns";
-import { boundTest, type EvictablePod, type PodFault } from "../../cluster/pods";
+import { boundTest, type BudgetView, type EvictablePod, type PodFault } from "../../cluster/pods";
 import { baselineOf } from "../../cluster/runBaseline";
 import type { NodeView } from "../../cluster/nodes";
 import { isSingleNode } from "../../cluster/outages";
 import type { Report } from "../../cluster/report";
+import { hostZones } from "../../cluster/zones";
 import { readDownServers } from "./readDownServers";
 import { tryEvictions } from "./tryEvictions";
 import { gatherRisks } from "./gatherImpactFacts";
@@ -69,6 +70,8 @@ export async function gatherDisruptionFacts(
     const evicted = isSingleNode(inventory) ? [] : drained;
     const pods = evicted.length === 0 ? [] : await ports.pods.evictable(evicted);
     const podFacts = await askPods(pods, evicted, ports, beforePlan !== undefined);
+    const mayShareZone = evicted.length > 1 && hostZones({ inventory, nodes }).size > 0;
+    const storageLayout = mayShareZone ? await readStorageLayout(podFacts.budgets, ports) : undefined;
     const singles = beforePlan ? await ports.rollouts.singles(movablePods({ ...podFacts, faults })) : [];
     const risks = beforePlan && (await gatherRisks(pods, ports));
     const health = beforePlan && drained.length > 0 ? await ports.health.results() : undefined;
@@ -102,6 +105,7 @@ export async function gatherDisruptionFacts(
         vipObstacles: beforePlan && (await ports.virtualAddress.obstacles?.()),
         rebooters,
         ...podFacts,
+        ...(storageLayout && { storageLayout }),
         ...risks,
         singles,
         faults,
@@ -116,6 +120,11 @@ export async function gatherDisruptionFacts(
 async function readRebooters(inventory: ClusterInventory, { nodes }: ClusterPorts, isBeforePlan: boolean) {
     if (!distributionOf(inventory).toleratesRebooters) return nodes.rebooters();
     return isBeforePlan ? nodes.rebooters().catch(() => []) : [];
+}
+
+/** Without it, hosts with storage go one at a time, which is safe. */
+async function readStorageLayout(budgets: readonly BudgetView[], { pods }: ClusterPorts) {
+    return budgets.some(({ isManaged }) => isManaged) ? pods.storageLayout(budgets).catch(() => undefined) : undefined;
 }
 
 /** A cordon of an unfinished run does not count. */

@@ -17,9 +17,16 @@ export function rebooted(world: World): string[] {
 }
 
 /** Runs a command, by default for w1, on a simulated cluster with one gate. `text` is all that it has printed or stored. */
-export async function runGated(gate: object, blockers: World["blockers"], options = {}, command = rebootCluster) {
+export async function runGated(
+    gate: object,
+    blockers: World["blockers"],
+    options = {},
+    command = rebootCluster,
+    prepare = (_world: World): void => undefined,
+) {
     const healthChecks = [{ name: "own", timeout: "1m", ...gate }];
     const world = Object.assign(quietWorld({ ...sampleInventory(), healthChecks }), { blockers });
+    prepare(world);
     const directory = mkdtempSync(join(tmpdir(), "quorate-gates-"));
     const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: directory } });
     const cluster = simCluster(

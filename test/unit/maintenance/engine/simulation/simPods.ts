@@ -9,8 +9,8 @@ import { brokenByEviction, healthyPods, isServing } from "./worldRules";
 
 /** Pods, their budgets and evictions. */
 export function pods(world: World, random: Random, request: Request): ClusterPorts["pods"] {
-    const view = ({ uid, owner, node, readyAt, storage }: SimPod): EvictablePod => ({
-        namespace: "default",
+    const view = ({ uid, owner, node, readyAt, storage, namespace = "default" }: SimPod): EvictablePod => ({
+        namespace,
         name: uid,
         uid,
         owner: `Deployment/${owner}`,
@@ -44,14 +44,16 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
     };
     return {
         evictable: request((names: readonly string[]) => podsOn(names).map(view)),
-        budgets: request(() =>
-            world.budgets.map(({ owner }) => ({
+        budgets: request(() => [
+            ...(world.rook?.budgets() ?? []),
+            ...world.budgets.map(({ owner }) => ({
                 namespace: "default",
                 name: owner,
                 disruptionsAllowed: Math.max(0, allowed(owner)),
                 pods: [...world.pods.values()].filter((pod) => pod.owner === owner).map(({ uid }) => uid),
             })),
-        ),
+        ]),
+        storageLayout: request(() => world.rook?.layout()),
         readyEndpoints: request(() => {
             settle(world);
             const ready = [...world.pods.values()].filter(({ node, readyAt }) => isServing(world, node, readyAt));
@@ -64,6 +66,13 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
             if (budgetOf(pod.owner) !== undefined && allowed(pod.owner) < 1) {
                 return { kind: "blocked", budget: `default/${pod.owner}`, reason: "no disruption allowed" } as const;
             }
+            const guard = pod.domain && world.rook?.budgets().find((budget) => budget.pods.includes(uid));
+            if (guard && guard.disruptionsAllowed < 1)
+                return {
+                    kind: "blocked",
+                    budget: `${guard.namespace}/${guard.name}`,
+                    reason: "no disruption allowed",
+                } as const;
             if (dryRun) return { kind: "evicted" } as const;
             if (random.chance(world.denials)) {
                 return { kind: "blocked", budget: "", reason: "a webhook denied the request" } as const;
@@ -82,8 +91,8 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
         obstacles: request((names: readonly string[]) =>
             podsOn(names)
                 .filter(({ pinnedTo }) => pinnedTo)
-                .map(({ uid, node }) => ({
-                    pod: `default/${uid}`,
+                .map(({ uid, node, namespace = "default" }) => ({
+                    pod: `${namespace}/${uid}`,
                     node,
                     isLasting: true,
                     isBound: true,
@@ -92,10 +101,10 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
                 })),
         ),
         faults: request((names: readonly string[]) =>
-            podsOn(names).flatMap(({ owner, node }) =>
+            podsOn(names).flatMap(({ owner, node, namespace = "default" }) =>
                 lacking({ owner: `Deployment/${owner}` }).map((text) => ({
                     node,
-                    key: `default/Deployment/${owner}`,
+                    key: `${namespace}/Deployment/${owner}`,
                     ready: healthyPods(world, owner),
                     text,
                     isRecent: true,

@@ -32,6 +32,8 @@ import {
 export type Alive = () => void;
 
 const BOOT_MILLISECONDS = 4000;
+/** Where requests overlap. */
+const REQUEST_MILLISECONDS = 20;
 const YEAR_MILLISECONDS = 365 * 24 * 3_600_000;
 const READY_MILLISECONDS = 6000;
 /** From its node's readiness, or kubelet's return, until an ingress proxy answers. */
@@ -44,6 +46,7 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
         <Args extends unknown[], Result>(work: (...args: Args) => Result) =>
         (...args: Args): Promise<Result> => {
             alive();
+            if (world.pause) return world.pause(REQUEST_MILLISECONDS).then(() => (alive(), work(...args)));
             world.now += 5;
             if (random.chance(world.apiErrors)) return Promise.reject(new Error("connection refused"));
             return Promise.resolve(work(...args));
@@ -90,6 +93,7 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             blockers: request((gate) => world.blockers?.(gate, world) ?? []),
             results: request(() => {
                 settle(world);
+                if (world.rook) return world.rook.health();
                 const check = { name: "storage", timeout: HEALTH_TIMEOUT };
                 return degradedCopies(world).map(({ uid }) => ({ check, object: uid, failure: "is degraded" }));
             }),
@@ -162,6 +166,7 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             monotonic: () => world.now,
             pause(milliseconds) {
                 alive();
+                if (world.pause) return world.pause(milliseconds);
                 world.now += milliseconds;
                 return Promise.resolve();
             },
@@ -232,6 +237,7 @@ function nodes(world: World, request: Request): ClusterPorts["nodes"] {
     const perNode = new Map<string, number>();
     const view = (node: SimHost) => ({
         name: node.host.name,
+        ...(node.zone && { zone: node.zone }),
         ready: isReady(world, node),
         notReadyReason: isReady(world, node) ? "" : "kubelet stopped posting",
         cordoned: node.cordonedBy !== undefined,
@@ -305,8 +311,9 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
             going.boots++;
             world.handWritten?.stoppedAt.delete(name);
             going.apiStoppedAt = undefined;
-            going.upAt = going.trouble === "never-back" ? Infinity : world.now + BOOT_MILLISECONDS;
-            going.readyAt = going.trouble === "none" ? world.now + BOOT_MILLISECONDS + READY_MILLISECONDS : Infinity;
+            going.upAt =
+                going.trouble === "never-back" ? Infinity : world.now + (world.bootMilliseconds ?? BOOT_MILLISECONDS);
+            going.readyAt = going.trouble === "none" ? going.upAt + READY_MILLISECONDS : Infinity;
             going.ingressReadyAt = going.readyAt + INGRESS_MILLISECONDS;
             return true;
         }),

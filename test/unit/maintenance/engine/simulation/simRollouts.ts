@@ -8,9 +8,9 @@ const POD_START_MILLISECONDS = 3000;
 
 /** Gives a pod a node, as the scheduler does; none while none is open. */
 export function schedule(world: World, pod: SimPod): void {
-    const open = [...world.hosts.values()]
-        .filter((node) => node.host.role === "worker" && node.cordonedBy === undefined && isReady(world, node))
-        .filter(({ host }) => (pod.pinnedTo ?? host.name) === host.name);
+    const open = (pod.pinnedTo ? [world.hosts.get(pod.pinnedTo)!] : [...world.hosts.values()]).filter(
+        (node) => node.host.role === "worker" && node.cordonedBy === undefined && isReady(world, node),
+    );
     pod.node = (open.find(({ avoided }) => !avoided) ?? open[0])?.host.name;
     pod.readyAt = world.now + POD_START_MILLISECONDS;
 }

@@ -9,12 +9,15 @@ import { memberOn } from "../../../../../steps/cluster/inventory";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import type { Random } from "./random";
 import type { SimReleases } from "./simReleases";
+import type { SimRook } from "./simRook";
 
 /** What goes wrong with a host when it is told to reboot. */
 export type BootTrouble = "none" | "never-back" | "same-boot-id" | "not-ready";
 
 export interface SimHost {
     readonly host: InventoryHost;
+    /** Its node's zone label. */
+    zone?: string;
     trouble: BootTrouble;
     boots: number;
     /** The host answers from then on. */
@@ -44,6 +47,10 @@ export interface SimPod {
     readonly uid: string;
     readonly owner: string;
     readonly storage: boolean;
+    /** `default` when left out. The pinned pods of a namespace hold copies of the same data. */
+    readonly namespace?: string;
+    /** Copies in one failure domain may be down together. */
+    readonly domain?: string;
     /** The only node that it can run on. */
     readonly pinnedTo?: string;
     node: string | undefined;
@@ -77,6 +84,11 @@ export interface World {
     readonly apiDrained: Set<string>;
     /** How long a pinned pod needs to catch up with the others after it is ready. Only a health check shows that. */
     rebuildMilliseconds?: number;
+    rook?: SimRook;
+    /** From the order to reboot until a host responds. */
+    bootMilliseconds?: number;
+    /** Makes concurrent waits and requests overlap. Without it, their times add up. */
+    pause?: (milliseconds: number) => Promise<void>;
     /** Only with load balancers that others have configured. */
     readonly handWritten?: {
         readonly hasSocket: boolean;

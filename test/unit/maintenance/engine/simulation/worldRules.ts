@@ -70,11 +70,16 @@ export function degradedCopies(world: World): SimPod[] {
 }
 
 /** No owner loses a pod while it is short of one already, so none ever loses all of them by our hand. */
-export function brokenByEviction(world: World, { uid, owner, node, readyAt, pinnedTo }: SimPod): string[] {
-    const degraded = pinnedTo && degradedCopies(world).find((other) => other.uid !== uid);
+export function brokenByEviction(world: World, pod: SimPod): string[] {
+    const { uid, owner, node, readyAt, pinnedTo, namespace, domain = uid } = pod;
+    // Their PDB decides.
+    if (pinnedTo && world.budgets.some((budget) => budget.owner === owner)) return [];
+    const degraded =
+        pinnedTo &&
+        degradedCopies(world).find((other) => other.namespace === namespace && (other.domain ?? other.uid) !== domain);
     if (degraded) return [`${uid} evicted while ${degraded.uid} is degraded`];
     if (!isServing(world, node, readyAt)) return [];
-    const all = [...world.pods.values()].filter((pod) => pod.owner === owner).length;
+    const all = [...world.pods.values()].filter((other) => other.owner === owner).length;
     const healthy = healthyPods(world, owner);
     return healthy === all ? [] : [`${uid} evicted while ${owner} has ${healthy} of ${all} pods`];
 }
@@ -165,6 +170,11 @@ export function brokenByReboot(world: World, going: SimHost): string[] {
             broken.push(`${name} rebooted while no other balancer serves`);
         }
     }
+    const zoneOf = ({ host, zone }: SimHost) => host.zone ?? zone;
+    const elsewhere = others.find(
+        (other) => zoneOf(other) !== zoneOf(going) && (!isUp(world, other) || other.cordonedBy !== undefined),
+    );
+    if (elsewhere) broken.push(`${name} rebooted while ${elsewhere.host.name} of another zone is out of service`);
     if (isNode(going.host)) {
         if (world.now < (going.pausedUntil ?? 0)) broken.push(`${name} rebooted while its kubelet is paused`);
         if (going.cordonedBy === undefined) broken.push(`${name} rebooted without a cordon`);

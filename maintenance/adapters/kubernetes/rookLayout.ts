@@ -1,0 +1,70 @@
+import type { BudgetView, StorageLayout } from "../../cluster/pods";
+import { ApiError, type ApiCaller } from "./apiCaller";
+import type { ClusterReads } from "./clusterReads";
+import { listPages } from "./listPages";
+import type { Pod } from "./pod";
+
+const NOT_FOUND = 404;
+const OSD = "rook-ceph-osd";
+/** Rook pins one of each to every node that has a Ceph daemon. */
+const NODE_DAEMONS = ["rook-ceph-crashcollector", "rook-ceph-exporter"];
+const POOL_RESOURCES = ["cephblockpools", "cephfilesystems", "cephobjectstores", "cephobjectzones"];
+
+interface Pool {
+    readonly failureDomain?: string;
+    readonly replicated?: { readonly size?: number };
+    readonly erasureCoded?: { readonly dataChunks?: number };
+}
+
+/** A CephBlockPool is a pool itself. The other kinds have several. */
+interface PoolOwner {
+    readonly spec?: Pool & { readonly metadataPool?: Pool; readonly dataPool?: Pool; readonly dataPools?: Pool[] };
+}
+
+/**
+ * The failure domains of the OSDs whose PDBs Rook manages. Its one PDB allows one disruption. Once an OSD is down, Rook replaces that
+ * PDB with blocking ones for all other failure domains, at the lowest level that any pool uses
+ * (rook/rook, design/ceph/ceph-managed-disruptionbudgets.md).
+ * @throws when the pools cannot be read
+ */
+export async function rookLayout(
+    api: ApiCaller,
+    reads: ClusterReads,
+    budgets: readonly BudgetView[],
+): Promise<StorageLayout> {
+    const managed = budgets.filter(({ name, isManaged }) => isManaged && (name === OSD || name.startsWith(`${OSD}-`)));
+    const domains: Record<string, string> = {};
+    const dataless: string[] = [];
+    for (const namespace of new Set(managed.map((budget) => budget.namespace))) {
+        const [levels, pods] = await Promise.all([poolLevels(api, namespace), reads.list("v1/pods", { namespace })]);
+        for (const pod of pods) {
+            const { uid = "", labels: { app = "" } = {} } = pod.metadata ?? {};
+            if (app === OSD) domains[uid] = `${namespace}/${domainOf(pod, levels)}`;
+            if (NODE_DAEMONS.includes(app)) dataless.push(uid);
+        }
+    }
+    return { domains, dataless };
+}
+
+/** Equal for OSDs that share their place at every level. An OSD whose place is unknown shares it with no other. */
+function domainOf({ metadata }: Pod, levels: readonly string[]): string {
+    return levels.map((level) => metadata?.labels?.[`topology-location-${level}`] ?? metadata?.uid).join("/");
+}
+
+/** Such as `zone` or `rack`. The default is `host`. */
+async function poolLevels(api: ApiCaller, namespace: string): Promise<string[]> {
+    const list = (resource: string) =>
+        listPages<PoolOwner>(api, { path: `/apis/ceph.rook.io/v1/namespaces/${namespace}/${resource}` }).catch(
+            (error: unknown) => {
+                if (error instanceof ApiError && error.code === NOT_FOUND) return [];
+                throw error;
+            },
+        );
+    const owners = (await Promise.all(POOL_RESOURCES.map(list))).flat();
+    // An object store that uses the pools of another resource has empty ones itself.
+    const levels = owners
+        .flatMap(({ spec = {} }) => [spec, spec.metadataPool, spec.dataPool, ...(spec.dataPools ?? [])])
+        .filter((pool) => pool?.failureDomain || pool?.replicated?.size || pool?.erasureCoded?.dataChunks)
+        .map((pool) => pool?.failureDomain || "host");
+    return levels.length === 0 ? ["host"] : [...new Set(levels)];
+}

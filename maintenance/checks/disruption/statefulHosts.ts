@@ -1,0 +1,107 @@
+import { groupBy } from "../../../model/groupBy";
+import { kindToAwait } from "../../cluster/awaitedOwners";
+import { ownerKey } from "../../cluster/ownerTurns";
+import type { BudgetView, EvictablePod, PodObstacle } from "../../cluster/pods";
+import { hostZones } from "../../cluster/zones";
+import type { BlockedPod, DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import { against, type Check, type Going, listed, stays } from "../check";
+import { groupedOnce } from "../groupedOnce";
+import { isStateless } from "./evictions";
+
+const podsByNode = groupedOnce(({ node }: EvictablePod) => node);
+const obstaclesByNode = groupedOnce(({ node }: PodObstacle) => node);
+const blockedByNode = groupedOnce(({ pod }: BlockedPod) => pod.node);
+const budgetsByNamespace = groupedOnce(({ namespace }: BudgetView) => namespace);
+
+/** A pod that may hold a copy of some data. */
+interface DataPod extends EvictablePod {
+    readonly isBound: boolean;
+    /** Its eviction is refused now. */
+    readonly isBlocked: boolean;
+    readonly budget: BudgetView | undefined;
+    readonly domain: string | undefined;
+}
+
+/** Hosts with stateful pods may hold copies of the same data. Within one zone, PDBs can say that they do not. */
+export const oneStatefulHost: Check<DisruptionFacts> = {
+    name: "one-stateful-host",
+    title: "hosts with bound pods or operator-guarded pods go one at a time, unless they share a zone and PDBs allow more",
+
+    findings(view) {
+        const zones = hostZones(view);
+        const [zone, ...others] = new Set(view.going.map((host) => zones.get(host)));
+        const hasSpareNode = view.nodes.some(
+            ({ name, ready, cordoned, reserved }) =>
+                ready && !cordoned && !reserved && zones.get(name) === zone && stays(view, name),
+        );
+        const hosts =
+            zone === undefined || others.length > 0
+                ? view.going.filter((host) => isStateful(host, view))
+                : conflictingHosts(view, hasSpareNode);
+        return hosts.length < 2 ? [] : [against(`${listed(hosts)} have stateful pods`, "drain them one at a time")];
+    },
+};
+
+function isStateful(host: string, { obstacles, blocked }: DisruptionFacts): boolean {
+    return (
+        (obstaclesByNode(obstacles).get(host) ?? []).some(({ isBound }) => isBound) ||
+        (blockedByNode(blocked).get(host) ?? []).some(({ pod }) => !isStateless(pod))
+    );
+}
+
+/**
+ * How many pods of a PDB may be down is for `budgetsTogether` to check.
+ * @param hasSpareNode whether the zone keeps a node; without one, a pod with a zonal volume is as good as bound
+ */
+function conflictingHosts(view: DisruptionFacts & Going, hasSpareNode: boolean): string[] {
+    const pods = view.going.flatMap((host) => dataPods(host, view));
+    // Operators spread the copies of one data set over several owners, such as a Deployment for each disk.
+    const tied = pods.filter(({ isBound, isBlocked, domain }) => isBound || isBlocked || domain !== undefined);
+    const conflicts = [
+        ...[...groupBy(tied, ({ namespace }) => namespace).values()].filter((same) => !areGuarded(same)),
+        ...[...groupBy(hasSpareNode ? tied : pods, ownerKey).values()].filter((same) => !areSpareReplicas(same)),
+    ];
+    return conflicts.map(nodesOf).find((hosts) => hosts.length > 1) ?? [];
+}
+
+/**
+ * Whether PDBs speak for these pods of a namespace. One that blocks now does not: Longhorn lifts those of all cordoned nodes unless a
+ * volume would lose its last replica.
+ */
+function areGuarded(pods: readonly DataPod[]): boolean {
+    const domains = new Set(pods.flatMap(({ domain }) => domain ?? []));
+    return (
+        domains.size <= 1 &&
+        pods.every(({ domain, budget, isBlocked }) => domain !== undefined || (budget !== undefined && !isBlocked))
+    );
+}
+
+/** Whether one PDB counts these pods of an owner, and others remain. A drain cannot tell how many pods a custom resource lacks. */
+function areSpareReplicas(pods: readonly DataPod[]): boolean {
+    const budget = pods[0]?.budget;
+    return (
+        budget !== undefined &&
+        budget.pods.length > pods.length &&
+        pods.every((pod) => pod.budget === budget && !(pod.isBound && kindToAwait(pod.owner) === undefined))
+    );
+}
+
+function dataPods(host: string, { pods, obstacles, blocked, budgets, storageLayout }: DisruptionFacts): DataPod[] {
+    const bound = (obstaclesByNode(obstacles).get(host) ?? []).filter(({ isBound }) => isBound).map(({ pod }) => pod);
+    const refused = (blockedByNode(blocked).get(host) ?? []).map(({ pod }) => pod.uid);
+    return (podsByNode(pods).get(host) ?? []).flatMap((pod) => {
+        const isBound = bound.includes(`${pod.namespace}/${pod.name}`);
+        const isBlocked = refused.includes(pod.uid);
+        const domain = storageLayout?.domains[pod.uid];
+        const hasData = isBound || domain !== undefined || (!isStateless(pod) && (isBlocked || pod.storage));
+        if (!hasData || storageLayout?.dataless.includes(pod.uid)) return [];
+        const budget = budgetsByNamespace(budgets)
+            .get(pod.namespace)
+            ?.find((each) => each.pods.includes(pod.uid));
+        return [{ ...pod, isBound, isBlocked, budget, domain }];
+    });
+}
+
+function nodesOf(pods: readonly DataPod[]): string[] {
+    return [...new Set(pods.map(({ node }) => node))];
+}
