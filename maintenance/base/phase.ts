@@ -7,6 +7,9 @@ import { Duration } from "../../model/duration";
 export const PURPOSES = ["check", "traffic", "pods", "control-plane", "change", "fault", "proof"] as const;
 export type Purpose = (typeof PURPOSES)[number];
 
+/** The parts of a verification that fail. Each key stays the same while its cause does, and the value describes the failure. */
+export type Failures = Readonly<Record<string, string>>;
+
 /** One step of an action. Phases are data: listed, printed and tested in the order in which they run. */
 export interface Phase<Scope> {
     /** Short and stable, for example `drain`. */
@@ -22,6 +25,8 @@ export interface Phase<Scope> {
     deadline?(scope: Scope): Duration;
     /** Idempotent: running it again after an interruption finishes what is left. */
     run(scope: Scope): Promise<void>;
+    /** Of a verification: one attempt before the run starts. What fails then is not required after the change. */
+    trial?(context: Pick<Scope, keyof Scope & ("inventory" | "ports" | "settings" | "host")>): Promise<Failures>;
     /** Of a change that stops nothing: accepted downtime does not excuse the requests that fail during it. */
     readonly keepsServing?: true;
     /** From this phase on, a signal no longer stops the sequence. */

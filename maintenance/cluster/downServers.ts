@@ -8,6 +8,11 @@ export function isAmong(list: readonly ServerName[] | undefined, { backend, host
     return list?.some((each) => each.backend === backend && each.host === host) === true;
 }
 
+/** Describes a server that is down. Journals store this text as the key of a failed verification. */
+export function notUpText({ backend, host, balancer }: ServerView): string {
+    return `${backend}/${host} is not up on ${balancer}`;
+}
+
 /** Whether a load balancer sends requests to this server. */
 export function isServing({ up, administrative }: ServerView): boolean {
     return up && administrative === "ready";

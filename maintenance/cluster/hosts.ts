@@ -11,6 +11,8 @@ export interface Proof {
     readonly passed: boolean;
     /** What was seen last, for the person who waits. */
     readonly seen: string;
+    /** Each part that has failed, such as a port, with its description. By default the check has only one part. */
+    readonly failures?: Readonly<Record<string, string>>;
     /** Why it passed without having proven much; missing when there is no such reason. */
     readonly doubt?: string;
 }
@@ -109,8 +111,9 @@ export interface HostChanges {
      * Pods of other nodes and the cluster's DNS respond to the host and to a pod on it, several times in a row (TRAPS 63, 64).
      * Creates probe pods.
      * @param before only what was reachable then, and still exists, is required
+     * @param isTrial before a run: prefers a running pod to a probe pod, and leaves none behind
      */
-    podNetworkProof(host: string, before?: Reachable): Promise<Proof>;
+    podNetworkProof(host: string, before?: Reachable, isTrial?: boolean): Promise<Proof>;
     /**
      * Ends the API server through its shutdown delay (TRAPS 66), and kubelet before it. After a boot both run again, whatever became
      * of us, and without one after 10 min.

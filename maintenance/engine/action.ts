@@ -48,6 +48,8 @@ export interface Action<C extends Context = RollingContext> {
     nextBatch?(run: PlanRun<C>, left: readonly string[]): Promise<readonly string[]>;
     /** Whether the run continues without a host that was rolled back for this reason. */
     skips?(run: PlanRun<C>, because: Error): boolean;
+    /** Without it, `quorate abort` keeps the lock for as long as a host is stuck. */
+    readonly stuckHosts?: StuckHosts<C>;
     /** What is wrong with the cluster after the last host; empty when nothing is. */
     verify?(run: PlanRun<C>, hosts: readonly string[]): Promise<string>;
     /** The last line of a run. Without it, the cause of a rollback is thrown. */
@@ -66,6 +68,14 @@ export interface Scheduler<C extends Context = RollingContext> {
     delay(run: PlanRun<C>): Promise<Stopped | undefined>;
     /** Waits until the cluster is ready for these hosts, or a signal arrives. Returns why it is not ready; empty if it is. */
     awaitCluster(run: PlanRun<C>, next: readonly string[]): Promise<string>;
+}
+
+/** How `quorate abort` releases a cluster although a host fails again in a phase in which it has already failed. */
+export interface StuckHosts<C extends Context = RollingContext> {
+    /** The scope for repeating that phase, with shorter timeouts. */
+    hurry(scope: HostScope<C>): HostScope<C>;
+    /** Leaves the host as it is, in a state that later runs respect. Returns what the operator has to do. */
+    abandon(scope: HostScope<C>, phase: string): Promise<string>;
 }
 
 /** What all hosts of a run share. */

@@ -35,6 +35,7 @@ export type Execution<C extends Context = RollingContext> = C & {
     /** Starts to observe the cluster, and returns what stops that. */
     readonly lanes?: ((write: Display["lane"]) => () => void) | undefined;
     readonly nodeEvents?: NodeEvents | undefined;
+    readonly isAborting?: true;
 };
 
 /** How a run ended that has left nothing half done. */
@@ -75,14 +76,18 @@ export function carryOut<C extends Context>(execution: Execution<C>): Promise<nu
 
 /** Rolls back what a journal records and returns the exit status. @throws Error that says what to do when a host is stuck */
 export function takeBack(execution: Execution): Promise<number> {
-    return execute(execution, "`quorate abort` again", async (run) => {
-        const { finished, putBack } = await abortRun(run);
+    // Only an operator decides that a host stays out of service.
+    const mayAbandon = execution.session.supervisor === undefined;
+    const next = `\`quorate abort\` again${mayAbandon ? ", which releases the lock even if the same phase still fails" : ""}`;
+    return execute({ ...execution, isAborting: true }, next, async (run) => {
+        const { finished, putBack, abandoned = [] } = await abortRun(run, mayAbandon);
         const done = [
             ...putBack.map((host) => `${subjectOf(host)} was rolled back`),
             ...finished.map((host) => `the ${run.action.noun} of ${subjectOf(host)} had to be finished`),
+            ...abandoned,
         ];
-        const text = `run ${run.runId} is aborted; ${done.join("; ") || "nothing had to be rolled back"}`;
-        return { state: "stopped", text, exitCode: EXIT.ok };
+        const text = `run ${run.runId} is aborted${abandoned.length > 0 ? ", and its lock is released" : ""}; ${done.join("; ") || "nothing had to be rolled back"}`;
+        return { state: "stopped", text, exitCode: abandoned.length > 0 ? EXIT.failed : EXIT.ok };
     });
 }
 
@@ -143,7 +148,11 @@ async function execute<C extends Context>(
         await events?.flush();
     }
     if (ended.error !== undefined) throw ended.error;
-    const why = session.startProber ? "the run resumed during its outage" : (session.whyUnmeasured ?? "--no-probe");
+    const why = session.startProber
+        ? execution.isAborting
+            ? "the prober did not start"
+            : "the run resumed during its outage"
+        : (session.whyUnmeasured ?? "--no-probe");
     if (isRolling && measured === undefined) io.stderr.write(`quorate: availability was not measured (${why})\n`);
     return measured === undefined ? ended.exitCode : judgeMeasurement(measured, ended.exitCode, session);
 }
@@ -161,15 +170,16 @@ function recordEnd(
     session.notifier?.add(`${text}\n${measured?.summary ?? ""}`.trim(), { state, verdict });
 }
 
-/** A run does not continue without its prober, except to end its own outage. If no host is in progress, it leaves nothing behind. */
+/** A run does not continue without its prober, except to end its own outage or to abort. If no host is in progress, it leaves nothing behind. */
 async function startProber<C extends Context>(
-    { folder, session, lock }: Execution<C>,
+    { folder, session, lock, isAborting }: Execution<C>,
     run: PlanRun<C>,
 ): Promise<Prober | undefined> {
     if (folder === undefined) return undefined;
     try {
         return await session.startProber?.(folder, (text) => run.reporter.line(text.trim().replace(/^quorate: /, "")));
     } catch (error) {
+        if (isAborting) return void run.reporter.warn(`aborting without the prober: ${errorLine(error)}`);
         const [outage] = currentOutages(run, run.journal.entries);
         if (outage !== undefined) {
             run.reporter.warn(`availability is not measured until ${outage.host} is back`);

@@ -10,8 +10,11 @@ import { interruptibleClock } from "../base/stopRequest";
 import { stopsApi } from "../cluster/outages";
 import { type Context, type HostScope, newBatchScope, STILL_TRUE, type TurnScope } from "../phases/hostScope";
 import { allPhases, type Sequence, sequenceFor, type TurnContext } from "./action";
-import { runState } from "./journal/runState";
+import { failedPhases, runState } from "./journal/runState";
 import { type Step, subjectOf } from "./plan";
+
+/** Prefixes the name of a phase that is rolled back, in events and errors. */
+const UNDO = "undo-";
 
 export type TurnResult = { readonly kind: "done" } | { readonly kind: "put-back"; readonly because: Error };
 
@@ -45,6 +48,8 @@ export class HostTurn<C extends Context> {
     private isOut = false;
     /** When the last gate has looked. */
     private gated: ClockReading | undefined;
+    /** During an abort, the phases that had already failed. */
+    private stuckIn: readonly string[] = [];
     private readonly scope: HostScope<C>;
     private readonly sequence: Sequence<C>;
     private readonly subject: string;
@@ -125,11 +130,42 @@ export class HostTurn<C extends Context> {
                 ? away.flat().filter((phase: Phase<HostScope<C>>) => phase.shouldRun?.(this.scope) ?? true)
                 : allPhases(this.sequence).filter(({ name }) => begun.includes(name));
         for (const phase of phases.toReversed()) {
-            const undo = async () => phase.undo?.(this.scope);
-            if (phase.undo) await this.tell(phase, undo, { undone: true, because });
+            const undo = async () => phase.undo?.(this.scopeOf(phase));
+            if (phase.undo)
+                await this.tell(phase, undo, { undone: true, because }).catch(async (error: unknown) => {
+                    await this.enter(phase, "failed", errorLine(causeOf(error)));
+                    throw error;
+                });
             await this.enter(phase, "undone");
         }
         await this.mark("put-back");
+    }
+
+    /**
+     * Rolls the host back, or finishes it if it is past the point of no return. A phase that fails for the second time is not
+     * waited for again, if the host may be abandoned.
+     * @returns why the host was abandoned, and what to do; undefined if it is back in service
+     * @throws TurnFailed
+     */
+    async abort(mayAbandon: boolean): Promise<string | undefined> {
+        const { action, journal } = this.context;
+        if (mayAbandon) this.stuckIn = failedPhases(journal.entries, this.key);
+        try {
+            await (this.isPastReturn() ? this.run() : this.putBack());
+            return undefined;
+        } catch (error) {
+            if (!(error instanceof TurnFailed) || error.cause instanceof LockLostError) throw error;
+            const phase = error.phase.replace(UNDO, "");
+            if (action.stuckHosts === undefined || !this.stuckIn.includes(phase)) throw error;
+            const next = await action.stuckHosts.abandon(this.scope, phase).catch((cause: unknown) => {
+                throw cause instanceof LockLostError ? cause : error;
+            });
+            return `${error.message}; ${next}`;
+        }
+    }
+
+    private scopeOf({ name }: Phase<HostScope<C>>): HostScope<C> {
+        return (this.stuckIn.includes(name) && this.context.action.stuckHosts?.hurry(this.scope)) || this.scope;
     }
 
     /** Whether the change may have started. */
@@ -212,7 +248,7 @@ export class HostTurn<C extends Context> {
     private async runPhase(phase: Phase<HostScope<C>>): Promise<void> {
         if (phase.shouldRun && !phase.shouldRun(this.scope)) return;
         await this.enter(phase, "started");
-        const deadlineMs = phase.deadline?.(this.scope).milliseconds;
+        const deadlineMs = phase.deadline?.(this.scopeOf(phase)).milliseconds;
         try {
             await this.tell(phase, () => this.carryOut(phase), { deadlineMs });
         } catch (error) {
@@ -225,7 +261,7 @@ export class HostTurn<C extends Context> {
     /** Past the point of return a refusal is a failure like any other. */
     private async carryOut(phase: Phase<HostScope<C>>): Promise<void> {
         try {
-            await phase.run(this.scope);
+            await phase.run(this.scopeOf(phase));
         } catch (error) {
             const { lockstep, away, rollback } = this.sequence;
             const isHarmless = rollback === "always" || (lockstep && away.flat().some((each) => each === phase));
@@ -240,7 +276,7 @@ export class HostTurn<C extends Context> {
         work: () => Promise<void>,
         { undone = false, deadlineMs, because }: Telling,
     ): Promise<void> {
-        const phase = undone ? `undo-${name}` : name;
+        const phase = undone ? UNDO + name : name;
         const { reporter, ports } = this.context;
         const host = this.subject;
         const named = subjects?.() ?? [];

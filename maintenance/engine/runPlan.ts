@@ -42,15 +42,22 @@ export async function runPlan<C extends Context>(run: PlanRun<C>): Promise<RunOu
     return { kind: "finished", skipped: hostsIn(journal.entries, ["skipped"]), unwell };
 }
 
+/** The hosts that were in progress when a run was aborted. */
+export interface Aborted {
+    readonly finished: string[];
+    readonly putBack: string[];
+    /** For each host that is stuck, why, and what to do. Missing if there is none. */
+    readonly abandoned?: string[];
+}
+
 /**
  * Rolls back every host that the journal has in progress, or finishes it if it is past the point of no return. One that is stuck does not
  * hold up the others.
+ * @param mayAbandon whether the run ends although a host is still stuck where it was
  * @throws TurnFailed when a host can be neither rolled back nor finished
  * @throws LockLostError when nothing more may be changed
  */
-export async function abortRun<C extends Context>(
-    run: PlanRun<C>,
-): Promise<{ readonly finished: string[]; readonly putBack: string[] }> {
+export async function abortRun<C extends Context>(run: PlanRun<C>, mayAbandon = false): Promise<Aborted> {
     await skipAbsentHosts(run);
     if (!(await isInApiOutage(run, run.journal.entries)))
         await run.action.markPending?.(run, plannedHosts(run.plan), false);
@@ -60,22 +67,25 @@ export async function abortRun<C extends Context>(
         keys.flatMap((key) =>
             run.plan.steps
                 .filter((step) => keysOf(run, step).includes(key))
-                .map((step) => new HostTurn(run, step, key, together ?? [key])),
+                .map((step) => ({ key, turn: new HostTurn(run, step, key, together ?? [key]) })),
         );
-    const works = [
-        ...turns(putBack).map((turn) => () => turn.putBack()),
-        ...turns(finished, finished).map((turn) => () => turn.run()),
-    ];
     const failures: unknown[] = [];
-    for (const work of works) {
-        await work().catch((error: unknown) => failures.push(error));
+    const abandoned = new Map<string, string>();
+    for (const { key, turn } of [...turns(putBack), ...turns(finished, finished)]) {
+        const why = await turn.abort(mayAbandon).catch((error: unknown) => void failures.push(error));
+        if (why !== undefined) abandoned.set(key, why);
         if (lossAmong(failures)) break;
     }
     if (failures.length > 0) throw fail(run, failures);
+    for (const [key, why] of abandoned) run.reporter.hostEnded(subjectOf(key), "failed", why);
     // A change that had to be finished may have failed its verification.
     const failed = hostsIn(run.journal.entries, ["put-back"]).filter((key) => finished.includes(key));
     await leaveNothing(run, "aborted");
-    return { finished: finished.filter((key) => !failed.includes(key)), putBack: [...putBack, ...failed] };
+    return {
+        finished: finished.filter((key) => !failed.includes(key) && !abandoned.has(key)),
+        putBack: [...putBack.filter((key) => !abandoned.has(key)), ...failed],
+        ...(abandoned.size > 0 && { abandoned: [...abandoned.values()] }),
+    };
 }
 
 /** In the plan's order, except that a step with a deferred host is tried again after the others. */

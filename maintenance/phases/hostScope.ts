@@ -46,6 +46,8 @@ export interface DisruptionSettings {
     readonly baseline?: RunBaseline | undefined;
     /** With the operator's CNI plugin, what each node reached when the run was planned. A strict run has it, too. */
     readonly reachable?: Readonly<Record<string, Reachable>> | undefined;
+    /** By host, the keys of the verifications that failed when the run was planned. */
+    readonly failedBefore?: Readonly<Record<string, readonly string[]>> | undefined;
 }
 
 /**
@@ -72,7 +74,10 @@ export interface HostProgress {
  */
 export type HostScope<C extends Context = RollingContext> = Scope<C> & { readonly host: InventoryHost };
 
-/** The same for a lockstep phase, which has no single host. */
+/** What is known about a host before its run has started. */
+export type HostContext<C extends Context = RollingContext> = C & { readonly host: InventoryHost };
+
+/** The scope of a lockstep phase, which has no single host. */
 export type Scope<C extends Context> = C & TurnScope;
 
 /** What an action brings to the engine. */

@@ -28,6 +28,7 @@ const written = z.object({
             z.object({ pods: z.array(z.string()), silentNodes: z.array(z.string()).optional(), dns: z.boolean() }),
         )
         .optional(),
+    failedBefore: z.record(z.string(), z.array(z.string())).optional(),
     outOfService: z.array(z.string()).optional(),
     healthWarnings: z.array(z.string()).optional(),
     ignoredGates: z.array(z.string()).optional(),

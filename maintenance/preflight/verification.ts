@@ -1,16 +1,162 @@
+import pLimit from "p-limit";
+import { hasOwnCni } from "../../model/cluster/network";
+import { Duration } from "../../model/duration";
+import { groupBy } from "../../model/groupBy";
+import type { InventoryHost } from "../../model/inventory";
+import type { Failures, Phase } from "../base/phase";
+import { shortList } from "../base/shortList";
+import { untilOrLast } from "../base/until";
 import { type Finding, findingsOf } from "../checks/check";
-import { gatherReachable } from "../facts/disruption/gatherReachable";
+import type { Reachable } from "../cluster/hosts";
+import { allPhases, sequenceFor, type Sequences } from "../engine/action";
+import { askEach } from "../facts/disruption/gatherDisruptionFacts";
+import type { HostScope } from "../phases/hostScope";
+import { proveNetwork } from "../phases/node/proveNetwork";
 import type { RunSettings } from "../phases/runSettings";
+import { attempt } from "../phases/verify";
 import type { PlannedRun } from "./check";
 
-/** Probes the pod network from these nodes. Returns what the run stores, so that it requires afterwards only what worked before. */
+/** Outlasts a dropped connection or an API server that restarts. */
+const RETRY_FOR = Duration.seconds(15);
+const PARALLEL = 20;
+
+/** What a run verifies after its changes. */
+export interface Verification {
+    /** The sequences that return the hosts of the plan to service. */
+    readonly sequences: Sequences;
+    /** The nodes from which the run probes the pod network. */
+    readonly probed: readonly string[];
+}
+
+type Run = Pick<PlannedRun, "inventory" | "ports" | "settings" | "plan" | "report">;
+
+interface Outcome<Stored extends keyof RunSettings> {
+    readonly findings: readonly Finding[];
+    /** What the run stores, so that it requires afterwards only what worked before. */
+    readonly stored: Pick<RunSettings, Stored>;
+}
+
+/**
+ * Tries everything that the run will require of a host after its change. What fails is a warning, or a problem for a strict run.
+ * It may create probe pods, so it follows the other checks.
+ */
 export async function tryVerification(
-    { inventory, ports, report }: Pick<PlannedRun, "inventory" | "ports" | "report">,
-    nodes: readonly string[],
-): Promise<{ readonly findings: readonly Finding[]; readonly settings: Pick<RunSettings, "reachable"> }> {
-    const { reachable, objections, warnings } = await gatherReachable(inventory, ports, nodes, report);
+    run: Run,
+    verification: Verification | undefined,
+): Promise<Outcome<"reachable" | "failedBefore">> {
+    if (verification === undefined) return { findings: [], stored: {} };
+    const network = await probeNetwork(run, verification.probed);
+    if (network.findings.some(({ severity }) => severity === "problem")) return network;
+    const phases = await tryPhases({ ...run, settings: { ...run.settings, ...network.stored } }, verification);
+    return { findings: [...network.findings, ...phases.findings], stored: { ...network.stored, ...phases.stored } };
+}
+
+/**
+ * The operator's CNI plugin may have policies that quorate cannot read, so a run requires only the pods that each node reaches now.
+ * With flannel, that limit applies only to a node that does not reach everything.
+ */
+async function probeNetwork(run: Run, nodes: readonly string[]): Promise<Outcome<"reachable">> {
+    const mayHavePolicies = hasOwnCni(run.inventory);
+    if (run.settings.strict && !mayHavePolicies) return { findings: [], stored: {} };
+    const isComplete = ({ dns, silentNodes = [] }: Reachable): boolean => dns && silentNodes.length === 0;
+    const reached: Record<string, Reachable> = {};
+    let errors: string[] = [];
+    await retry(run, async () => {
+        const left = [...new Set(nodes)].filter(
+            (name) => !reached[name] || !(mayHavePolicies || isComplete(reached[name])),
+        );
+        const { answers, failed } = await askEach(left, (name) => run.ports.hosts.reachable(name));
+        Object.assign(reached, answers);
+        errors = Object.entries(failed).map(([name, why]) => `the pod network of ${name} cannot be probed: ${why}`);
+        const limited = mayHavePolicies
+            ? []
+            : Object.keys(answers).filter((name) => !reached[name] || !isComplete(reached[name]));
+        return [...errors, ...limited.map((name) => `${name} does not reach the whole pod network`)];
+    });
+    const stored = Object.entries(reached).filter(([, each]) => mayHavePolicies || !isComplete(each));
+    const hostsThat = (test: (each: Reachable) => boolean) =>
+        shortList(stored.flatMap(([name, each]) => (test(each) ? [name] : [])).sort());
+    const withoutDns = hostsThat(({ dns }) => !dns);
+    const silent = mayHavePolicies
+        ? []
+        : [...new Set(stored.flatMap(([, { silentNodes = [] }]) => silentNodes))].sort();
+    const warnings = [
+        ...(withoutDns ? [`cluster DNS does not respond to ${withoutDns}, so it is not required afterwards`] : []),
+        ...(silent.length > 0
+            ? [
+                  `pods on ${shortList(silent)} do not respond to ${hostsThat(({ silentNodes }) => silentNodes !== undefined)}, so they are not required afterwards; see \`quorate doctor\``,
+              ]
+            : []),
+    ];
     return {
-        findings: [...findingsOf("problem", objections), ...findingsOf("warning", warnings)],
-        settings: { reachable },
+        findings: [...findingsOf("problem", errors), ...findingsOf("warning", warnings)],
+        stored: stored.length > 0 || mayHavePolicies ? { reachable: Object.fromEntries(stored) } : {},
     };
+}
+
+interface Trial {
+    readonly host: InventoryHost;
+    readonly phase: Phase<HostScope>;
+    readonly failures: Failures;
+}
+
+async function tryPhases(run: Run, verification: Verification): Promise<Outcome<"failedBefore">> {
+    const limit = pLimit(PARALLEL);
+    let open = trialsOf(run, verification);
+    await retry(run, async () => {
+        const tried = await limit.map(open, async ({ host, phase }) => {
+            const failures = await attempt(phase.name, async () => (await phase.trial?.({ ...run, host })) ?? {});
+            return { host, phase, failures };
+        });
+        open = tried.filter(({ failures }) => Object.keys(failures).length > 0);
+        return describe(open);
+    });
+    if (open.length === 0) return { findings: [], stored: {} };
+    const byHost = [...groupBy(open, ({ host }) => host.name)];
+    const keys = byHost.map(
+        ([host, trials]) => [host, trials.flatMap(({ failures }) => Object.keys(failures))] as const,
+    );
+    const [severity, next] = run.settings.strict
+        ? (["problem", "fix this, or run without --strict"] as const)
+        : (["warning", "this already fails, so it is not required afterwards"] as const);
+    return {
+        findings: findingsOf(
+            severity,
+            describe(open).map((text) => `${text}; ${next}`),
+        ),
+        stored: { failedBefore: Object.fromEntries(keys) },
+    };
+}
+
+function trialsOf({ inventory, plan }: Run, { sequences, probed }: Verification): Trial[] {
+    return inventory.hosts.flatMap((host) => {
+        const steps = plan.steps.filter(({ hosts }) => hosts.includes(host.name));
+        const phases = [
+            ...steps.flatMap((step) => allPhases(sequenceFor(sequences, step))),
+            ...(probed.includes(host.name) ? [proveNetwork] : []),
+        ];
+        const distinct = new Map(phases.filter(({ trial }) => trial).map((phase) => [phase.name, phase]));
+        return [...distinct.values()].map((phase) => ({ host, phase, failures: {} }));
+    });
+}
+
+/** A line for each phase, with the failures of its first host: hundreds of hosts may share one cause. */
+function describe(trials: readonly Trial[]): string[] {
+    return [...groupBy(trials, ({ phase }) => phase.name)].map(([name, same]) => {
+        const hosts = shortList(same.map(({ host }) => host.name));
+        return `the check ${name} fails for ${hosts}: ${Object.values(same[0]?.failures ?? {}).join("; ")}`;
+    });
+}
+
+/** Repeats an attempt for a short time, while it returns failures. */
+async function retry({ ports: { clock }, report }: Run, observe: () => Promise<readonly string[]>): Promise<void> {
+    await untilOrLast({
+        deadline: RETRY_FOR,
+        interval: Duration.seconds(3),
+        clock,
+        observe,
+        satisfied: (failures) => failures.length === 0,
+        describe: (failures) => failures.join("; "),
+        report,
+    });
 }

@@ -4,6 +4,7 @@ import { errorLine } from "../base/errorLine";
 import { LockLostError } from "../base/lockErrors";
 import { untilOrLast } from "../base/until";
 import { isServingOwner, kindToAwait } from "../cluster/awaitedOwners";
+import { markDrained } from "../cluster/drains";
 import type { Disrupted } from "../cluster/faultRecord";
 import { ownerKey } from "../cluster/ownerTurns";
 import { distributionOf } from "../distributions/distribution";
@@ -36,7 +37,11 @@ export async function recordDisruption(run: PlanRun, next: readonly string[]): P
 /** When a run ends, however it does, reduces its record to what has not recovered. */
 export async function recordRemainingFaults(run: PlanRun): Promise<void> {
     if (plannedNodes(run.plan).length === 0) return;
-    await store(run, async () => (await remainingFaults(disruptedBy(run, [], []), run.inventory, run.ports)).remaining);
+    await store(run, async () => {
+        // The run itself may have recorded a host as drained.
+        const inventory = markDrained(run.inventory, await run.ports.drains.read());
+        return (await remainingFaults(disruptedBy(run, [], []), inventory, run.ports)).remaining;
+    });
 }
 
 /** The nodes that the journal has cordoned and their workloads, added to those that come next. */

@@ -1,8 +1,9 @@
 import { Duration } from "../../model/duration";
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
+import { AVOIDED_TAINT } from "../adapters/kubernetes/nodeControl";
 import { errorLine } from "../base/errorLine";
 import { LockLostError } from "../base/lockErrors";
-import { until } from "../base/until";
+import { untilOrLast } from "../base/until";
 import { batches } from "../checks/disruption/batches";
 import { askPods, gatherDisruptionFacts } from "../facts/disruption/gatherDisruptionFacts";
 import type { HostScope } from "../phases/hostScope";
@@ -113,14 +114,18 @@ export const DRAINING: Pick<
         if (refusal !== "") run.reporter.warn(`${result}: ${refusal}`);
     },
     async cleanUp(run) {
-        await until({
-            what: "the taints of the run to be removed",
+        const refusal = await untilOrLast({
             deadline: Duration.seconds(60),
             clock: run.ports.clock,
             observe: () => setTaints(run, plannedHosts(run.plan), false),
-            satisfied: (refusal) => refusal === "",
-            describe: (refusal) => refusal,
+            satisfied: (why) => why === "",
         });
+        if (refusal !== "") {
+            // Without the API, the run stays open. Admission control that rejects the change must not keep the cluster locked.
+            await run.ports.nodes.list({ withRequests: false });
+            const command = `kubectl taint nodes --all ${AVOIDED_TAINT}-`;
+            run.reporter.warn(`the run's taints could not be removed (${refusal}); fix this, then run \`${command}\``);
+        }
         await recordRemainingFaults(run);
     },
     // Pods have moved since the plan was made.

@@ -18,7 +18,7 @@ import { announcedOutages } from "../preflight/downtime";
 import { runsToSettle } from "../preflight/earlierFaults";
 import { refuseUnknownGates } from "../preflight/gates";
 import { preflight, refuseProblems } from "../preflight/preflight";
-import { tryVerification } from "../preflight/verification";
+import { tryVerification, type Verification } from "../preflight/verification";
 import { readDrains, refuseChangedDrains, refuseWhileDrained, withoutDrained } from "./drained";
 import {
     type DownWorker,
@@ -80,8 +80,8 @@ type Planner<Result> = (context: RollingContext, runId: string, report: Report) 
 interface Scope {
     /** Missing for a run that only returns a host to service, which no check may prevent. */
     readonly disruption?: Pick<PlannedRun, "facts" | "drains" | "restarts">;
-    /** The nodes whose pod network the run verifies. */
-    readonly probed?: readonly string[];
+    /** Missing if the run requires what held before an earlier drain. */
+    readonly verification?: Verification | undefined;
 }
 
 /** A plan of any shape, with its text and the settings that it has completed. */
@@ -136,7 +136,7 @@ export function leaseJob(
             drained = await readDrains(whole);
             const serving = withoutDrained(whole, drained, action.takesDrainedHosts && request.host);
             const { context, skipped, needed } = await withoutDownWorkers(serving, wanted, warn);
-            const { plan, text, findings, disruption, probed = [], ...own } = await makePlan(context, runId, report);
+            const { plan, text, findings, disruption, verification, ...own } = await makePlan(context, runId, report);
             skipWarnings(context.inventory, skipped).forEach((warning) => warn(warning));
             const settings: RunSettings = {
                 ...own.settings,
@@ -160,12 +160,12 @@ export function leaseJob(
             const settledRuns = run && (await runsToSettle(run));
             const found = run ? await preflight(run) : findings;
             refuseProblems(action.noun, found, skipAdvice(needed));
-            const trial = await tryVerification(planned, probed);
+            const trial = await tryVerification(planned, verification);
             refuseProblems(action.noun, [...found, ...trial.findings]).forEach((warning) => warn(warning));
             const drainFacts = run?.drains ? run.facts : undefined;
             const stored: RunSettings = {
                 ...settings,
-                ...trial.settings,
+                ...trial.stored,
                 ...(settledRuns && { settledRuns }),
                 healthWarnings: drainFacts?.health && healthWarnings(drainFacts.health),
             };

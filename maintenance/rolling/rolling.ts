@@ -26,6 +26,7 @@ import type { MaintenanceCluster } from "../engine/session";
 import { readSettings, type RunSettings, writeSettings } from "../phases/runSettings";
 import { type ScheduledAction, SCHEDULER } from "./scheduler";
 import { settleAfter } from "./settle";
+import { STUCK_HOSTS } from "./stuckHosts";
 
 /** An action that takes hosts out of service one batch at a time, under the Lease, and is resumed from its journal. */
 export interface RollingAction extends ScheduledAction {
@@ -45,6 +46,7 @@ export function rollingAction(
         equip: equipRolling,
         verify: settleAfter,
         scheduler: SCHEDULER,
+        stuckHosts: STUCK_HOSTS,
         summary(outcome) {
             const { finished, left } = action.words;
             if (outcome.kind !== "finished") {

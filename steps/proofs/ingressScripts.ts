@@ -25,7 +25,7 @@ export interface IngressTarget {
 }
 
 /**
- * Asks every target, and prints `failed` with the first answer that is not good, and stops there. Of one with good answers it
+ * Asks every target, and prints `failed` with the first response of each that is not good. Of one with good answers it
  * prints the URL after `proven`, or after `alike` when a proxy without routes may answer as well.
  */
 export function ingressScript(targets: readonly IngressTarget[]): string {

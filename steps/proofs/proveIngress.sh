@@ -1,4 +1,4 @@
-# prove THROUGH REFERENCE NOBODY URL...: prints `failed` with the first answer that is not good, and ends everything there. When all
+# prove THROUGH REFERENCE NOBODY URL...: prints `failed` with the first answer that is not good, and returns. When all
 # were good it prints the URL after `proven`, or after `alike` when a proxy without routes may answer as well. Needs chooseRoute.sh.
 prove() {
     through=$1
@@ -13,7 +13,7 @@ prove() {
             [ "$code" -ge 100 ] && [ "$code" -lt 400 ] && continue
             echo "failed $url through $through returns $code"
         fi
-        exit 0
+        return 0
     done
     [ $told = yes ] && echo "proven $url" || echo "alike $url"
 }

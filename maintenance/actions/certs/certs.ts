@@ -179,7 +179,11 @@ export function certsJob(
         const { ports } = context;
         const facts = await settleBefore(() => gatherCertsFacts(context, request, report), ports, report);
         const planned = planCerts(facts, { selection: { hosts, within }, now: ports.clock.now(), runId });
-        return { ...planned, disruption: { facts, drains: false, restarts: [] } };
+        return {
+            ...planned,
+            disruption: { facts, drains: false, restarts: [] },
+            verification: { sequences: action.sequences, probed: [] },
+        };
     });
 }
 

@@ -9,7 +9,7 @@ import { GATE } from "../../checks/checks";
 import { timeoutAdvice } from "../../checks/hostsReachable";
 import { evaluate } from "../../checks/evaluate";
 import { surgingPods } from "../../checks/disruption/singlePods";
-import { drainedText, type DrainRecord, markDrained } from "../../cluster/drains";
+import { drainedText, type DrainRecord } from "../../cluster/drains";
 import { outagesOf } from "../../cluster/outages";
 import type { Report } from "../../cluster/report";
 import { remediesFor } from "../../distributions/distribution";
@@ -30,7 +30,8 @@ import { gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFa
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import type { RollingContext } from "../../phases/hostScope";
 import { drainSequence } from "./drainPhases";
-import { readDrainSettings } from "./record";
+import { readDrainSettings } from "../../rolling/drainRecord";
+import { UNDRAIN_SEQUENCES } from "./undrainPhases";
 
 /** What the operator asks of `quorate drain` and `quorate undrain`. */
 export interface HostRequest extends DrainRequest {
@@ -62,8 +63,6 @@ export const DRAIN_HOST = rollingAction({
         })),
     // The last gate has checked the cluster without the host.
     verify: () => Promise.resolve(""),
-    cleanUp: async (run) =>
-        DRAINING.cleanUp?.({ ...run, inventory: markDrained(run.inventory, await run.ports.drains.read()) }),
     words: {
         would: "Would take out of service",
         sequences: {
@@ -122,7 +121,7 @@ async function planDrain({ inventory, ports, settings }: RollingContext, name: s
         plan: { steps: [{ role: host.role, hosts: [name] }], skipped: [], ...(surged.length > 0 && { surged }) },
         findings: [...unreachable(facts, name, earlier), ...(repeated ?? [])],
         disruption: { facts, drains: earlier === undefined, restarts: [{ host: name, boots: false }] },
-        probed: drained,
+        verification: earlier ? undefined : { sequences: UNDRAIN_SEQUENCES, probed: drained },
     };
 }
 

@@ -6,7 +6,7 @@ import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
 import { stayAway } from "../../phases/host/rebootHost";
 import type { HostScope } from "../../phases/hostScope";
 import { untilTaken } from "../../phases/untilTaken";
-import { recordDrain } from "./record";
+import { recordDrain } from "../../rolling/drainRecord";
 
 /** Whether an earlier run has drained the host. A rollback may have no API to query. */
 const WAS_DRAINED = "was-drained";

@@ -79,7 +79,9 @@ export function undrainJob(
                 findings: [],
                 text: [...lines, `It was ${drainedText(entry)}, in run ${entry.runId}.`].join("\n"),
                 settings: { ...settings, baseline, ...(isAccepted && { settledRuns: [entry.runId] }) },
-                probed: isAccepted && isNode({ role }) ? [host] : [],
+                verification: isAccepted
+                    ? { sequences: UNDRAIN_SEQUENCES, probed: isNode({ role }) ? [host] : [] }
+                    : undefined,
             };
         },
     );

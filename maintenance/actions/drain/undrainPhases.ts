@@ -16,7 +16,7 @@ import { restoreApi } from "../../phases/traffic/restoreApi";
 import { restoreIngress } from "../../phases/traffic/restoreIngress";
 import { withdrawDrained } from "../../phases/traffic/withdrawDrained";
 import { untilTaken } from "../../phases/untilTaken";
-import { forgetDrain, restoreNotes } from "./record";
+import { forgetDrain, restoreNotes } from "../../rolling/drainRecord";
 
 const awaitHost: Phase<HostScope> = {
     name: "await-host",

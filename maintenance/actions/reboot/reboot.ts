@@ -113,7 +113,11 @@ export function rebootJob(cluster: MaintenanceCluster, request: RebootRequest, i
             const going = plannedHosts(planned.plan);
             const restarts = going.map((host) => ({ host, boots: true }));
             const probed = wanted.drained.filter((name) => going.includes(name));
-            return { ...planned, disruption: { facts, drains: true, restarts }, probed };
+            return {
+                ...planned,
+                disruption: { facts, drains: true, restarts },
+                verification: { sequences: REBOOT_SEQUENCES, probed },
+            };
         },
     );
 }

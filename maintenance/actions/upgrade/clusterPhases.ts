@@ -6,9 +6,9 @@ import type { Phase } from "../../base/phase";
 import { RollbackError } from "../../base/rollbackError";
 import { DeadlineError, until } from "../../base/until";
 import { remediesFor } from "../../distributions/distribution";
-import { awaitProof } from "../../phases/awaitProof";
+import { awaitProof } from "../../phases/verify";
 import type { HostScope, Scope as AnyScope } from "../../phases/hostScope";
-import { networkProof, proveNetwork } from "../../phases/node/proveNetwork";
+import { NETWORK_CHECK, networkProof, proveNetwork } from "../../phases/node/proveNetwork";
 import { targetRelease, type UpgradeContext } from "./settings";
 
 type Scope = AnyScope<UpgradeContext>;
@@ -92,10 +92,17 @@ export function rollOut(addon: Addon): Phase<Scope> {
 
 function awaitCanary(scope: HostScope<UpgradeContext>, addon: Addon, image: string): Promise<void> {
     const { host, ports } = scope;
-    return awaitProof(scope, `${image} to work on ${host.name}, before any other node gets it`, async () => {
-        const lacking = await ports.addons.canary(host.name, addon, image);
-        return lacking === "" ? networkProof(scope) : { passed: false, seen: lacking };
-    });
+    return awaitProof(
+        scope,
+        NETWORK_CHECK,
+        `${image} to work on ${host.name}, before any other node gets it`,
+        async () => {
+            const lacking = await ports.addons.canary(host.name, addon, image);
+            return lacking === ""
+                ? networkProof(scope)
+                : { passed: false, seen: lacking, failures: { canary: lacking } };
+        },
+    );
 }
 
 /** Waits for the rollout, and checks the pod network and DNS. @throws DeadlineError */

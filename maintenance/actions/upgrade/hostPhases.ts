@@ -6,7 +6,7 @@ import { bypassesLocalBalancer, type ReleaseChange, type Service } from "../../.
 import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
 import { LockLostError } from "../../base/lockErrors";
-import type { Phase } from "../../base/phase";
+import type { Failures, Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { RollbackError } from "../../base/rollbackError";
 import { DeadlineError } from "../../base/until";
@@ -14,10 +14,10 @@ import type { Report } from "../../cluster/report";
 import { distributionOf } from "../../distributions/distribution";
 import { releaseAddress } from "../../phases/address/releaseAddress";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";
-import { awaitNothingLeft } from "../../phases/awaitNothingLeft";
+import { verify } from "../../phases/verify";
 import { runsMember, seeLeaderElsewhere } from "../../phases/etcd/moveLeaderAway";
 import { rebootHost } from "../../phases/host/rebootHost";
-import type { HostScope } from "../../phases/hostScope";
+import type { HostContext, HostScope } from "../../phases/hostScope";
 import { notedOwnWork, noteOwnWork } from "../../phases/node/ownWorkNote";
 import { uncordon } from "../../phases/node/uncordon";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
@@ -274,7 +274,8 @@ export const verifyRelease: Phase<Scope> = {
     shouldRun: (scope) => workOf(scope).restarts.length > 0,
     deadline: ({ settings }) => settings.deadlines.ready,
     async run(scope) {
-        if (scope.settings.upgrade.to === undefined) return awaitApiServer(scope);
+        if (scope.settings.upgrade.to === undefined)
+            return verify(scope, `the API server of ${scope.host.name} to be ready`, () => apiServerFailures(scope));
         const failure = await verificationFailure(scope);
         if (failure !== "") throw releaseFailure(scope, failure);
         const { from, to } = changeOf(scope);
@@ -283,16 +284,17 @@ export const verifyRelease: Phase<Scope> = {
                 .verifyLeaders(scope.host.name, scope.progress)
                 .catch(rethrowAsReleaseFailure(scope));
     },
+    // A release that fails its verification is rolled back, so it keeps no host out of service.
+    trial: async (context) =>
+        context.settings.upgrade.to === undefined && context.host.role === "control-plane"
+            ? apiServerFailures(context)
+            : {},
 };
 
 /** Without a release there are no versions to verify, and only a control plane has services to restart. */
-function awaitApiServer(scope: Scope): Promise<void> {
-    const { host, ports, settings } = scope;
-    return awaitNothingLeft(scope, {
-        what: `the API server of ${host.name} to be ready`,
-        deadline: settings.deadlines.ready,
-        missing: async () => [await ports.hosts.unreadyApiServer(host.name)].filter((why) => why !== ""),
-    });
+async function apiServerFailures({ host, ports }: HostContext): Promise<Failures> {
+    const why = await ports.hosts.unreadyApiServer(host.name);
+    return why === "" ? {} : { "API server": why };
 }
 
 /** The load balancer prefers the node's own API server, which is ready by now. */

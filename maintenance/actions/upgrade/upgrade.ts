@@ -244,7 +244,10 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
             findings: [...unreachable, ...planned.findings],
             settings,
             disruption: { facts, drains: true, restarts },
-            probed: [...wanted.drained, ...(rollsOut ? [controlPlane(context).name] : [])],
+            verification: {
+                sequences: UPGRADE.sequences,
+                probed: [...wanted.drained, ...(rollsOut ? [controlPlane(context).name] : [])],
+            },
             text: upgradeText(ordered, inventory),
         };
     });

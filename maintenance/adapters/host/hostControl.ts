@@ -122,7 +122,7 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
         },
         stopKubelet: (host) => teardown.stopKubelet(inventoryHost(inventory, host)),
         reset: (host) => teardown.reset(inventoryHost(inventory, host), markOf(inventory)),
-        podNetworkProof: (host, before) => podNetworkProof(remote, inventory, api, host, before),
+        podNetworkProof: (host, before, isTrial) => podNetworkProof(remote, inventory, api, host, before, isTrial),
         reachable: (host) => reachable(remote, inventory, api, host),
         ingressProof: (host, down): Promise<Proof> => ingressProof(remote, { inventory, route, api, down }, host),
         closedIngress: () => closedIngress(remote, inventory),

@@ -53,10 +53,15 @@ export async function ingressProof(remote: Remote, options: IngressProofOptions,
     const proven = said("proven");
     const good = [...proven, ...said("alike")];
     if (good.length < targets.length) {
-        return {
-            passed: false,
-            seen: said("failed")[0] ?? `unexpected output from the check of ${host}: ${output.trim()}`,
-        };
+        const failed = said("failed");
+        const seen = failed[0] ?? `unexpected output from the check of ${host}: ${output.trim()}`;
+        const byPort = targets.flatMap(({ through }) =>
+            failed
+                .filter((line) => line.includes(` through ${through} returns `))
+                .map((line) => [through, line] as const),
+        );
+        const isComplete = good.length + byPort.length === targets.length;
+        return { passed: false, seen, ...(isComplete && { failures: Object.fromEntries(byPort) }) };
     }
     const answered = `${good.join(" and ")} responded ${ANSWERS} times in a row`;
     if (proven.length > 0 || targets.length === 0) return { passed: true, seen: answered };

@@ -31,6 +31,7 @@ export async function podNetworkProof(
     api: ApiCaller,
     host: string,
     before?: Reachable,
+    isTrial = false,
 ): Promise<Proof> {
     const { outOfService = [] } = inventory;
     const [targets, resolver] = await Promise.all([
@@ -45,13 +46,13 @@ export async function podNetworkProof(
     const failed = await probe(remote, inventory, host, targets, resolver);
     if (failed !== "") return { passed: false, seen: failed };
     const fromPod = await probeFromPod(
-        { remote, inventory, api, host },
+        { remote, inventory, api, host, isTrial },
         {
             script: networkScript(targets, resolver, inventory.network.domain),
             targets: [...targets.map(({ pod }) => `pod ${pod} at `), ...(resolver === undefined ? [] : ["DNS at "])],
         },
     );
-    if (!fromPod.passed) return fromPod;
+    if (!fromPod.passed) return { ...fromPod, failures: { "from a pod": fromPod.seen } };
     const asked = [
         ...(targets.length === 0 ? [] : [`${targets.length} pods on other nodes`]),
         ...(resolver === undefined ? [] : ["DNS"]),

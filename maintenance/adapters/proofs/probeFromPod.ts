@@ -26,14 +26,14 @@ export interface HostProbes {
 
 /**
  * Repeats the host's probes from a pod's network namespace, whose packets the host must forward. After a failure the probe pod stays,
- * for the next attempt and for `quorate doctor`.
+ * except in a trial, for the next attempt and for `quorate doctor`.
  */
 export async function probeFromPod(context: ProbeContext, probes: HostProbes): Promise<Proof> {
     let proof: Proof | undefined;
     try {
         return (proof = await verify(context, probes));
     } finally {
-        await removeProbePods(context, proof?.passed ? undefined : context.host);
+        await removeProbePods(context, proof?.passed || context.isTrial ? undefined : context.host);
     }
 }
 
@@ -90,17 +90,22 @@ async function verify(context: ProbeContext, { script, targets }: HostProbes): P
     );
 }
 
-/** A new probe pod, else a pod that runs on the node, else why the probe pod is refused. */
+/** A new probe pod, else a pod that runs on the node, else why the probe pod is refused. A trial prefers a running pod that no policy restricts. */
 async function sourcePod(context: ProbeContext, isolated: ReadonlySet<string | undefined>): Promise<V1Pod | string> {
     const order = (a?: string, b?: string): number => Number(isolated.has(a)) - Number(isolated.has(b));
+    const running = async () =>
+        (await podsOn(context, context.host)).sort((a, b) => order(a.metadata?.namespace, b.metadata?.namespace));
+    const existing = context.isTrial
+        ? (await running()).find((pod) => !isProbePod(pod) && isReady(pod) && !isolated.has(pod.metadata?.namespace))
+        : undefined;
+    if (existing !== undefined) return existing;
     let refusal = "";
     for (const namespace of NAMESPACES.toSorted(order)) {
         const pod = await startProbePod(context, context.host, namespace);
         if (typeof pod !== "string") return pod;
         refusal ||= pod;
     }
-    const running = await podsOn(context, context.host);
-    return running.sort((a, b) => order(a.metadata?.namespace, b.metadata?.namespace))[0] ?? refusal;
+    return (await running())[0] ?? refusal;
 }
 
 async function podsOn({ api }: ProbeContext, node: string): Promise<V1Pod[]> {

@@ -23,7 +23,11 @@ export interface ProbeContext {
     readonly inventory: ClusterInventory;
     readonly api: ApiCaller;
     readonly host: string;
+    /** A check before a run. Its pods have their own names, because it may run while another process verifies the node. */
+    readonly isTrial?: boolean;
 }
+
+const checkName = ({ host, isTrial }: ProbeContext): string => (isTrial ? `${host} trial` : host);
 
 /** A node's name may be too long for a label. */
 const shortHash = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 10);
@@ -33,8 +37,8 @@ const shortHash = (text: string): string => createHash("sha256").update(text).di
  * @throws DeadlineError if it gets no address
  */
 export async function startProbePod(context: ProbeContext, node: string, namespace: string): Promise<V1Pod | string> {
-    const { api, host } = context;
-    const name = `quorate-network-probe-${shortHash(`${host} ${node}`)}`;
+    const { api } = context;
+    const name = `quorate-network-probe-${shortHash(`${checkName(context)} ${node}`)}`;
     const read = () =>
         api.call(k8s().CoreV1Api, (core, options) => core.readNamespacedPod({ namespace, name }, options));
     if ((await orUndefined(read())) === undefined) {
@@ -58,15 +62,11 @@ export async function startProbePod(context: ProbeContext, node: string, namespa
 }
 
 /** @returns why it is refused; empty if it exists now */
-async function create(
-    { remote, inventory, api, host }: ProbeContext,
-    node: string,
-    namespace: string,
-    name: string,
-): Promise<string> {
+async function create(context: ProbeContext, node: string, namespace: string, name: string): Promise<string> {
+    const { remote, inventory, api } = context;
     const listing = { timeout: Duration.seconds(30), what: "listing its images" };
     const image = (await execOk(remote, inventoryHost(inventory, node), SHOW_SANDBOX_IMAGE, listing)).trim();
-    const body = probePod(name, shortHash(host), node, image || DEFAULT_IMAGE);
+    const body = probePod(name, shortHash(checkName(context)), node, image || DEFAULT_IMAGE);
     try {
         await api.call(k8s().CoreV1Api, (core, options) => core.createNamespacedPod({ namespace, body }, options), {
             isAdmitted: true,
@@ -84,8 +84,9 @@ async function create(
 }
 
 /** Deletes the probe pods of this node's check, also those of a killed run. @param keptOn a node whose pod stays */
-export async function removeProbePods({ api, host }: ProbeContext, keptOn?: string): Promise<void> {
-    const labelSelector = `${PROBE_LABEL}=${shortHash(host)}`;
+export async function removeProbePods(context: ProbeContext, keptOn?: string): Promise<void> {
+    const { api } = context;
+    const labelSelector = `${PROBE_LABEL}=${shortHash(checkName(context))}`;
     const { items } = await api.call(k8s().CoreV1Api, (core, options) =>
         core.listPodForAllNamespaces({ labelSelector }, options),
     );

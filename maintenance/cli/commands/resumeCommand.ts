@@ -27,7 +27,7 @@ export function abortCommand(io: Io): Command {
     return continuing(new Command("abort"), [["--stack prod --no-probe", "roll back the interrupted run"]])
         .summary("roll back an interrupted run")
         .description(
-            "Rolls back the run that `quorate resume` would finish. A host that is past the point of no return, such as one that was told to reboot, is finished instead.",
+            "Rolls back the run that `quorate resume` would finish. A host that is past the point of no return, such as one that was told to reboot, is finished instead. A host that fails twice in the same phase stays out of service until `quorate undrain`, and the lock is released.",
         )
         .action(async (options: ContinueOptions) => io.exit(await work().runResume("abort", options, io)));
 }

@@ -41,6 +41,14 @@ export function hostsIn(entries: readonly JournalEntry[], stages: readonly HostS
         .map(([name]) => name);
 }
 
+/** The phases that have failed for a host, or whose rollback has, since its turn started. */
+export function failedPhases(entries: readonly JournalEntry[], host: string): string[] {
+    const own = entries.filter((entry) => "host" in entry && entry.host === host);
+    return own
+        .slice(own.findLastIndex((entry) => entry.kind === "host" && entry.state === "put-back") + 1)
+        .flatMap((entry) => (entry.kind === "phase" && entry.state === "failed" ? [entry.phase] : []));
+}
+
 function next(record: HostRecord, entry: Extract<JournalEntry, { host: string }>): HostRecord {
     switch (entry.kind) {
         case "note":

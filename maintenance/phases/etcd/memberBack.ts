@@ -1,6 +1,6 @@
-import type { HostScope } from "../hostScope";
-import type { Phase } from "../../base/phase";
-import { awaitNothingLeft } from "../awaitNothingLeft";
+import type { HostContext, HostScope } from "../hostScope";
+import type { Failures, Phase } from "../../base/phase";
+import { verify } from "../verify";
 import { runsMember } from "./moveLeaderAway";
 
 /** The host's member of etcd answers a linearizable read again, so that the next one may go. */
@@ -9,20 +9,16 @@ export const memberBack: Phase<HostScope> = {
     purpose: "proof",
     title: ({ host }) => `wait for the etcd member of ${host.name}`,
     deadline: ({ settings }) => settings.deadlines.ready,
-    run: (scope) =>
-        awaitNothingLeft(scope, {
-            what: `the etcd member of ${scope.host.name} to respond`,
-            deadline: scope.settings.deadlines.ready,
-            missing: () => memberMissing(scope),
-        }),
+    run: (scope) => verify(scope, `the etcd member of ${scope.host.name} to respond`, () => memberFailures(scope)),
+    trial: memberFailures,
 };
 
-/** What the host's member lacks; nothing where it has none to have. */
-export async function memberMissing(scope: HostScope): Promise<string[]> {
-    if (!runsMember(scope)) return [];
-    const { host, ports } = scope;
+/** Why the host's etcd member is not healthy; empty if it is, or if the host has none. */
+export async function memberFailures(context: HostContext): Promise<Failures> {
+    if (!runsMember(context)) return {};
+    const { host, ports } = context;
     const { members } = await ports.etcd.view();
     const member = members.find((candidate) => candidate.host === host.name);
-    if (member === undefined) return [`etcd has no member on ${host.name}`];
-    return member.unhealthy === "" ? [] : [`etcd on ${host.name}: ${member.unhealthy}`];
+    if (member === undefined) return { "etcd member": `etcd has no member on ${host.name}` };
+    return member.unhealthy === "" ? {} : { "etcd member": `etcd on ${host.name}: ${member.unhealthy}` };
 }

@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { hasMember } from "../../../model/inventory";
-import type { HostScope } from "../hostScope";
+import type { HostContext, HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError } from "../../base/until";
@@ -30,7 +30,7 @@ export const moveLeaderAway: Phase<HostScope> = {
 };
 
 /** Whether the host has a member of etcd that may lead. */
-export function runsMember({ host, inventory }: HostScope): boolean {
+export function runsMember({ host, inventory }: HostContext): boolean {
     return hasMember(inventory, host.name);
 }
 

@@ -1,8 +1,9 @@
 import { Duration } from "../../../model/duration";
-import type { HostScope } from "../hostScope";
-import type { Phase } from "../../base/phase";
-import { awaitNothingLeft } from "../awaitNothingLeft";
-import { memberMissing } from "../etcd/memberBack";
+import type { HostContext, HostScope } from "../hostScope";
+import type { Failures, Phase } from "../../base/phase";
+import { notUpText } from "../../cluster/downServers";
+import { memberFailures } from "../etcd/memberBack";
+import { failuresOf, hasNewFailure, verify } from "../verify";
 import { notedOwnWork } from "./ownWorkNote";
 
 /**
@@ -17,20 +18,17 @@ export const nodeBack: Phase<HostScope> = {
     deadline: ({ settings }) => settings.deadlines.ready,
 
     async run(scope) {
-        const { host, settings } = scope;
         const absentWork = watchAbsentWork(scope);
-        await awaitNothingLeft(scope, {
-            what: `node ${host.name} to be back`,
-            deadline: settings.deadlines.ready,
-            missing: async () => {
-                await removeEnded(scope);
-                const present = [...(await notReadyTaints(scope)), ...(await unreadyWork(scope))];
-                const work = present.length > 0 ? present : await absentWork();
-                if (work.length > 0) return work;
-                return host.role === "control-plane" ? controlPlaneMissing(scope) : memberMissing(scope);
-            },
+        await verify(scope, `node ${scope.host.name} to be back`, async () => {
+            await removeEnded(scope);
+            const present = failuresOf([...(await notReadyTaints(scope)), ...(await unreadyWork(scope))]);
+            if (hasNewFailure(scope, present)) return present;
+            const absent = await absentWork();
+            return { ...present, ...(absent.length > 0 ? failuresOf(absent) : await serverFailures(scope)) };
         });
     },
+    // The pods that were not ready are in the run's baseline.
+    trial: async (context) => ({ ...failuresOf(await notReadyTaints(context)), ...(await serverFailures(context)) }),
 };
 
 /**
@@ -67,18 +65,21 @@ function unreadyWork(scope: HostScope): Promise<readonly string[]> {
     return ports.nodes.unreadyWork(host.name, notedOwnWork(scope), settings.baseline?.unready[host.name]);
 }
 
-async function notReadyTaints({ host, ports }: HostScope): Promise<string[]> {
+async function notReadyTaints({ host, ports }: HostContext): Promise<string[]> {
     const node = await ports.nodes.node(host.name);
     if (node === undefined) return [`there is no node ${host.name}`];
     return node.notReadyTaints.map((taint) => `${host.name} still has the taint ${taint}`);
 }
 
 /** Asked last, because asking etcd costs a booting host more than anything else. A balancer that does not answer says nothing about the host. */
-async function controlPlaneMissing(scope: HostScope): Promise<string[]> {
-    const { host, ports } = scope;
-    const [member, balancers] = await Promise.all([memberMissing(scope), ports.balancers.observe()]);
+async function serverFailures(context: HostContext): Promise<Failures> {
+    const { host, ports } = context;
+    const [member, balancers] = await Promise.all([
+        memberFailures(context),
+        host.role === "control-plane" ? ports.balancers.observe() : [],
+    ]);
     const down = balancers
         .flatMap(({ servers }) => servers)
         .filter((server) => server.purpose === "api" && server.host === host.name && !server.up);
-    return [...member, ...down.map(({ balancer, backend }) => `${backend}/${host.name} is not up on ${balancer}`)];
+    return { ...member, ...failuresOf(down.map(notUpText)) };
 }

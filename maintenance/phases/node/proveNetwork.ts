@@ -2,10 +2,13 @@ import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import type { Proof, Reachable } from "../../cluster/hosts";
-import { awaitProof, doubtOfProof } from "../awaitProof";
+import { awaitProof, doubtOfProof, proofFailures } from "../verify";
 
 /** Where older journals, and those of `quorate undrain`, have what a host reached. */
 export const REACHABLE_NOTE = "reachable";
+
+/** Prefixes the keys of the failures of {@link networkProof}. */
+export const NETWORK_CHECK = "pod network";
 
 /** Pods of other nodes and the cluster's DNS answer the host, several times in a row (TRAPS 63, 64). */
 export const proveNetwork: Phase<HostScope> = {
@@ -13,7 +16,12 @@ export const proveNetwork: Phase<HostScope> = {
     purpose: "proof",
     title: ({ host }) => `verify pod network connectivity from ${host.name} to other nodes`,
     deadline: ({ settings }) => settings.deadlines.ready,
-    run: (scope) => awaitProof(scope, `the pod network of ${scope.host.name}`, () => networkProof(scope)),
+    run: (scope) =>
+        awaitProof(scope, NETWORK_CHECK, `the pod network of ${scope.host.name}`, () => networkProof(scope)),
+    trial: ({ host, ports, settings }) =>
+        proofFailures(NETWORK_CHECK, () =>
+            ports.hosts.podNetworkProof(host.name, settings.reachable?.[host.name], true),
+        ),
 };
 
 /**
@@ -22,7 +30,9 @@ export const proveNetwork: Phase<HostScope> = {
  */
 export async function requireVerifiableNetwork(scope: HostScope): Promise<void> {
     const { host, action } = scope;
-    const doubt = await doubtOfProof(scope, `the pod network of ${host.name}`, () => networkProof(scope));
+    const doubt = await doubtOfProof(scope, NETWORK_CHECK, `the pod network of ${host.name}`, () =>
+        networkProof(scope),
+    );
     if (doubt === undefined) return;
     const found = `the pod network of ${host.name} cannot be verified: ${doubt}`;
     throw new RefusedError(`${action.noun} of ${host.name}`, [found], "fix that, or run without --strict");

@@ -1,9 +1,10 @@
 import type { Duration } from "../../../model/duration";
 import { DeadlineError } from "../../base/until";
-import { isAmong } from "../../cluster/downServers";
+import { isAmong, notUpText, type ServerName } from "../../cluster/downServers";
 import { hasNoReadyPod, type IngressPod, type MovableIngress } from "../../cluster/services";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import type { HostScope } from "../hostScope";
+import { failedBefore } from "../verify";
 import { unscheduledBefore } from "../workloadRecord";
 import { CONVERGENCE } from "./entryPoint";
 
@@ -25,7 +26,7 @@ export async function awaitLocalIngress(scope: HostScope): Promise<readonly Mova
             .filter((each) => isUnserved(each) && each.pods.some(isExpected))
             .map(({ backend }) => `a pod of backend ${backend} is not ready`);
     });
-    const down = settings.baseline?.downServers?.filter((server) => server.host === host.name) ?? [];
+    const down = await downBefore(scope);
     if (down.length === 0 && !movable.some(isUnserved)) return movable;
     // HAProxy counts a server that leaves maint as up until a check fails. In drain, it is checked and gets no requests.
     await ports.balancers.setIngress(host.name, "drain");
@@ -36,6 +37,17 @@ export async function awaitLocalIngress(scope: HostScope): Promise<readonly Mova
             .map(({ backend, balancer }) => `${backend}/${host.name} has no pod, but is still up on ${balancer}`);
     });
     return movable;
+}
+
+/** The host's ingress servers that were down when the run was planned. */
+async function downBefore(scope: HostScope): Promise<ServerName[]> {
+    const { host, ports, settings } = scope;
+    const failed = failedBefore(scope);
+    const servers = failed.length === 0 ? [] : await ports.balancers.ingressServers(host.name);
+    return [
+        ...(settings.baseline?.downServers ?? []).filter((server) => server.host === host.name),
+        ...servers.filter((server) => failed.includes(notUpText(server))),
+    ];
 }
 
 async function waitOrWarn(

@@ -1,10 +1,10 @@
-import type { HostScope } from "../hostScope";
-import type { Phase } from "../../base/phase";
-import { awaitNothingLeft } from "../awaitNothingLeft";
+import type { HostContext, HostScope } from "../hostScope";
+import type { Failures, Phase } from "../../base/phase";
+import { failuresOf, verify } from "../verify";
 import { withdrawDrained } from "./withdrawDrained";
 
 /** Whether the host runs a load balancer of the cluster, by itself or beside other things. */
-export function runsBalancer({ host, inventory }: HostScope): boolean {
+export function runsBalancer({ host, inventory }: HostContext): boolean {
     return inventory.loadBalancers.some((balancer) => balancer.host === host.name);
 }
 
@@ -16,11 +16,12 @@ export const balancerBack: Phase<HostScope> = {
     shouldRun: runsBalancer,
     deadline: ({ settings }) => settings.deadlines.ready,
     async run(scope) {
-        await awaitNothingLeft(scope, {
-            what: `load balancer ${scope.host.name} to serve`,
-            deadline: scope.settings.deadlines.ready,
-            missing: () => scope.ports.balancers.unserved(scope.host.name, scope.settings.baseline?.downServers),
-        });
+        await verify(scope, `load balancer ${scope.host.name} to serve`, () => unserved(scope));
         await withdrawDrained(scope);
     },
+    trial: async (context) => (runsBalancer(context) ? unserved(context) : {}),
 };
+
+async function unserved({ host, ports, settings }: HostContext): Promise<Failures> {
+    return failuresOf(await ports.balancers.unserved(host.name, settings.baseline?.downServers));
+}

@@ -1,12 +1,12 @@
 import { settableBalancers } from "../../cluster/balancers";
 import { ingressBackendsOf } from "../../cluster/outages";
-import type { HostScope } from "../hostScope";
+import type { HostContext, HostScope } from "../hostScope";
 
 /**
  * Whether balancers that can be set send ingress requests to the host; one's own (`endpoint.kind: external`) can be where it has a
  * hook.
  */
-export function behindBalancers({ host, inventory }: HostScope): boolean {
+export function behindBalancers({ host, inventory }: HostContext): boolean {
     return host.ingress && settableBalancers(inventory).length > 0;
 }
 

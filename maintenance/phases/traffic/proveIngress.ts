@@ -1,7 +1,10 @@
-import type { HostScope } from "../hostScope";
+import type { HostContext, HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
-import { awaitProof } from "../awaitProof";
+import type { Proof } from "../../cluster/hosts";
+import { awaitProof, proofFailures } from "../verify";
 import { behindBalancers } from "./behindBalancers";
+
+const CHECK = "ingress";
 
 /** Real requests through this very host's ingress are answered, many in a row, before users' are sent there (TRAPS 63). */
 export const proveIngress: Phase<HostScope> = {
@@ -11,7 +14,12 @@ export const proveIngress: Phase<HostScope> = {
     shouldRun: behindBalancers,
     deadline: ({ settings }) => settings.deadlines.ready,
     run: (scope) =>
-        awaitProof(scope, `successful responses through the ingress of ${scope.host.name}`, () =>
-            scope.ports.hosts.ingressProof(scope.host.name, scope.settings.baseline?.downServers),
+        awaitProof(scope, CHECK, `successful responses through the ingress of ${scope.host.name}`, () =>
+            ingressProof(scope),
         ),
+    trial: async (context) => (behindBalancers(context) ? proofFailures(CHECK, () => ingressProof(context)) : {}),
 };
+
+function ingressProof({ host, ports, settings }: HostContext): Promise<Proof> {
+    return ports.hosts.ingressProof(host.name, settings.baseline?.downServers);
+}

@@ -1,8 +1,8 @@
-import type { HostScope } from "../hostScope";
-import type { Phase } from "../../base/phase";
-import { isAmong } from "../../cluster/downServers";
-import { hasNoReadyPod } from "../../cluster/services";
-import { awaitNothingLeft } from "../awaitNothingLeft";
+import type { HostContext, HostScope } from "../hostScope";
+import type { Failures, Phase } from "../../base/phase";
+import { isAmong, notUpText } from "../../cluster/downServers";
+import { hasNoReadyPod, type MovableIngress } from "../../cluster/services";
+import { failuresOf, verify } from "../verify";
 import { awaitLocalIngress } from "./awaitLocalIngress";
 import { behindBalancers } from "./behindBalancers";
 import { proveIngress } from "./proveIngress";
@@ -19,28 +19,34 @@ export const restoreIngress: Phase<HostScope> = {
     deadline: ({ settings }) => settings.deadlines.ready,
 
     async run(scope) {
-        const { host, ports, settings, progress } = scope;
+        const { host, ports, progress } = scope;
         const movable = await awaitLocalIngress(scope);
         const idle = movable.filter(({ backend }) => hasNoReadyPod(movable, { backend, host: host.name }));
         for (const { backend } of idle) progress.report(`${host.name} has no pod of backend ${backend} to verify`);
         if (idle.length < movable.length) await proveIngress.run(scope);
         await ports.balancers.setIngress(host.name, "ready");
-        await awaitNothingLeft(scope, {
-            what: `every load balancer to send requests to ${host.name}`,
-            deadline: settings.deadlines.ready,
-            missing: async () => {
-                const servers = await ports.balancers.ingressServers(host.name);
-                return servers
-                    .filter(
-                        (server) =>
-                            !(
-                                server.up ||
-                                hasNoReadyPod(movable, server) ||
-                                isAmong(settings.baseline?.downServers, server)
-                            ) || server.administrative !== "ready",
-                    )
-                    .map(({ backend, balancer }) => `${backend}/${host.name} is not up on ${balancer}`);
-            },
-        });
+        await verify(scope, `every load balancer to send requests to ${host.name}`, () =>
+            unusedServers(scope, movable),
+        );
+    },
+
+    async trial(context) {
+        if (!behindBalancers(context)) return {};
+        const unused = await unusedServers(context, []);
+        return Object.keys(unused).length === 0
+            ? {}
+            : unusedServers(context, await context.ports.services.movableIngress());
     },
 };
+
+async function unusedServers(
+    { host, ports, settings }: HostContext,
+    movable: readonly MovableIngress[],
+): Promise<Failures> {
+    const unused = (await ports.balancers.ingressServers(host.name)).filter(
+        (server) =>
+            server.administrative !== "ready" ||
+            !(server.up || hasNoReadyPod(movable, server) || isAmong(settings.baseline?.downServers, server)),
+    );
+    return failuresOf(unused.map(notUpText));
+}

@@ -2,10 +2,10 @@ import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
 import { awaitNothingLeft } from "../awaitNothingLeft";
-import { awaitProof } from "../awaitProof";
 import { awaitLocalIngress } from "./awaitLocalIngress";
 import { leavesIngressRotation } from "./behindBalancers";
 import { type EntryPoint, withdrawOrDefer } from "./entryPoint";
+import { proveIngress } from "./proveIngress";
 
 /** The host's servers in the load balancers' ingress backends. */
 export const ingressRotation: EntryPoint = {
@@ -63,9 +63,7 @@ export const withdrawIngress: Phase<HostScope> = {
         const { host, ports, progress } = scope;
         await awaitLocalIngress(scope);
         try {
-            await awaitProof(scope, `successful responses through the ingress of ${host.name}`, () =>
-                ports.hosts.ingressProof(host.name, scope.settings.baseline?.downServers),
-            );
+            await proveIngress.run(scope);
         } catch (error) {
             if (!(error instanceof DeadlineError)) throw error;
             progress.warn(`${error.message}; returning it to ingress rotation anyway`);

@@ -219,11 +219,15 @@ describe("a cluster with extra settings", function () {
         ]);
         const ingress = (cluster) => [cluster.endpoint.ingress[0], { name: "ingress-https", port: 443 }];
         lab.configure((cluster) => ({ ...cluster, endpoint: { ...cluster.endpoint, ingress: ingress(cluster) } }));
+        await applied(lab);
+        // No Ingress has a certificate yet, so the new port never responds.
+        const reboot = await lab.quorate("reboot", "--host", "cp1", "--no-probe");
+        assert.equal(reboot.status, 0, reboot.stderr);
+        assert.match(reboot.stderr, /warning: the check ingress-proof fails for cp1: https:.*:443 returns 000/);
         lab.configureWorkloads((workloads) => ({
             ...workloads,
             applications: [{ ...workloads.applications![0], tlsSecret: "web" }],
         }));
-        await applied(lab);
         await succeeds(lab.pulumiWorkloads("up", "--yes", "--skip-preview"));
         const resolve = ["--cacert", cert, "--resolve", `${applicationHost}:443:${VIP}`];
         const secure = () => curl(...resolve, `https://${applicationHost}/header?key=X-Forwarded-Proto`);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { restoreNotes } from "../../../maintenance/actions/drain/record";
+import { restoreNotes } from "../../../maintenance/rolling/drainRecord";
 import { openDrainStore, openFaultStore } from "../../../maintenance/adapters/kubernetes/runRecords";
 import { openUnattendedStore } from "../../../maintenance/adapters/kubernetes/unattendedStore";
 import { markDrained } from "../../../maintenance/cluster/drains";

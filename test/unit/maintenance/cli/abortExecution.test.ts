@@ -36,14 +36,31 @@ describe("an abort with everything around it", () => {
     });
     afterEach(() => rmSync(folder, { recursive: true }));
 
-    it("of a run with a dead host leaves no taint on any other, and says what to do when that is gone for good", async () => {
+    it("of a run with a dead host leaves no taint, records the host as drained, and releases the lock", async () => {
         assert.deepEqual(tainted(world), ["cp1", "w1", "w2", "w3"]);
+        const { execution, printed } = await simExecution(world, folder, PLAN);
+        assert.equal(await takeBack(execution), EXIT.failed);
+        assert.match(printed().err, /its lock is released; w1 failed in phase reboot: .*`quorate undrain w1`/);
+        assert.deepEqual(tainted(world), []);
+        assert.deepEqual([Object.keys(world.drains), world.lease?.holder], [["w1"], ""]);
+    });
+
+    it("by a timer keeps the lock for a dead host, and says what to do when that is permanently lost", async () => {
+        const execution = await open();
         await assert.rejects(
-            takeBack(await open()),
+            takeBack({ ...execution, session: { ...execution.session, supervisor: { fail() {} } } }),
             /w1 failed in phase reboot: .*keeps its lock: fix w1, then run `quorate abort` again; if w1 is permanently lost, first remove it from the configuration .*`quorate unlock --run run-1`/,
         );
-        assert.deepEqual(tainted(world), []);
+        assert.deepEqual([tainted(world), world.drains], [[], undefined]);
         assert.match(world.lease?.holder ?? "", /run run-1$/);
+    });
+
+    it("continues if its prober cannot start", async () => {
+        const { execution, printed } = await simExecution(world, folder, PLAN);
+        const startProber = () => Promise.reject(new Error("the route is down"));
+        await takeBack({ ...execution, session: { ...execution.session, startProber } });
+        assert.match(printed().err, /aborting without the prober: the route is down/);
+        assert.equal(world.lease?.holder, "");
     });
 
     it("passes over hosts that have left the configuration", async () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { awaitProof } from "../../../../maintenance/phases/awaitProof";
+import { awaitProof } from "../../../../maintenance/phases/verify";
 import { RebootingHost } from "./rebootingHost";
 
 describe("a proof that is waited for", () => {
@@ -9,7 +9,7 @@ describe("a proof that is waited for", () => {
             { passed: false, seen: "404", doubt: "of a moment ago" },
             { passed: true, seen: "404", doubt: "all say 404" },
         ];
-        await awaitProof(host.scope, "successful responses", () => Promise.resolve(proofs.shift()!));
+        await awaitProof(host.scope, "ingress", "successful responses", () => Promise.resolve(proofs.shift()!));
         assert.deepEqual(host.warnings, [
             "the check for successful responses passed, but is inconclusive: all say 404",
         ]);
@@ -17,7 +17,9 @@ describe("a proof that is waited for", () => {
 
     it("warns of nothing when there is no doubt", async () => {
         const host = new RebootingHost("cp1");
-        await awaitProof(host.scope, "successful responses", () => Promise.resolve({ passed: true, seen: "200" }));
+        await awaitProof(host.scope, "ingress", "successful responses", () =>
+            Promise.resolve({ passed: true, seen: "200" }),
+        );
         assert.deepEqual(host.warnings, []);
     });
 });

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { ApiError, NOT_FOUND } from "../../../../maintenance/adapters/kubernetes/apiCaller";
 import { podNetworkProof, reachable } from "../../../../maintenance/adapters/proofs/podNetworkProof";
-import { systemClock } from "../../../../maintenance/base/clock";
-import { gatherReachable } from "../../../../maintenance/facts/disruption/gatherReachable";
+import { tryVerification } from "../../../../maintenance/preflight/verification";
 import { networkProof } from "../../../../maintenance/phases/node/proveNetwork";
 import { Duration } from "../../../../model/duration";
 import { sampleInventory } from "../../../fakes/sampleCluster";
+import { fakeClock } from "../../../fakes/fakeClock";
 import { FakeRemote } from "../../../fakes/fakeRemote";
 import { withProbePods } from "../adapters/proofs/probedCluster";
 
@@ -51,7 +51,7 @@ function cluster(mode, silent) {
     const scope = {
         inventory,
         host: { name: "w1" },
-        ports: { clock: systemClock, hosts },
+        ports: { clock: fakeClock(), hosts },
         settings: { deadlines: { ready: Duration.seconds(1) } },
         notes: { read: (key) => notes.get(key), write: async (key, value) => void notes.set(key, value) },
         progress: { report() {}, warn() {} },
@@ -65,7 +65,8 @@ const replica = (suffix, node) => ({
 });
 
 async function recordReachable(scope) {
-    scope.settings.reachable = (await gatherReachable(scope.inventory, scope.ports, ["w1"], assert.fail)).reachable;
+    const run = { ...scope, plan: { steps: [] }, report() {} };
+    Object.assign(scope.settings, (await tryVerification(run, { sequences: {}, probed: ["w1"] })).stored);
 }
 
 describe("the network check with the operator's CNI plugin", () => {
@@ -120,8 +121,9 @@ describe("the network check with the operator's CNI plugin", () => {
         assert.match(doubt ?? "", /allow nodes to query CoreDNS/);
     });
 
-    it("excuses nothing with flannel", async () => {
+    it("excuses nothing with flannel in a strict run", async () => {
         const { scope } = cluster("host-gw", ["db"]);
+        scope.settings.strict = true;
         await recordReachable(scope);
         assert.equal((await networkProof(scope)).passed, false);
     });

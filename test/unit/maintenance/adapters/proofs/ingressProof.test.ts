@@ -43,6 +43,25 @@ describe("the proof of a host's ingress without a given route", () => {
         );
     });
 
+    it("reports each port that fails, so that a dead one does not hide another", async () => {
+        const backendOf = async (cp1: Routes, cp2: Routes) =>
+            (await between({ cp1, cp2 }).inventory()).loadBalancers[0].backends[0];
+        const silent = () => SILENCE;
+        const backends = [
+            await backendOf(silent, silent),
+            await backendOf(LOADED, LOADED),
+            await backendOf(LOADED, EMPTY),
+        ];
+        const inventory = {
+            ...sampleInventory(),
+            loadBalancers: [{ ...sampleInventory().loadBalancers[0], backends }],
+        };
+        const { passed, failures } = await ingressProof(LOCAL_SHELL, { inventory, api: apiWith(WEB) }, "cp2");
+        const [dead, , unloaded] = backends.map(({ servers }) => `127.0.0.1:${servers[1].port}`);
+        assert.deepEqual([passed, Object.keys(failures)], [false, [dead, unloaded]]);
+        assert.match(failures[unloaded], /returns 404/);
+    });
+
     it("passes for a proxy with the same routes, which answers 20 times in a row", async () => {
         const both = between({ cp1: LOADED, cp2: LOADED });
         const proof = await both.prove(WEB);

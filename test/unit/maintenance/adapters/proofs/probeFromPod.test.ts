@@ -40,10 +40,28 @@ function cluster({ mode = "host-gw", fromPods = {}, isolated = [], pods = [agent
         if (stdout instanceof Error) throw stdout;
         return { code: 0, stdout, stderr: "" };
     }
-    return { probes, verify: () => podNetworkProof({ exec }, inventory, api, "w1") };
+    return { probes, verify: (isTrial?) => podNetworkProof({ exec }, inventory, api, "w1", undefined, isTrial) };
 }
 
 describe("the network check from a pod", () => {
+    it("uses a running pod in a trial", async () => {
+        const admit = () => assert.fail("a pod was created");
+        const { verify } = cluster({ fromPods: { w1: ALL }, pods: [agent("w1"), agent("w3")], admit });
+        assert.match((await verify(true)).seen, /its pod logs\/agent-w1 does not/);
+    });
+
+    it("leaves no probe pod after a failed trial, and does not share one with a run", async () => {
+        const created = [];
+        const { probes, verify } = cluster({
+            fromPods: { w1: ALL },
+            admit: ({ metadata }) => void created.push(metadata),
+        });
+        assert.deepEqual([(await verify(true)).passed, probes], [false, []]);
+        await verify();
+        assert.notEqual(created[0].name, created[1].name);
+        assert.notDeepEqual(created[0].labels, created[1].labels);
+    });
+
     for (const mode of ["host-gw", "none"])
         it(`fails on a drained node that forwards nothing, until that is fixed (mode ${mode})`, async () => {
             const fromPods = { w1: ALL, cp1: ALL };

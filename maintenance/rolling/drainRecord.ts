@@ -1,11 +1,13 @@
 import { z } from "zod";
-import type { DrainRecord } from "../../cluster/drains";
-import { readSettings, type RunSettings } from "../../phases/runSettings";
-import type { HostScope } from "../../phases/hostScope";
-import { OWN_WORK_NOTE } from "../../phases/node/ownWorkNote";
-import { REACHABLE_NOTE } from "../../phases/node/proveNetwork";
-import { untilTaken } from "../../phases/untilTaken";
-import { parseWorkloads, WORKLOADS_NOTE } from "../../phases/workloadRecord";
+import type { DrainRecord } from "../cluster/drains";
+import { readSettings, type RunSettings } from "../phases/runSettings";
+import { BOOT_ID_NOTE } from "../phases/host/rebootHost";
+import type { HostScope } from "../phases/hostScope";
+import { OWN_WORK_NOTE } from "../phases/node/ownWorkNote";
+import { REACHABLE_NOTE } from "../phases/node/proveNetwork";
+import { untilTaken } from "../phases/untilTaken";
+import { FAILED_BEFORE_NOTE } from "../phases/verify";
+import { parseWorkloads, WORKLOADS_NOTE } from "../phases/workloadRecord";
 
 type Entry = DrainRecord[string];
 
@@ -34,9 +36,21 @@ export function recordDrain(scope: HostScope): Promise<void> {
     });
 }
 
+/** Records a host that an aborted run leaves out of service. The host need not respond. */
+export function recordAbandoned(scope: HostScope, by: string, reason: string): Promise<void> {
+    const [bootId, ownWork] = [BOOT_ID_NOTE, OWN_WORK_NOTE].map((key) => scope.notes.read(key));
+    return update(scope, (earlier) => {
+        const first = firstEntry(scope);
+        // That note applies only after a boot, which the previous boot ID shows.
+        const notes = { ...first.notes, ...(bootId && ownWork && { [OWN_WORK_NOTE]: ownWork }) };
+        return Promise.resolve(earlier ?? { ...first, by, reason, bootId: bootId ?? "", notes });
+    });
+}
+
 function firstEntry({ host, ports, notes, settings, runId }: HostScope) {
-    const { drain, baseline, reachable }: DrainSettings = settings;
+    const { drain, baseline, reachable, failedBefore }: DrainSettings = settings;
     const reached = reachable?.[host.name];
+    const failed = failedBefore?.[host.name];
     // The other workloads have moved, and will have changed by the time the host returns.
     const waiting = parseWorkloads(notes.read(WORKLOADS_NOTE)).filter(
         (each) => each.bound.length > 0 || each.waitsForNode,
@@ -51,6 +65,7 @@ function firstEntry({ host, ports, notes, settings, runId }: HostScope) {
         notes: {
             [WORKLOADS_NOTE]: JSON.stringify(waiting),
             ...(reached && { [REACHABLE_NOTE]: JSON.stringify(reached) }),
+            ...(failed && { [FAILED_BEFORE_NOTE]: JSON.stringify(failed) }),
         },
     };
 }

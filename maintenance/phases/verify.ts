@@ -1,0 +1,92 @@
+import { Duration } from "../../model/duration";
+import { errorLine } from "../base/errorLine";
+import { LockLostError } from "../base/lockErrors";
+import type { Failures } from "../base/phase";
+import type { Proof } from "../cluster/hosts";
+import { awaitNothingLeft, summary } from "./awaitNothingLeft";
+import type { HostScope } from "./hostScope";
+
+/** The journal note in which `quorate undrain` has what failed before the drain. */
+export const FAILED_BEFORE_NOTE = "failed-before";
+
+/** How long a verification still waits for what failed before the run, because the change may have fixed it. */
+const RECOVERY = Duration.seconds(20);
+
+/** The keys of the host's verifications that failed before the run. */
+export function failedBefore({ host, notes, settings }: HostScope): readonly string[] {
+    const noted = notes.read(FAILED_BEFORE_NOTE);
+    return noted === undefined ? (settings.failedBefore?.[host.name] ?? []) : (JSON.parse(noted) as string[]);
+}
+
+/** Whether any of these failures is not known from before the run. */
+export function hasNewFailure(scope: HostScope, failures: Failures): boolean {
+    const known = failedBefore(scope);
+    return Object.keys(failures).some((key) => !known.includes(key));
+}
+
+/** Failures whose descriptions never vary. */
+export function failuresOf(descriptions: readonly string[]): Failures {
+    return Object.fromEntries(descriptions.map((text) => [text, text]));
+}
+
+/** One attempt, in which an error is a failure. @throws LockLostError */
+export function attempt(name: string, failures: () => Promise<Failures>): Promise<Failures> {
+    return failures().catch((error: unknown) => {
+        if (error instanceof LockLostError) throw error;
+        return { [`${name} error`]: errorLine(error) };
+    });
+}
+
+/**
+ * Waits until nothing fails that worked before the run, and warns about the rest.
+ * @param what completes "timed out waiting for"
+ * @throws DeadlineError with the last failures, LockLostError
+ */
+export async function verify(scope: HostScope, what: string, failures: () => Promise<Failures>): Promise<void> {
+    const { ports, progress, settings } = scope;
+    const { ready: deadline } = settings.deadlines;
+    const recoveredBy = ports.clock.monotonic() + Math.min(RECOVERY.milliseconds, deadline.milliseconds / 2);
+    let last: string[] = [];
+    await awaitNothingLeft(scope, {
+        what,
+        deadline,
+        async missing() {
+            const found = await failures();
+            last = Object.values(found);
+            return hasNewFailure(scope, found) || ports.clock.monotonic() < recoveredBy ? last : [];
+        },
+    });
+    if (last.length > 0) progress.warn(`continuing, because this also failed before the run: ${summary(last)}`);
+}
+
+/** One attempt of a connectivity check. @param name distinguishes its keys from those of other checks */
+export function proofFailures(name: string, prove: () => Promise<Proof>): Promise<Failures> {
+    return attempt(name, async () => {
+        const { passed, seen, failures = { "": seen } } = await prove();
+        const keyed = Object.entries(failures).map(([key, text]) => [`${name} ${key}`.trim(), text] as const);
+        return passed ? {} : Object.fromEntries(keyed);
+    });
+}
+
+/** Waits until a connectivity check passes, and warns if it is inconclusive. @throws DeadlineError */
+export async function awaitProof(
+    scope: HostScope,
+    name: string,
+    what: string,
+    prove: () => Promise<Proof>,
+): Promise<void> {
+    const doubt = await doubtOfProof(scope, name, what, prove);
+    if (doubt !== undefined) scope.progress.warn(`the check for ${what} passed, but is inconclusive: ${doubt}`);
+}
+
+/** Waits until a connectivity check passes. @returns why it is inconclusive, if it is @throws DeadlineError */
+export async function doubtOfProof(
+    scope: HostScope,
+    name: string,
+    what: string,
+    prove: () => Promise<Proof>,
+): Promise<string | undefined> {
+    let last: Proof | undefined;
+    await verify(scope, what, () => proofFailures(name, async () => (last = await prove())));
+    return last?.passed ? last.doubt : undefined;
+}
