@@ -80,7 +80,13 @@ function messageFor({ path, message }: ConfigProblem, answers: Answers, hosts: r
         return "is required; specify an unused address for the virtual IP, or the address of your external load balancer";
     if (path === "network.hosts" && answers.network === "")
         return "cannot be derived from the hosts' addresses; correct them, or specify the network that contains all hosts";
-    const named = message.replace(/\bhosts\[\d+\]/g, (place) => hostIn(place, hosts)?.name ?? place);
+    const named = message
+        .replace(/\bhosts\[\d+\]/g, (place) => hostIn(place, hosts)?.name ?? place)
+        // `quorate init` has no option for that key.
+        .replace(
+            /set endpoint\.allowSingleLoadBalancer.*/,
+            `enter \`${ON_CONTROL_PLANES}\` to run the load balancers on three control planes`,
+        );
     const inBothRoles =
         path.endsWith(".address") &&
         hostIn(path, hosts)?.role === "control-plane" &&

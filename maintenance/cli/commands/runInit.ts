@@ -92,7 +92,13 @@ async function rightAnswers(
         try {
             if (problems.length > 0) throw new ConfigError("the new cluster", problems);
             const named = hostsOf(answers);
-            io.stderr.write(`quorate: fetching the SSH host keys of ${named.length} hosts\n`);
+            if (named.filter(({ role }) => role === "control-plane").length === 1)
+                io.stderr.write(
+                    "quorate: warning: with one control plane, the API is down whenever that host is; use three\n",
+                );
+            io.stderr.write(
+                `quorate: fetching the SSH host keys of ${named.length} ${named.length === 1 ? "host" : "hosts"}\n`,
+            );
             return { answers, hosts: await withKeys(named, Number(answers.sshPort), sources) };
         } catch (error) {
             if (!(error instanceof ConfigError || error instanceof HostKeysRefusedError)) throw error;

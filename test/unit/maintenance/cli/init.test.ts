@@ -110,6 +110,18 @@ describe("quorate init", () => {
             assert.equal(schedulePodsOnControlPlanes, true);
         });
 
+        it("warns about a single control plane, and counts one host", async () => {
+            const { io, printed } = fakeIo();
+            await runInit(options({ ...FIVE, loadBalancers: "none", controlPlanes: "10.0.0.21", yes: true }), io, keys);
+            assert.match(printed().err, /warning: with one control plane.*\n.*keys of 1 host\n/);
+        });
+
+        it("advises an answer that it accepts in place of a single load balancer", async () => {
+            const init = (loadBalancers) => runInit(options({ ...FIVE, loadBalancers, yes: true }), fakeIo().io, keys);
+            const message = await init("10.0.0.11").catch(String);
+            await init(/add a second one, or enter `(.*)`/.exec(message)[1]);
+        });
+
         it("adds up the hosts of an option that is repeated", () => {
             for (const option of ["--load-balancers", "--control-planes", "--workers"]) {
                 const command = initCommand(fakeIo().io);
