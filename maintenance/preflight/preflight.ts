@@ -49,13 +49,16 @@ async function evaluate(check: PreflightCheck, run: PlannedRun): Promise<readonl
 
 /**
  * Returns the warnings among these findings, if there is no problem.
- * @param advice appended to the last line of the refusal
+ * @param advice appended to "fix this and run again"
  * @throws RefusedError with every finding
  */
 export function refuseProblems(noun: string, findings: readonly Finding[], advice = ""): string[] {
     const problems = findingLines(findings.filter(({ severity }) => severity === "problem"));
     const warnings = findingLines(findings).filter((line) => !problems.includes(line));
     if (problems.length === 0) return warnings;
-    const lines = [...problems, ...warnings.map((line) => `warning: ${line}`)];
-    throw new RefusedError(noun, lines, `nothing was changed; fix this and run again${advice}`, "list");
+    const rest = [
+        `nothing was changed; fix this and run again${advice}`,
+        ...warnings.map((line) => `  warning: ${line}`),
+    ];
+    throw new RefusedError(noun, problems, rest.join("\n"), "list");
 }
