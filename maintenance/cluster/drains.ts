@@ -19,6 +19,9 @@ export const drainRecordSchema = z.record(
     }),
 );
 
+/** The `by` of a host that an aborted run has left out of service. */
+export const ABANDONED_BY = "quorate abort";
+
 /** See {@link drainRecordSchema}. */
 export type DrainRecord = z.output<typeof drainRecordSchema>;
 

@@ -17,6 +17,9 @@ const REFUSALS: readonly number[] = [EXIT.usage, EXIT.unhealthy, EXIT.locked];
 const sentSchema = z.array(z.object({ command: z.string(), key: z.string(), at: z.number() }));
 type Sent = z.output<typeof sentSchema>;
 
+/** The warnings of a refusal come and go while its cause stays. */
+const WARNING_LINES = /\n {2}warning: .*/g;
+
 /** One command line. */
 interface Invocation {
     /** Of the webhook; without it, nothing is sent. */
@@ -72,7 +75,7 @@ export class Notifier {
         const { url, command, unattended } = this.invocation;
         const { cluster, runId, text, cause } = this;
         if (url === undefined || (unattended && exitCode === EXIT.ok && text === "")) return;
-        const key = digest(url, cause ?? `${command} ${withoutNumbers(text)}`);
+        const key = digest(url, cause ?? `${command} ${withoutNumbers(text.replace(WARNING_LINES, ""))}`);
         const isFailure = exitCode !== EXIT.ok;
         if (isFailure && !this.hasNews && this.readSent().some((sent) => sent.key === key)) return;
         const withoutRun = REFUSALS.includes(exitCode) ? "refused" : isFailure ? "stopped" : "finished";

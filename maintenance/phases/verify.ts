@@ -1,7 +1,6 @@
 import { Duration } from "../../model/duration";
-import { errorLine } from "../base/errorLine";
-import { LockLostError } from "../base/lockErrors";
 import type { Failures } from "../base/phase";
+import { DeadlineError } from "../base/until";
 import type { Proof } from "../cluster/hosts";
 import { awaitNothingLeft, summary } from "./awaitNothingLeft";
 import type { HostScope } from "./hostScope";
@@ -9,13 +8,20 @@ import type { HostScope } from "./hostScope";
 /** The journal note in which `quorate undrain` has what failed before the drain. */
 export const FAILED_BEFORE_NOTE = "failed-before";
 
+/** The journal note with the keys of the failures at which a verification has timed out. */
+export const TIMED_OUT_NOTE = "timed-out";
+
 /** How long a verification still waits for what failed before the run, because the change may have fixed it. */
 const RECOVERY = Duration.seconds(20);
 
 /** The keys of the host's verifications that failed before the run. */
 export function failedBefore({ host, notes, settings }: HostScope): readonly string[] {
-    const noted = notes.read(FAILED_BEFORE_NOTE);
-    return noted === undefined ? (settings.failedBefore?.[host.name] ?? []) : (JSON.parse(noted) as string[]);
+    return [...(settings.failedBefore?.[host.name] ?? []), ...notedKeys(notes.read(FAILED_BEFORE_NOTE))];
+}
+
+/** The keys of failures that a journal note has. */
+export function notedKeys(note: string | undefined): string[] {
+    return JSON.parse(note ?? "[]") as string[];
 }
 
 /** Whether any of these failures is not known from before the run. */
@@ -29,43 +35,36 @@ export function failuresOf(descriptions: readonly string[]): Failures {
     return Object.fromEntries(descriptions.map((text) => [text, text]));
 }
 
-/** One attempt, in which an error is a failure. @throws LockLostError */
-export function attempt(name: string, failures: () => Promise<Failures>): Promise<Failures> {
-    return failures().catch((error: unknown) => {
-        if (error instanceof LockLostError) throw error;
-        return { [`${name} error`]: errorLine(error) };
-    });
-}
-
 /**
- * Waits until nothing fails that worked before the run, and warns about the rest.
+ * Waits until nothing fails that worked before the run, and warns about the rest. An attempt that throws is repeated.
  * @param what completes "timed out waiting for"
  * @throws DeadlineError with the last failures, LockLostError
  */
 export async function verify(scope: HostScope, what: string, failures: () => Promise<Failures>): Promise<void> {
-    const { ports, progress, settings } = scope;
+    const { ports, progress, settings, notes } = scope;
     const { ready: deadline } = settings.deadlines;
     const recoveredBy = ports.clock.monotonic() + Math.min(RECOVERY.milliseconds, deadline.milliseconds / 2);
-    let last: string[] = [];
-    await awaitNothingLeft(scope, {
-        what,
-        deadline,
-        async missing() {
-            const found = await failures();
-            last = Object.values(found);
-            return hasNewFailure(scope, found) || ports.clock.monotonic() < recoveredBy ? last : [];
-        },
-    });
-    if (last.length > 0) progress.warn(`continuing, because this also failed before the run: ${summary(last)}`);
+    let last: Failures = {};
+    const missing = async (): Promise<string[]> => {
+        last = await failures();
+        return hasNewFailure(scope, last) || ports.clock.monotonic() < recoveredBy ? Object.values(last) : [];
+    };
+    try {
+        await awaitNothingLeft(scope, { what, deadline, missing });
+    } catch (error) {
+        const keys = new Set([...notedKeys(notes.read(TIMED_OUT_NOTE)), ...Object.keys(last)]);
+        if (error instanceof DeadlineError) await notes.write(TIMED_OUT_NOTE, JSON.stringify([...keys]));
+        throw error;
+    }
+    const known = Object.values(last);
+    if (known.length > 0) progress.warn(`continuing, because this also failed before the run: ${summary(known)}`);
 }
 
 /** One attempt of a connectivity check. @param name distinguishes its keys from those of other checks */
-export function proofFailures(name: string, prove: () => Promise<Proof>): Promise<Failures> {
-    return attempt(name, async () => {
-        const { passed, seen, failures = { "": seen } } = await prove();
-        const keyed = Object.entries(failures).map(([key, text]) => [`${name} ${key}`.trim(), text] as const);
-        return passed ? {} : Object.fromEntries(keyed);
-    });
+export async function proofFailures(name: string, prove: () => Promise<Proof>): Promise<Failures> {
+    const { passed, seen, failures = { "": seen } } = await prove();
+    const keyed = Object.entries(failures).map(([key, text]) => [`${name} ${key}`.trim(), text] as const);
+    return passed ? {} : Object.fromEntries(keyed);
 }
 
 /** Waits until a connectivity check passes, and warns if it is inconclusive. @throws DeadlineError */

@@ -3,6 +3,7 @@ import { hasOwnCni } from "../../model/cluster/network";
 import { Duration } from "../../model/duration";
 import { groupBy } from "../../model/groupBy";
 import type { InventoryHost } from "../../model/inventory";
+import { errorLine } from "../base/errorLine";
 import type { Failures, Phase } from "../base/phase";
 import { shortList } from "../base/shortList";
 import { untilOrLast } from "../base/until";
@@ -13,7 +14,6 @@ import { askEach } from "../facts/disruption/gatherDisruptionFacts";
 import type { HostScope } from "../phases/hostScope";
 import { proveNetwork } from "../phases/node/proveNetwork";
 import type { RunSettings } from "../phases/runSettings";
-import { attempt } from "../phases/verify";
 import type { PlannedRun } from "./check";
 
 /** Outlasts a dropped connection or an API server that restarts. */
@@ -22,8 +22,8 @@ const PARALLEL = 20;
 
 /** What a run verifies after its changes. */
 export interface Verification {
-    /** The sequences that return the hosts of the plan to service. */
-    readonly sequences: Sequences;
+    /** The sequences that return the hosts of the plan to service. Missing if they are out of service, so that nothing can be tried. */
+    readonly sequences?: Sequences;
     /** The nodes from which the run probes the pod network. */
     readonly probed: readonly string[];
 }
@@ -45,9 +45,11 @@ export async function tryVerification(
     verification: Verification | undefined,
 ): Promise<Outcome<"reachable" | "failedBefore">> {
     if (verification === undefined) return { findings: [], stored: {} };
-    const network = await probeNetwork(run, verification.probed);
-    if (network.findings.some(({ severity }) => severity === "problem")) return network;
-    const phases = await tryPhases({ ...run, settings: { ...run.settings, ...network.stored } }, verification);
+    const { sequences, probed } = verification;
+    const isProbed = hasOwnCni(run.inventory) || (sequences !== undefined && !run.settings.strict);
+    const network = isProbed ? await probeNetwork(run, probed) : { findings: [], stored: {} };
+    if (sequences === undefined || network.findings.some(({ severity }) => severity === "problem")) return network;
+    const phases = await tryPhases({ ...run, settings: { ...run.settings, ...network.stored } }, { sequences, probed });
     return { findings: [...network.findings, ...phases.findings], stored: { ...network.stored, ...phases.stored } };
 }
 
@@ -57,7 +59,6 @@ export async function tryVerification(
  */
 async function probeNetwork(run: Run, nodes: readonly string[]): Promise<Outcome<"reachable">> {
     const mayHavePolicies = hasOwnCni(run.inventory);
-    if (run.settings.strict && !mayHavePolicies) return { findings: [], stored: {} };
     const isComplete = ({ dns, silentNodes = [] }: Reachable): boolean => dns && silentNodes.length === 0;
     const reached: Record<string, Reachable> = {};
     let errors: string[] = [];
@@ -98,37 +99,41 @@ interface Trial {
     readonly host: InventoryHost;
     readonly phase: Phase<HostScope>;
     readonly failures: Failures;
+    /** Why it could not be made. */
+    readonly error?: string;
 }
 
-async function tryPhases(run: Run, verification: Verification): Promise<Outcome<"failedBefore">> {
+async function tryPhases(run: Run, verification: Required<Verification>): Promise<Outcome<"failedBefore">> {
     const limit = pLimit(PARALLEL);
     let open = trialsOf(run, verification);
     await retry(run, async () => {
-        const tried = await limit.map(open, async ({ host, phase }) => {
-            const failures = await attempt(phase.name, async () => (await phase.trial?.({ ...run, host })) ?? {});
-            return { host, phase, failures };
+        const tried = await limit.map(open, async ({ host, phase }): Promise<Trial> => {
+            try {
+                return { host, phase, failures: (await phase.trial?.({ ...run, host })) ?? {} };
+            } catch (error) {
+                return { host, phase, failures: {}, error: errorLine(error) };
+            }
         });
-        open = tried.filter(({ failures }) => Object.keys(failures).length > 0);
+        open = tried.filter(({ failures, error }) => error !== undefined || Object.keys(failures).length > 0);
         return describe(open);
     });
-    if (open.length === 0) return { findings: [], stored: {} };
-    const byHost = [...groupBy(open, ({ host }) => host.name)];
-    const keys = byHost.map(
+    const [failed, untried] = [
+        open.filter(({ error }) => error === undefined),
+        open.filter(({ error }) => error !== undefined),
+    ];
+    const findings = run.settings.strict
+        ? findingsOf("problem", describe(open, "; fix this, or run without --strict"))
+        : findingsOf("warning", [
+              ...describe(failed, "; this already fails, so it is not required afterwards"),
+              ...describe(untried, "; it could not be tried, and is still required afterwards"),
+          ]);
+    const keys = [...groupBy(failed, ({ host }) => host.name)].map(
         ([host, trials]) => [host, trials.flatMap(({ failures }) => Object.keys(failures))] as const,
     );
-    const [severity, next] = run.settings.strict
-        ? (["problem", "fix this, or run without --strict"] as const)
-        : (["warning", "this already fails, so it is not required afterwards"] as const);
-    return {
-        findings: findingsOf(
-            severity,
-            describe(open).map((text) => `${text}; ${next}`),
-        ),
-        stored: { failedBefore: Object.fromEntries(keys) },
-    };
+    return { findings, stored: keys.length === 0 ? {} : { failedBefore: Object.fromEntries(keys) } };
 }
 
-function trialsOf({ inventory, plan }: Run, { sequences, probed }: Verification): Trial[] {
+function trialsOf({ inventory, plan }: Run, { sequences, probed }: Required<Verification>): Trial[] {
     return inventory.hosts.flatMap((host) => {
         const steps = plan.steps.filter(({ hosts }) => hosts.includes(host.name));
         const phases = [
@@ -141,10 +146,10 @@ function trialsOf({ inventory, plan }: Run, { sequences, probed }: Verification)
 }
 
 /** A line for each phase, with the failures of its first host: hundreds of hosts may share one cause. */
-function describe(trials: readonly Trial[]): string[] {
+function describe(trials: readonly Trial[], next = ""): string[] {
     return [...groupBy(trials, ({ phase }) => phase.name)].map(([name, same]) => {
         const hosts = shortList(same.map(({ host }) => host.name));
-        return `the check ${name} fails for ${hosts}: ${Object.values(same[0]?.failures ?? {}).join("; ")}`;
+        return `the check ${name} fails for ${hosts}: ${same[0]?.error ?? Object.values(same[0]?.failures ?? {}).join("; ")}${next}`;
     });
 }
 

@@ -1,12 +1,12 @@
 import { z } from "zod";
-import type { DrainRecord } from "../cluster/drains";
+import { ABANDONED_BY, type DrainRecord } from "../cluster/drains";
 import { readSettings, type RunSettings } from "../phases/runSettings";
 import { BOOT_ID_NOTE } from "../phases/host/rebootHost";
 import type { HostScope } from "../phases/hostScope";
 import { OWN_WORK_NOTE } from "../phases/node/ownWorkNote";
 import { REACHABLE_NOTE } from "../phases/node/proveNetwork";
 import { untilTaken } from "../phases/untilTaken";
-import { FAILED_BEFORE_NOTE } from "../phases/verify";
+import { FAILED_BEFORE_NOTE, notedKeys, TIMED_OUT_NOTE } from "../phases/verify";
 import { parseWorkloads, WORKLOADS_NOTE } from "../phases/workloadRecord";
 
 type Entry = DrainRecord[string];
@@ -37,13 +37,19 @@ export function recordDrain(scope: HostScope): Promise<void> {
 }
 
 /** Records a host that an aborted run leaves out of service. The host need not respond. */
-export function recordAbandoned(scope: HostScope, by: string, reason: string): Promise<void> {
-    const [bootId, ownWork] = [BOOT_ID_NOTE, OWN_WORK_NOTE].map((key) => scope.notes.read(key));
+export function recordAbandoned(scope: HostScope, reason: string): Promise<void> {
+    const [bootId, ownWork, timedOut] = [BOOT_ID_NOTE, OWN_WORK_NOTE, TIMED_OUT_NOTE].map((key) =>
+        scope.notes.read(key),
+    );
     return update(scope, (earlier) => {
         const first = firstEntry(scope);
         // That note applies only after a boot, which the previous boot ID shows.
-        const notes = { ...first.notes, ...(bootId && ownWork && { [OWN_WORK_NOTE]: ownWork }) };
-        return Promise.resolve(earlier ?? { ...first, by, reason, bootId: bootId ?? "", notes });
+        const notes = {
+            ...first.notes,
+            ...(bootId && ownWork && { [OWN_WORK_NOTE]: ownWork }),
+            ...(timedOut && { [TIMED_OUT_NOTE]: timedOut }),
+        };
+        return Promise.resolve(earlier ?? { ...first, by: ABANDONED_BY, reason, bootId: bootId ?? "", notes });
     });
 }
 
@@ -75,7 +81,12 @@ export async function restoreNotes({ host, ports, notes, settings }: HostScope):
     const { settledRuns }: RunSettings = settings;
     const bootId = await ports.hosts.bootId(host.name);
     const entry = (await ports.drains.read())[host.name];
-    if (entry === undefined || settledRuns?.includes(entry.runId)) return;
+    if (entry === undefined) return;
+    if (settledRuns?.includes(entry.runId)) {
+        // `--accept-faults` also accepts the verifications that have stopped the host's run.
+        const accepted = [FAILED_BEFORE_NOTE, TIMED_OUT_NOTE].flatMap((key) => notedKeys(entry.notes[key]));
+        return notes.write(FAILED_BEFORE_NOTE, JSON.stringify(accepted));
+    }
     for (const [key, value] of Object.entries(entry.notes)) {
         // That note requires new containers, which only a boot brings.
         if (key !== OWN_WORK_NOTE || bootId !== entry.bootId) await notes.write(key, value);

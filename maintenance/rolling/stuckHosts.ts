@@ -1,12 +1,14 @@
 import { Duration } from "../../model/duration";
+import { isNode } from "../../model/hosts";
 import { DeadlineError } from "../base/until";
 import { stopsApi } from "../cluster/outages";
 import type { StuckHosts } from "../engine/action";
+import { memberBack } from "../phases/etcd/memberBack";
 import type { HostScope } from "../phases/hostScope";
 import { cordon } from "../phases/node/cordon";
-import { withdrawIngress } from "../phases/traffic/withdrawIngress";
+import { uncordon } from "../phases/node/uncordon";
+import { balancerBack } from "../phases/traffic/balancerBack";
 import { recordAbandoned } from "./drainRecord";
-import { HOOKS } from "./hooks";
 
 /** For a phase that has already had its whole timeout. */
 const SECOND_WAIT = Duration.seconds(30);
@@ -16,10 +18,11 @@ export const STUCK_HOSTS: StuckHosts = {
     hurry,
     async abandon(scope, phase) {
         const { host, runId, action, ports } = scope;
-        if (!hasLeftService(scope, phase)) return `fix this, then run \`${action.command}\` again if necessary`;
+        if (!(await isOutOfService(scope)))
+            return "it is left as it is; `quorate status` shows what remains to be fixed";
         const reason = `the ${action.noun} failed in phase ${phase}`;
         try {
-            await recordAbandoned(hurry(scope), "quorate abort", reason);
+            await recordAbandoned(hurry(scope), reason);
         } catch (error) {
             if (!(error instanceof DeadlineError)) throw error;
             // If the API responds, it has rejected the record. That must not keep the cluster locked.
@@ -27,7 +30,7 @@ export const STUCK_HOSTS: StuckHosts = {
             return `it stays out of service, and could not be recorded as drained (${error.lastObservation}); \`quorate status\` shows what to revert by hand`;
         }
         const undrain = `quorate undrain ${host.name}`;
-        return `it stays out of service as a drained host: fix it and run \`${undrain}\`, or accept the fault with \`${undrain} --accept-faults ${runId}\``;
+        return `it stays out of service as a drained host: fix it and run \`${undrain}\`, or accept the fault with \`${undrain} --accept-faults ${runId}\`; before you shut it down, run \`quorate drain ${host.name}\``;
     },
 };
 
@@ -46,12 +49,15 @@ function hurry(scope: HostScope): HostScope {
     };
 }
 
-/** A step of the whole cluster has no host, a hook follows the host's return, and a worker that is changed in place keeps serving. */
-function hasLeftService(scope: HostScope, phase: string): boolean {
+/** A node is out of service while the run's cordon is in place, and any other host while it fails its verification. */
+async function isOutOfService(scope: HostScope): Promise<boolean> {
+    // A step of the whole cluster has no host.
     const host = scope.host as HostScope["host"] | undefined;
-    if (host === undefined || HOOKS.some((hook) => hook === phase)) return false;
-    return (
-        host.role !== "worker" ||
-        [cordon, withdrawIngress].some(({ name }) => name === phase || scope.hasFinished(name))
+    if (host === undefined) return false;
+    if (isNode(host)) return scope.hasFinished(cordon.name) && !scope.hasFinished(uncordon.name);
+    const failures = Promise.all([memberBack, balancerBack].map(async (phase) => phase.trial?.(scope)));
+    return failures.then(
+        (found) => found.some((each) => Object.keys(each ?? {}).length > 0),
+        () => true,
     );
 }

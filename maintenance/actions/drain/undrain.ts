@@ -79,9 +79,7 @@ export function undrainJob(
                 findings: [],
                 text: [...lines, `It was ${drainedText(entry)}, in run ${entry.runId}.`].join("\n"),
                 settings: { ...settings, baseline, ...(isAccepted && { settledRuns: [entry.runId] }) },
-                verification: isAccepted
-                    ? { sequences: UNDRAIN_SEQUENCES, probed: isNode({ role }) ? [host] : [] }
-                    : undefined,
+                verification: isAccepted ? { probed: isNode({ role }) ? [host] : [] } : undefined,
             };
         },
     );

@@ -3,7 +3,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { errorLine } from "../../base/errorLine";
 import { kindToAwait, ownerLabel } from "../../cluster/awaitedOwners";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
-import { drainOf } from "../../cluster/drains";
+import { ABANDONED_BY, drainOf } from "../../cluster/drains";
 import type { Disrupted } from "../../cluster/faultRecord";
 import { healthWarnings, newWarnings } from "../../cluster/health";
 import type { Reachable } from "../../cluster/hosts";
@@ -20,7 +20,8 @@ interface Remaining {
 
 /**
  * The part of a run's disruption that is still worse than before the run, and the same in words. A host that is down and
- * that the operator has removed or taken out of service is an accepted loss. So is a drained host, until `quorate undrain` verifies it.
+ * that the operator has removed or taken out of service is an accepted loss. So is a drained host, until `quorate undrain` verifies it,
+ * unless it is stuck.
  * @throws when the API cannot be read
  */
 export async function remainingFaults(
@@ -55,7 +56,9 @@ async function nodeAndPodFaults(
     const down = hasServers ? await readDownServers(await ports.balancers.observe(), ports) : [];
     const ofNodes = await Promise.all(
         disrupted.nodes.map(async ({ host, unready, reached, downIn }) => {
-            if (!inService.has(host) || drainOf(inventory, host)) return [];
+            const drained = drainOf(inventory, host);
+            if (drained?.by === ABANDONED_BY) return [`${host} is out of service, because ${drained.reason}`];
+            if (!inService.has(host) || drained) return [];
             if (!ready.has(host)) return [`node ${host} is not Ready`];
             const lost = down.filter((server) => server.host === host && downIn?.includes(server.backend) === false);
             const own = [

@@ -23,6 +23,7 @@ const FAULTS = [
     {
         name: "an ingress server that one load balancer has down",
         host: "w1",
+        isAfterUncordon: true,
         text: /ingress-http\/w1 is not up on lb2/,
         plant: ({ balancers }, isBroken) =>
             alter(balancers, "ingressServers", (servers) =>
@@ -88,7 +89,7 @@ describe("what a run requires after a host's change", () => {
         return result;
     }
 
-    for (const { name, shape, host, text, plant } of FAULTS)
+    for (const { name, shape, host, text, plant, isAfterUncordon } of FAULTS)
         describe(name, () => {
             let isFixed: boolean;
             const start = (isBroken: () => boolean) => {
@@ -127,11 +128,11 @@ describe("what a run requires after a host's change", () => {
                 assert.ok(isLocked());
                 const { seconds, text: aborted } = await exits(1, "abort");
                 assert.ok(!isLocked() && seconds < 60, `${seconds} s`);
-                assert.deepEqual(Object.keys(operator.world.drains), [host]);
+                assert.deepEqual(Object.keys(operator.world.drains ?? {}), isAfterUncordon ? [] : [host]);
                 isFixed = true;
-                await exits(0, /fix it and run `quorate (.*?)`/.exec(aborted)[1]);
+                if (!isAfterUncordon) await exits(0, /fix it and run `quorate (.*?)`/.exec(aborted)[1]);
                 assertNothingLeft(operator.world);
-                assert.deepEqual([operator.world.drains, operator.world.faults ?? {}], [{}, {}]);
+                await exits(0, "reboot --host w2");
             });
         });
 
@@ -173,6 +174,23 @@ describe("what a run requires after a host's change", () => {
         assertNothingLeft(operator.world);
     });
 
+    it("is still required of an accepted host, unless it has stopped the run", async () => {
+        operator = new Operator();
+        operator.inject((ports) => FAULTS[2].plant(ports, () => hasBooted("cp1")));
+        await exits(1, "reboot --host cp1");
+        const { text } = await exits(1, "abort");
+        operator.inject((ports) => FAULTS[4].plant(ports, () => true));
+        assert.match((await exits(1, /accept the fault with `quorate (.*?)`/.exec(text)[1])).text, FAULTS[4].text);
+        assert.deepEqual(Object.keys(operator.world.drains), ["cp1"]);
+    });
+
+    it("is still required if it could not be tried", async () => {
+        operator = new Operator();
+        operator.inject(({ hosts }) => (hosts.ingressProof = () => Promise.reject(new Error("connection reset"))));
+        const { text } = await exits(1, "reboot --host w1");
+        assert.match(text, /warning: .*connection reset; it could not be tried, and is still required/);
+    });
+
     describe("and quorate abort", () => {
         const rejected = () => Promise.reject(new Error("denied by a webhook"));
         beforeEach(() => (operator = new Operator()));
@@ -189,12 +207,16 @@ describe("what a run requires after a host's change", () => {
             assert.deepEqual([isLocked(), Object.keys(operator.world.drains)], [false, ["cp1"]]);
         });
 
-        it("lets other hosts be rebooted, but no peer of an abandoned control plane", async () => {
+        it("stops later runs until the fault is accepted, and then still the peers of the abandoned host", async () => {
             operator.world.hosts.get("cp1").trouble = "never-back";
             await exits(1, "reboot --host cp1");
             await exits(1, "abort");
             assert.match((await exits(4, "reboot --host cp2")).error, /cp1 was drained by quorate abort.*phase reboot/);
-            await exits(0, "reboot --host w1");
+            const { error } = await exits(4, "reboot --host w1");
+            assert.match(error, /not recovered since run \S+ cp1 is out of service, because the reboot failed/);
+            await exits(0, `reboot --host w1 ${/`(--accept-faults \S+)`/.exec(error)[1]}`);
+            await exits(0, "reboot --host w2");
+            await exits(4, "reboot --host cp2");
         });
 
         it("records no host as drained whose hook keeps failing after its return", async () => {
