@@ -11,7 +11,7 @@ describe("lab programs", () => {
     });
 
     it("are left alone when they are there", async () => {
-        await ensurePrograms(["unshare"], silent);
+        await ensurePrograms(["sh"], silent);
     });
 
     it("do not include QEMU for a lab of containers", () => {

@@ -4,7 +4,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { stepLibrary } from "../../../steps/hostScript";
 import { remoteInput } from "../../../steps/remoteCommand";
-import { LoginHost, loginShells } from "./shells";
+import { needs } from "../../runner/requirements";
+import { LOGIN_SHELLS, LoginHost } from "./shells";
 
 /** Stays as a process above what it runs, as the real one does. */
 const STAYING_SUDO = `#!/bin/sh
@@ -30,8 +31,9 @@ describe("a step that waits when its SSH session ends", () => {
     afterEach(() => host.remove());
 
     for (const user of ["root", "deploy"]) {
-        for (const shell of loginShells().slice(0, 2)) {
-            it(`gives up, begun by ${user} in ${shell}`, async () => {
+        for (const shell of LOGIN_SHELLS.slice(0, 2)) {
+            it(`gives up, begun by ${user} in ${shell}`, async function () {
+                needs(this, shell);
                 const [input, output] = ["input", "output"].map((name) => path.join(host.home, name));
                 assert.ok(input && output);
                 writeFileSync(input, remoteInput(WAITS));

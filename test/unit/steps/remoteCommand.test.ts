@@ -10,7 +10,8 @@ import {
     remoteCommand,
     remoteInput,
 } from "../../../steps/remoteCommand";
-import { LoginHost, loginShells, REFUSING_SUDO, SUDO } from "./shells";
+import { needs } from "../../runner/requirements";
+import { LOGIN_SHELLS, LoginHost, REFUSING_SUDO, SUDO } from "./shells";
 
 const SECRET = "token abc\nkey déf\n";
 
@@ -40,9 +41,12 @@ describe("the command that every host is sent", () => {
         assert.notEqual(remoteCommand("deploy"), remoteCommand("root"));
     });
 
-    for (const shell of loginShells()) {
+    for (const shell of LOGIN_SHELLS) {
         for (const user of ["root", "deploy"]) {
             describe(`to ${shell}, as ${user}`, () => {
+                before(function () {
+                    needs(this, shell);
+                });
                 beforeEach(() => host.program("sudo", SUDO));
                 const run = (script: string, stdin = "", environment = {}) =>
                     host.login(shell, user, remoteInput(script, stdin), environment);

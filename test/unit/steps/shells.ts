@@ -4,15 +4,12 @@ import os from "node:os";
 import path from "node:path";
 import { remoteCommand } from "../../../steps/remoteCommand";
 
-/** Shells that somebody may log in with; of the others than the first two, those that are here. */
-const NAMES = ["bash", "dash", "sh", "zsh", "fish", "csh", "tcsh", "ksh", "mksh"];
+/** Paths of the shells that a user may log in with. */
+export const LOGIN_SHELLS = ["bash", "dash", "sh", "zsh", "fish", "csh", "tcsh", "ksh", "mksh"].map(
+    (name) => `/bin/${name}`,
+);
 
 const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-
-/** Paths of the login shells of this machine. */
-export function loginShells(): readonly string[] {
-    return NAMES.map((name) => `/bin/${name}`).filter((file) => existsSync(file));
-}
 
 /** What a login shell's own files print, and set, before a command begins. */
 const RC_FILES = [".bashrc", ".profile", ".zshenv", ".cshrc", ".tcshrc", ".config/fish/config.fish"];

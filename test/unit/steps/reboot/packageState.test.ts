@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
 import { parsePackageState } from "../../../../maintenance/adapters/host/packageOutput";
 import { SHOW_PACKAGE_STATE } from "../../../../steps/packages/packageState";
 import { REBOOT_REQUIRED, rebootScript } from "../../../../steps/reboot/rebootScripts";
+import { needs } from "../../../runner/requirements";
 import { bashHost } from "../bashHost";
 import { addProcess, runOnHost, setPackages } from "./packageHost";
 
@@ -70,7 +70,7 @@ describe("the state of a host's packages", () => {
     });
 
     it("stops a reboot into a half-configured kernel, but not one with another half-configured package", function () {
-        if (!existsSync("/usr/bin/dpkg-query")) this.skip();
+        needs(this, "dpkg-query");
         const reboots = () =>
             host()
                 .calls()

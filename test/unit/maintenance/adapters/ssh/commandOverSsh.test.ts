@@ -3,7 +3,8 @@ import { spawn } from "node:child_process";
 import type { ServerChannel } from "ssh2";
 import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
 import { startSshServer, type TestSshServer } from "../../../../fakes/sshServer";
-import { LoginHost, loginShells, REFUSING_SUDO, SUDO } from "../../../steps/shells";
+import { needs } from "../../../../runner/requirements";
+import { LOGIN_SHELLS, LoginHost, REFUSING_SUDO, SUDO } from "../../../steps/shells";
 import { clientKey, closingRemotes } from "./closingRemotes";
 
 /** A login shell of this machine that is handed what it is sent, as sshd does it. */
@@ -46,8 +47,9 @@ describe("a command over SSH", () => {
         return open().exec(server.asHost("w1", { user }), command, { stdin });
     };
 
-    for (const shell of loginShells()) {
-        it(`is bash as root with its own input, and only its own answer comes back, from ${shell} (H5, H7, H8)`, async () => {
+    for (const shell of LOGIN_SHELLS) {
+        it(`is bash as root with its own input, and only its own answer comes back, from ${shell} (H5, H7, H8)`, async function () {
+            needs(this, shell);
             host.greet("ended 0");
             const command = "set -o pipefail; [[ $LC_ALL == C ]] && cat; echo careful >&2; exit 3";
             assert.deepEqual(await exec(shell, "deploy", command, "a secret"), {
