@@ -1,65 +1,38 @@
-import { type Counts, conclude, sum } from "./runner/counts";
-import { fileByFile, installPrograms, tests } from "./runner/fileByFile";
-import { type Job, runJobs } from "./runner/jobs";
-import { handleInterrupts, mocha, runScript, testFiles } from "./runner/programs";
+import { conclude } from "./runner/counts";
+import { runJobs } from "./runner/jobs";
+import { jobsOf, type Part, PARTS, QUICK, SLOW } from "./runner/parts";
+import { handleInterrupts, mocha, runProgram, runScript, testFiles } from "./runner/programs";
 import { type Step, missingForLab, performAll } from "./runner/steps";
 
-const QUICK = ["checks", "unit", "contract"] as const;
-const SLOW = ["simulation", "integration", "engine"] as const;
-const PARTS = [...QUICK, ...SLOW, "lab"] as const;
-type Part = (typeof PARTS)[number];
-
-/** In the title of a unit test that is exhaustive: it kills its subject at many points, or tries thousands of inputs. */
-const SIMULATION_TAG = "@simulation";
-
-const script = (name: string, title: string): Job => ({ title, run: (output) => runScript(name, title, output) });
-
-/** The tests of host scripts, which run bash, take longest. In several parts, they use the other tests' CPU once those have ended. */
-const STEP_PARTS = 3;
-
-/** Two processes at a time: in one, the unit tests would outlast everything else. */
-function unitTests(title: string, ...filter: readonly string[]): Promise<Counts> {
-    const files = testFiles("test/unit");
-    const steps = files.filter((file) => file.startsWith("test/unit/steps/"));
-    const parts = Array.from({ length: STEP_PARTS }, (_, part): [string, string[]] => [
-        `${title}, steps ${part + 1}`,
-        steps.filter((_, index) => index % STEP_PARTS === part),
-    ]);
-    const jobs = [[title, files.filter((file) => !steps.includes(file))] as const, ...parts]
-        .filter(([, group]) => group.length > 0)
-        .map(([name, group]) => tests(name, ["--fgrep", SIMULATION_TAG, ...filter, ...group]));
-    return runJobs(jobs, 2);
-}
-
-/** The parts of one step run concurrently. */
-const RUN: Readonly<Record<Part, (selected: ReadonlySet<Part>) => Promise<Counts>>> = {
-    checks: () => runJobs([script("typecheck", "type check"), script("lint", "lint and format")], 2),
-    unit: async (selected) => {
-        // Unit tests try every login shell that is installed, and the contract tests install zsh and fish.
-        if (selected.has("contract")) await installPrograms("contract");
-        return unitTests("unit", "--invert");
-    },
-    contract: () => fileByFile("contract"),
-    simulation: () => unitTests("simulation"),
-    integration: () => fileByFile("integration"),
-    engine: () => runJobs([tests("engine", testFiles("test/engine"))], 1),
-    lab: () => mocha("lab", testFiles("test/lab")),
+/** For each directory of `test`, the parts that need what its `installPrograms.ts` installs. `npm test` installs nothing. */
+const PROGRAMS: Readonly<Record<string, readonly Part[]>> = {
+    unit: ["slow", "simulation", "contract"],
+    contract: ["contract"],
+    integration: ["integration"],
 };
 
 function stepsOf(parts: ReadonlySet<Part>): readonly Step[] {
+    const isRequired = Boolean(process.env["QUORATE_FORBID_SKIPS"]);
     const step = (candidates: readonly Part[], more: Partial<Step> = {}): Step[] => {
         const chosen = candidates.filter((part) => parts.has(part));
-        const run = async (): Promise<Counts> => sum(await Promise.all(chosen.map((part) => RUN[part](parts))));
-        return chosen.length === 0 ? [] : [{ title: chosen.join(", "), run, ...more }];
+        if (chosen.length === 0) return [];
+        return [{ title: chosen.join(", "), run: () => runJobs(jobsOf(chosen)), isRequired, ...more }];
     };
     return [
+        ...step(QUICK),
         ...step(["contract", "integration", "engine", "lab"], {
             title: "build",
             run: (title) => runScript("build", title),
         }),
-        ...step(QUICK),
+        ...Object.entries(PROGRAMS).flatMap(([directory, users]) =>
+            step(users, {
+                title: `programs for ${directory} tests`,
+                run: (title) => runProgram(title, `test/${directory}/installPrograms.ts`),
+            }),
+        ),
         ...step(SLOW),
-        ...step(["lab"], { missing: missingForLab, isRequired: true }),
+        // Alone: on a busy machine, the lab would fail requests.
+        ...step(["lab"], { run: () => mocha("lab", testFiles("test/lab")), missing: missingForLab, isRequired: true }),
     ];
 }
 

@@ -12,7 +12,7 @@ import { servicePrograms } from "./steps/servicePrograms";
 async function main(): Promise<void> {
     if (missingForLab() !== undefined) return;
     await ensurePrograms(
-        ["zsh", "fish", "ip", "nft", "ssh", "ssh-keygen", "unshare", "shellcheck", "mmdebstrap", ...PACKAGE_PROGRAMS],
+        ["ip", "nft", "ssh", "ssh-keygen", "unshare", "mmdebstrap", ...PACKAGE_PROGRAMS],
         new Progress(),
     );
     await loginPrograms();

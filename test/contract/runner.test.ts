@@ -3,6 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
+import { PARTS, QUICK } from "../runner/parts";
 import { missingForLab } from "../runner/steps";
 import { TYPESCRIPT } from "../runner/typescript";
 
@@ -26,6 +27,7 @@ describe("the runner behind npm test", function () {
             cpSync(path.join(checkout, file), path.join(folder, file), { recursive: true });
         }
         symlinkSync(path.join(checkout, "node_modules"), path.join(folder, "node_modules"));
+        writeFileSync(path.join(folder, "test/unit/installPrograms.ts"), "");
     });
     afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -39,7 +41,7 @@ describe("the runner behind npm test", function () {
         const { status, stdout, stderr } = spawnSync(process.execPath, [...TYPESCRIPT, ...words], {
             cwd: folder,
             encoding: "utf8",
-            env: { ...process.env, ...environment },
+            env: { ...process.env, QUORATE_FORBID_SKIPS: "", ...environment },
         });
         return { status, lines: stdout.trimEnd().split("\n"), stderr };
     }
@@ -48,6 +50,29 @@ describe("the runner behind npm test", function () {
         const { status, lines } = run('it("good", () => {}); it("later", function () { this.skip(); });');
         assert.equal(status, 0);
         assert.deepEqual(lines.slice(-2), ["skipped: later", "1 passed, 0 failed, 1 skipped"]);
+    });
+
+    describe("with cases that need a missing program", () => {
+        const tests = `import { needs } from "../runner/requirements";
+            it("installed", function () { needs(this, "sh", "/bin/sh"); });
+            it("case", function () { needs(this, "sh", "no-such-program"); });
+            describe("suite", () => { before(function () { needs(this, "/no/such"); }); it("case", () => {}); });`;
+
+        it("names each case and its program", () => {
+            const { status, lines } = run(tests);
+            assert.equal(status, 0);
+            assert.deepEqual(lines.slice(-3), [
+                "skipped: case (no-such-program is not installed)",
+                "skipped: suite (/no/such is not installed) case",
+                "1 passed, 0 failed, 2 skipped",
+            ]);
+        });
+
+        it("fails with QUORATE_FORBID_SKIPS", () => {
+            const { status, lines } = run(tests, "unit", { QUORATE_FORBID_SKIPS: "1" });
+            assert.equal(status, 1);
+            assert.match(lines.at(-2) ?? "", /^failed: unit: was skipped/);
+        });
     });
 
     it("lists failures with their reasons and locations before the counts, and ends with 1", () => {
@@ -68,7 +93,7 @@ describe("the runner behind npm test", function () {
     it("does not take tests for passed that never ended", () => {
         const { status, lines } = run('it("good", () => {}); it("exits", () => process.exit(0));');
         assert.equal(status, 1);
-        assert.deepEqual(lines.slice(-2), ["failed: unit: mocha ended early", "0 passed, 1 failed, 0 skipped"]);
+        assert.deepEqual(lines.slice(-2), ["failed: unit 1: mocha ended early", "0 passed, 1 failed, 0 skipped"]);
     });
 
     it("does not take a file for passed that cannot be read", () => {
@@ -83,7 +108,8 @@ describe("the runner behind npm test", function () {
         const steps = (lines: readonly string[]) => lines.flatMap((line) => /^== (.*?): /.exec(line)?.[1] ?? []);
 
         beforeEach(() => {
-            const scripts = Object.fromEntries(["build", "typecheck", "lint"].map((name) => [name, "exit 0"]));
+            const names = ["build", "typecheck", "lint:code", "lint:format", "lint:shell"];
+            const scripts = Object.fromEntries(names.map((name) => [name, "exit 0"]));
             writeFileSync(path.join(folder, "package.json"), JSON.stringify({ scripts }));
             for (const kind of ["contract", "integration", "engine", "lab"]) {
                 mkdirSync(path.join(folder, "test", kind));
@@ -92,26 +118,31 @@ describe("the runner behind npm test", function () {
             for (const kind of ["contract", "integration"]) write(`${kind}/installPrograms.ts`, "");
         });
 
-        it("runs types, lint, unit and contract tests unless told otherwise, and names the failures of all", () => {
+        it("runs only the checks and the unit tests by default, and builds and installs nothing", () => {
+            const { lines } = run('it("good", () => {});', "");
+            assert.deepEqual(jobs(lines).sort(), ["ESLint", "formatting", "shellcheck", "type check", "unit 1"]);
+            assert.deepEqual(steps(lines), ["checks, unit"]);
+        });
+
+        it("names the failures of all parts", () => {
             write("contract/sample.test.ts", 'it("bad in contract", () => { throw new Error("no"); });');
-            const { status, lines } = run('it("bad in unit", () => { throw new Error("no"); });', "");
+            const { status, lines } = run('it("bad in unit", () => { throw new Error("no"); });', "unit,contract");
             assert.equal(status, 1);
-            assert.deepEqual(jobs(lines).sort(), [
-                "lint and format",
-                "test/contract/sample.test.ts",
-                "type check",
-                "unit",
-            ]);
-            assert.deepEqual(steps(lines), ["build", "checks, unit, contract"]);
             assert.deepEqual(lines.slice(-3), [
                 "failed: bad in unit",
                 "failed: bad in contract",
-                "3 passed, 2 failed, 0 skipped",
+                "1 passed, 2 failed, 0 skipped",
             ]);
         });
 
+        it("selects every part in npm test and npm run test:lab together", () => {
+            const { scripts } = JSON.parse(readFileSync(path.join(checkout, "package.json"), "utf8"));
+            assert.deepEqual([...QUICK, .../QUORATE_TEST=(\S+)/.exec(scripts["test:lab"])![1].split(",")], PARTS);
+        });
+
+        const programs = ["unit", "contract", "integration"].map((name) => `programs for ${name} tests`);
         for (const [selection, expected] of [
-            ["all", ["build", "checks, unit, contract", "simulation, integration, engine", "lab"]],
+            ["all", ["checks, unit", "build", ...programs, "slow, simulation, contract, integration, engine", "lab"]],
             ["engine,lab", ["build", "engine", "lab"]],
         ] as const) {
             it(`runs what QUORATE_TEST=${selection} selects`, () => {
@@ -164,11 +195,12 @@ describe("the runner behind npm test", function () {
         for (const line of lines) assert.ok(!line.includes("\u001b"), JSON.stringify(line));
     });
 
-    it("runs a unit test either with the unit tests or, if it has the tag, with the simulations", () => {
-        const tests =
-            'it("quick", () => {}); describe("slow @simulation", () => { it("one", () => {}); it("two", () => {}); });';
-        assert.equal(run(tests, "unit").lines.at(-1), "1 passed, 0 failed, 0 skipped");
-        assert.equal(run(tests, "simulation").lines.at(-1), "2 passed, 0 failed, 0 skipped");
+    it("runs each unit test in exactly one part, which its tags select", () => {
+        const tests = `it("quick\\nindeed", () => {}); it("one @slow", () => {});
+            describe("two @slow", () => { it("a", () => {}); it("b\\n@simulation", () => {}); });
+            describe("three @simulation", () => { it("a", () => {}); it("b", () => {}); });`;
+        const passed = (selection) => parseInt(run(tests, selection).lines.at(-1)!);
+        assert.deepEqual(["unit", "slow", "simulation", "slow,simulation"].map(passed), [1, 2, 3, 5]);
     });
 
     it("refuses a selection that it does not know", () => {
@@ -176,7 +208,7 @@ describe("the runner behind npm test", function () {
         assert.equal(status, 2);
         assert.match(
             stderr,
-            /^QUORATE_TEST: units; write one or more of checks, unit, contract, simulation, integration, engine, lab, all$/m,
+            /^QUORATE_TEST: units; write one or more of checks, unit, slow, simulation, contract, integration, engine, lab, all$/m,
         );
     });
 

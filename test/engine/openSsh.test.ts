@@ -77,11 +77,8 @@ describe("logins to stock OpenSSH", function () {
             return requireCliLogin({ ssh, hosts: [first, { ...first, name: "cp2", ...changes }] }, agent.socket);
         };
 
-        it("the command plugin logs in", async function () {
-            // The stand-in uses the same SSH library as quorate.
-            if (!process.env["QUORATE_COMMAND_PLUGIN"]) this.skip();
-            await pluginLogin();
-        });
+        // Only with the real plugin: the stand-in uses the same SSH library as quorate.
+        if (process.env["QUORATE_COMMAND_PLUGIN"]) it("the command plugin logs in", () => pluginLogin());
 
         it("quorate fails, and says that it needs a plain key", () =>
             assert.rejects(cliLogin(), /login as daemon .* refused: .*SSH certificates .* not supported/));

@@ -1,9 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { ensurePrograms } from "../../lab/programs";
-import { Progress } from "../../lab/progress";
 import { type HostScript, renderHostScript } from "../../steps/hostScript";
+import { missingProgram } from "../runner/requirements";
 
 /** The shell files of the first release. A changed byte reruns a step on every host, so they get no lint pass. */
 const EXEMPT = "test/lint/shellcheckExempt.txt";
@@ -41,11 +40,8 @@ export async function shellFindings(
         .map((file) => `${file}: no such shell file; remove it from ${EXEMPT}, or update its path`);
     const checked = files.filter((file) => !exempt.includes(file));
     if (checked.length === 0) return missing;
-    await ensurePrograms(["shellcheck"], new Progress()).catch((error: Error) => {
-        throw new Error(
-            `install shellcheck (Debian: apt-get install shellcheck; macOS: brew install shellcheck): ${error.message}`,
-        );
-    });
+    if (missingProgram("shellcheck") !== undefined)
+        throw new Error("install shellcheck (Debian: apt-get install shellcheck; macOS: brew install shellcheck)");
     const scripts = textsOf(render());
     return [
         ...missing,

@@ -8,11 +8,19 @@ import { type Output, wasInterrupted } from "./programs";
 /** Tests or a check that run in a process of their own. */
 export interface Job {
     readonly title: string;
+    /** It spends most of its time waiting for other processes, so it needs no core to itself. */
+    readonly mostlyWaits?: boolean;
     readonly run: (output: Output) => Promise<Counts>;
 }
 
-/** Runs jobs in their order, `concurrency` at a time. Each job's output is printed in one piece when it finishes. */
-export async function runJobs(jobs: readonly Job[], concurrency: number): Promise<Counts> {
+const CORES = Math.min(os.availableParallelism(), 8);
+
+/**
+ * Runs jobs in their order: for each core, one that computes and three that mostly wait. Each job's output is printed in one piece
+ * when it finishes.
+ */
+export async function runJobs(jobs: readonly Job[]): Promise<Counts> {
+    const [computing, waiting] = [pLimit(CORES), pLimit(3 * CORES)];
     const directory = mkdtempSync(path.join(os.tmpdir(), "quorate-test-"));
     const run = async ({ title, run }: Job, index: number): Promise<Counts> => {
         if (wasInterrupted()) return sum([]);
@@ -26,7 +34,9 @@ export async function runJobs(jobs: readonly Job[], concurrency: number): Promis
         return counts;
     };
     try {
-        return sum(await pLimit(concurrency).map(jobs, run));
+        return sum(
+            await Promise.all(jobs.map((job, index) => (job.mostlyWaits ? waiting : computing)(run, job, index))),
+        );
     } finally {
         rmSync(directory, { recursive: true, force: true });
     }

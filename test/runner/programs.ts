@@ -9,6 +9,8 @@ export type Output = "inherit" | number;
 
 /** A test process that still runs so long after its last test keeps something open that nobody will close. */
 const GRACE_MS = 60_000;
+/** With Node.js's default of at most 16 MB, the simulations spend a tenth of their time collecting garbage. */
+const YOUNG_GENERATION = ["--min-semi-space-size=32", "--max-semi-space-size=64"];
 /** These run by name only. */
 const LONG = "test/lab/long/";
 /** The repository's root. */
@@ -61,7 +63,11 @@ export async function mocha(name: string, words: readonly string[], output: Outp
     // Whatever the environment says: a log is read as text.
     const colors = process.stdout.isTTY === true ? [] : ["--no-color"];
     const reporter = ["--reporter", "test/runner/countingReporter.ts", ...colors];
-    const { child, ended } = start(process.execPath, [mochaProgram, ...reporter, ...words], output);
+    const { child, ended } = start(
+        process.execPath,
+        [...YOUNG_GENERATION, mochaProgram, ...reporter, ...words],
+        output,
+    );
     let counts: Counts | undefined;
     let hung = false;
     child.on("message", (message) => {

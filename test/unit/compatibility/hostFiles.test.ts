@@ -13,7 +13,7 @@ import { linesOf } from "./releasedRuns";
 const PREVIOUS = "/usr/local/lib/quorate/previous";
 const API_SERVER = "/etc/kubernetes/manifests/kube-apiserver.yaml";
 
-describe("the files that the released version left on a host", () => {
+describe("the files that the released version left on a host @slow", () => {
     const host = bashHost();
 
     function load(role: string): void {

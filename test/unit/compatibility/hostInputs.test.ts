@@ -11,7 +11,7 @@ import { configOf, NEW, OLD, releaseOf } from "../steps/release/releaseHost";
 import { releasedJson, releasedText } from "./released";
 import { loadHostFiles } from "./releasedHost";
 
-describe("what commit 701aac7f stored on a host", function () {
+describe("what commit 701aac7f stored on a host @slow", function () {
     this.timeout(60_000);
     const host = bashHost();
     const maxPods = () => parse(host().read(SETTINGS)).maxPods;

@@ -58,7 +58,7 @@ describe("a journal of the released version", () => {
         const { action, plan } = JSON.parse(lines[0]!);
         const cluster = releasedJson(`journals/${name}/cluster.json.br`);
 
-        it(`is resumed after a kill in any phase, and changes every host once: ${name}`, async function () {
+        it(`is resumed after a kill in any phase, and changes every host once: ${name} @simulation`, async function () {
             this.timeout(0);
             await afterEachKill(name, async (world, prefix) => {
                 await finish(world, prefix, carryOut);
@@ -70,7 +70,7 @@ describe("a journal of the released version", () => {
             });
         });
 
-        it(`is aborted after a kill in any phase: ${name}`, async function () {
+        it(`is aborted after a kill in any phase: ${name} @simulation`, async function () {
             this.timeout(0);
             await afterEachKill(name, async (world, prefix) => {
                 await finish(world, prefix, takeBack);

@@ -25,7 +25,7 @@ describe("limited", () => {
     });
 });
 
-describe("wait_for", () => {
+describe("wait_for @slow", () => {
     const host = bashHost();
 
     it("goes on as soon as the condition holds", () => {

@@ -23,7 +23,7 @@ const indexOf = (name: string, architectures = ARCHITECTURES) =>
         manifests: architectures.map((architecture) => ({ platform: { os: "linux", architecture } })),
     });
 
-describe("npm run catalogue:add", () => {
+describe("npm run catalogue:add @slow", () => {
     const served = new Map<string, string>();
     let mirror: string;
     let directory: string;

@@ -7,7 +7,7 @@ import { parseClusterConfig } from "../../../../model/clusterConfig";
 import { packageSettings } from "../../../../steps/host/hostPackages";
 import { temporaryLab } from "../support";
 
-describe("lab image: package repository", () => {
+describe("lab image: package repository @slow", () => {
     temporaryLab();
 
     for (const [name, profile] of Object.entries(profiles)) {

@@ -8,7 +8,7 @@ import { kubeadmInventory } from "../../../fakes/kubeadmCluster";
 import { bashHost } from "../../steps/bashHost";
 import { bashRemote } from "../adapters/bashRemote";
 
-describe("the endpoint while an API server stops", function () {
+describe("the endpoint while an API server stops @slow", function () {
     this.timeout(60_000);
     const host = bashHost();
     const kubelet = () =>

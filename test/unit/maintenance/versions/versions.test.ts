@@ -18,7 +18,7 @@ import { testAuthority } from "../../../fakes/testCertificates";
 const sha256 = (text) => createHash("sha256").update(text).digest("hex");
 const manifestOf = (reference) => JSON.stringify({ reference, layers: [] });
 
-describe("quorate versions, with a mirror and a registry that has a private CA", () => {
+describe("quorate versions, with a mirror and a registry that has a private CA @slow", () => {
     /** By path: a body, or a function that responds. */
     const served = new Map();
     let directory, files, registry, mirror, original;

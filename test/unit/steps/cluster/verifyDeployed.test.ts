@@ -13,7 +13,7 @@ const step = { ...whole, body: `${functions ?? ""}\ndeployed`, bringsLibrary: tr
 
 const NODES = ["cp1", "cp2", "cp3", "w1", "w2", "w3"];
 
-describe("the verification of what is rolled out", () => {
+describe("the verification of what is rolled out @slow", () => {
     const host = bashHost();
 
     /** Says what `kubectl` tells of nodes and of available pods: of CoreDNS, kube-proxy and flannel. */

@@ -21,7 +21,7 @@ function step(containerd?, more = {}) {
 }
 const dropIn = (own: string) => step({ dropIns: { own } });
 
-describe("a change of containerd on a running node", () => {
+describe("a change of containerd on a running node @slow", () => {
     const host = bashHost();
     const restarts = () =>
         host()

@@ -15,7 +15,7 @@ const later: HostScript = {
     files: (step.files ?? []).map((file) => ({ ...file, content: `${file.content}# later\n` })),
 };
 
-describe("the step of the container runtime", () => {
+describe("the step of the container runtime @slow", () => {
     const host = bashHost();
 
     beforeEach(() => {

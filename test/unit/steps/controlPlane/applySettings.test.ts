@@ -28,7 +28,7 @@ function prepare(host: BashHost, wanted: Readonly<Record<string, string>>): void
 
 const apply = (host: BashHost) => host.step({ ...renderMember(config, cp1), bringsLibrary: true });
 
-describe("changed settings of a member", () => {
+describe("changed settings of a member @slow", () => {
     const host = bashHost();
 
     it("are applied when each changed component runs with them, and no other is waited for", () => {

@@ -26,7 +26,7 @@ function handedOut(host: BashHost, founding = FOUNDING): string {
     return stdout.replace(/^founding .*$/m, `founding ${founding}`);
 }
 
-describe("giving a control plane the cluster's identity", () => {
+describe("giving a control plane the cluster's identity @slow", () => {
     const host = bashHost();
     const give = (secret: string) => run(host(), renderIdentity(), secret);
 
@@ -87,7 +87,7 @@ describe("giving a control plane the cluster's identity", () => {
     });
 });
 
-describe("founding a member", () => {
+describe("founding a member @slow", () => {
     const host = bashHost();
     const found = () => run(host(), renderFound(config, cp1));
     const given = (founding?: string) => run(host(), renderIdentity(), handedOut(host(), founding));

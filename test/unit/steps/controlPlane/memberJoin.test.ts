@@ -50,7 +50,7 @@ function prepare(host: BashHost, cluster: FakeCluster): void {
 const joinTurn = (host: BashHost, name: string, ...indices: readonly number[]) =>
     host.step({ ...turn(name, ...indices), bringsLibrary: true });
 
-describe("the turn of a control plane that joins", () => {
+describe("the turn of a control plane that joins @slow", () => {
     const host = bashHost();
 
     it("asks only members that etcd lists: from 3 to 5 in one up", () => {
@@ -206,7 +206,7 @@ describe("the administrator of a turn", () => {
     });
 });
 
-describe("the turn of a control plane that was installed anew under its old name", () => {
+describe("the turn of a control plane that was installed anew under its old name @slow", () => {
     const host = bashHost();
     const reinstalled: FakeCluster = {
         members: [cp(1), cp(2, { dead: true }), cp(3)],

@@ -12,7 +12,7 @@ function identity(host: BashHost): string {
     return stdout;
 }
 
-describe("the identity of a cluster", () => {
+describe("the identity of a cluster @slow", () => {
     const host = bashHost();
     beforeEach(() => fakePki(host()));
 

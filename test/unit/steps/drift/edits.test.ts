@@ -149,7 +149,7 @@ describe("a control plane's settings and manifests that were edited by hand", ()
     });
 });
 
-describe("an add-on that was edited by hand", () => {
+describe("an add-on that was edited by hand @slow", () => {
     const host = bashHost();
     const COREFILE = "/cluster/v1.ConfigMap.kube-system.coredns";
     const DEPLOYMENT = "/cluster/v1.Deployment.kube-system.coredns";

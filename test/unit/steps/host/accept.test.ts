@@ -50,7 +50,7 @@ describe("a host that nothing speaks against", () => {
     });
 });
 
-describe("a host of somebody else", () => {
+describe("a host of somebody else @slow", () => {
     const host = bashHost();
 
     it("is refused with everything that speaks against it at once, and stays byte for byte as it was", () => {

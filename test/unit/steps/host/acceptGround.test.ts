@@ -3,7 +3,7 @@ import type { ClusterConfigInput } from "../../../../model/clusterConfig";
 import { bashHost } from "../bashHost";
 import { SPACE, accept, acceptScript, acceptText, acceptable, assertRefused, doors } from "./acceptableHost";
 
-describe("the ground of a host", () => {
+describe("the ground of a host @slow", () => {
     const host = bashHost();
     const stat = (space: string) =>
         `case "$*" in *%T*) echo cgroup2fs ;; *%a*) echo ${space} ;; *) exec /usr/bin/stat "$@" ;; esac`;

@@ -17,7 +17,7 @@ function prepare(name: string): HostScript {
 const PROGRAMS =
     "awk cat chmod cmp cp date flock grep hostname mkdir mv rm sed sort stat sync tail tee timeout tr".split(" ");
 
-describe("packages of a host that is prepared", () => {
+describe("packages of a host that is prepared @slow", () => {
     const host = bashHost();
 
     /** A Debian host on which packages are what stands in /packages. */

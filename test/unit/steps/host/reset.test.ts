@@ -175,7 +175,7 @@ describe("the turn of a reset", () => {
     });
 });
 
-describe("a host after its reset", () => {
+describe("a host after its reset @slow", () => {
     const host = bashHost();
     const reset = () => host().runWith(PROGRAMS, script);
     beforeEach(() => resettable(host()));

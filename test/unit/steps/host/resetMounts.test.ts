@@ -116,7 +116,7 @@ describe("the reset of a host with links and mounts", () => {
         assert.equal(host().run("ls -A /var/lib/kubelet").stdout, "");
     });
 
-    it("spares what is really mounted: another file system that is busy, and a folder of the same one", function () {
+    it("spares what is really mounted: another file system that is busy, and a folder of the same one @slow", function () {
         if (process.getuid?.() !== 0 || !existsSync("/usr/bin/unshare")) this.skip();
         host().run("rm /fakes/findmnt /fakes/umount".replaceAll("/fakes", host().at("/fakes")));
         host().write("/var/theirs/photo.jpg", "theirs");

@@ -16,7 +16,7 @@ function stepWith(settings = {}) {
     return renderKernel(config, config.hosts.at(-1)!);
 }
 
-describe("a node's kernel modules and sysctls", () => {
+describe("a node's kernel modules and sysctls @slow", () => {
     const host = bashHost();
     const values = () => ["vm.a", "vm.b"].map((key) => host().read(`/kernel/${key}`));
     const both = { kernelModules: ["rbd"], sysctls: { "vm.a": 5, "vm.b": "6 7" } };

@@ -37,7 +37,7 @@ describe("the times of a kubelet", () => {
     });
 });
 
-describe("the step that tells a kubelet its times", () => {
+describe("the step that tells a kubelet its times @slow", () => {
     const host = bashHost();
     const restarts = () => restartsOn(host());
     const joined = () => join(host());

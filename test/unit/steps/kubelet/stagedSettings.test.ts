@@ -17,7 +17,7 @@ const CHANGE = { runId: "1", hasNewReleaseSettings: false };
 const OLD = { systemReserved: { cpu: "100m" }, eventBurst: 1 };
 const NEW = { systemReserved: { cpu: "400m" }, eventBurst: 1 };
 
-describe("kubelet settings that can affect running pods", function () {
+describe("kubelet settings that can affect running pods @slow", function () {
     this.timeout(30_000);
     const host = bashHost();
     const succeeds = (result) => (assert.equal(result.code, 0, result.stderr), result);

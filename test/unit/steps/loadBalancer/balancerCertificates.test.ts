@@ -34,7 +34,7 @@ function controlPlane(host: BashHost): void {
     );
 }
 
-describe("the certificates of load balancers that end TLS", () => {
+describe("the certificates of load balancers that end TLS @slow", () => {
     const host = bashHost();
     beforeEach(() => controlPlane(host()));
 

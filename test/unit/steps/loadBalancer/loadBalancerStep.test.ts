@@ -25,7 +25,7 @@ const slower = step((input) => {
 
 const dropIn = (program: string) => `/etc/systemd/system/${program}.service.d/quorate.conf`;
 
-describe("the step of a load balancer", () => {
+describe("the step of a load balancer @slow", () => {
     const host = bashHost();
     beforeEach(() => fakeBalancer(host()));
 

@@ -22,7 +22,7 @@ const grown = step((input) => {
     input.hosts.push(hostInput("control-plane", "cp4", 24), hostInput("control-plane", "cp5", 25));
 });
 
-describe("the step of a node's own load balancer", () => {
+describe("the step of a node's own load balancer @slow", () => {
     const host = bashHost();
     const calls = (verb: string) =>
         host()

@@ -13,7 +13,7 @@ const METRICS = { metricsBindAddress: "0.0.0.0:10249" };
 const MANIFEST = "/etc/kubernetes/quorate/kube-proxy-config.yaml";
 const withFields = (extraConfig) => configWith((input) => (input.kubeProxy = { extraConfig }));
 
-describe("kubeProxy.extraConfig on a running cluster", () => {
+describe("kubeProxy.extraConfig on a running cluster @slow", () => {
     const host = bashHost();
     const live = (name) => host().read(`/live/${name}`);
     const changes = () =>

@@ -20,7 +20,7 @@ import {
 
 const KUBELET = "/usr/local/bin/kubelet";
 
-describe("the install step with another release", () => {
+describe("the install step with another release @slow", () => {
     const host = bashHost();
     const up = (versions: Versions, options?: BundleOptions) => host().changes(installStep(host(), versions, options));
     const inUse = () => filesOf(host(), /^\/(?!usr\/local\/bin|opt\/cni|etc|var\/lib\/quorate\/release)/);

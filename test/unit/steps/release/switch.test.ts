@@ -65,7 +65,7 @@ function stagedControlPlane(): BashHost {
     return host;
 }
 
-describe("a staged release", () => {
+describe("a staged release @slow", () => {
     let host: BashHost;
     let restore: () => void;
     const inUse = () => filesOf(host, /^\/(?!usr\/local\/bin|opt|etc|var\/lib\/(kubelet|quorate\/release))/);

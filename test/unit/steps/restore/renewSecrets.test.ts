@@ -5,7 +5,7 @@ import { bashHost } from "../bashHost";
 
 const LEFT = Array.from({ length: 201 }, (_, index) => `/registry/secrets/a/s${index + 1}`);
 
-describe("Secrets that another cluster's key has encrypted", () => {
+describe("Secrets that another cluster's key has encrypted @slow", () => {
     const host = bashHost();
     const calls = (of: RegExp) =>
         host()
@@ -45,7 +45,7 @@ describe("Secrets that another cluster's key has encrypted", () => {
     });
 });
 
-describe("waiting for new service account tokens", () => {
+describe("waiting for new service account tokens @slow", () => {
     const host = bashHost();
     const waited = () => host().run(WAIT_FOR_TOKENS.replace("seconds=120", "seconds=4"));
 

@@ -36,7 +36,7 @@ const wishes = fc.record({
 });
 const RUNS = { numRuns: 20 };
 
-describe("the retention of snapshots", function () {
+describe("the retention of snapshots @slow", function () {
     this.timeout(120_000);
     const host = bashHost();
 

@@ -6,7 +6,7 @@ import { bashHost } from "../bashHost";
 
 const DIRECTORY = "/var/backups/quorate";
 
-describe("snapshot retention on another installer's host", () => {
+describe("snapshot retention on another installer's host @slow", () => {
     const host = bashHost();
     const base = { ...kubeadmInventory(), clusterName: "prod", foundingId: "0f1e2d3c4b" };
     const keepOne = { last: 1, hourly: 0, daily: 0, weekly: 0, onDemand: 1 };

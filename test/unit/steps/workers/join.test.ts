@@ -34,7 +34,7 @@ const READY = '200 {"kind":"Node","status":{"conditions":[{"type":"Ready","statu
 const GONE = '200 {"kind":"Node","status":{"conditions":[{"type":"Ready","status":"Unknown"}]}}';
 const NONE = '404 {"kind":"Status","code":404}';
 
-describe("joining a worker", () => {
+describe("joining a worker @slow", () => {
     const host = bashHost();
     beforeEach(() => {
         fakeCluster(host(), {});

@@ -23,7 +23,7 @@ const ingress = (host: string | undefined, ...paths: string[]): V1Ingress => ({
     },
 });
 
-describe("the proof of a host's ingress without a given route", () => {
+describe("the proof of a host's ingress without a given route @slow", () => {
     const proxies: Proxies[] = [];
     const between = (...given: ConstructorParameters<typeof Proxies>) => {
         const made = new Proxies(...given);

@@ -22,7 +22,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
     "systemd-run": "",
 };
 
-describe("shell that waits on a host where every program takes a second, and a pause three", () => {
+describe("shell that waits on a host where every program takes a second, and a pause three @slow", () => {
     const host = bashHost();
     const seconds = () => Number(host().read("/var/clock"));
 
