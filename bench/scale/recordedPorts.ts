@@ -63,6 +63,7 @@ export function recordedPorts(api: ApiCaller): ClusterPorts {
         etcd: { view: () => Promise.resolve({ members, leader: CONTROL_PLANES[0], alarms: [] }) },
         hosts: {
             bootId: (name: string) => Promise.resolve(bootIdOf(name)),
+            automaticReboots: () => Promise.resolve([]),
             hostLock: () => Promise.resolve(undefined),
             stepUnderWay: () => Promise.resolve(""),
             unreadyApiServer: () => Promise.resolve(""),

@@ -3,6 +3,7 @@ import type { MemberFacts, SharedFacts } from "../facts/sharedFacts";
 import type { PodFacts, DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { apiEndpoint } from "./apiEndpoint";
 import { apiServers } from "./apiServers";
+import { automaticReboots } from "./automaticReboots";
 import { backups } from "./backups";
 import { balancerServers, goingServers } from "./balancerServers";
 import { certificates, expiredCertificates } from "./certificateDays";
@@ -80,6 +81,7 @@ export const STATUS: readonly Check<SharedFacts & Observation & { readonly unfil
     kubeletSettings,
     packageInstallation,
     deletedLibraries,
+    automaticReboots,
     expiredCertificates,
     certificates,
     daemonSets,

@@ -36,6 +36,18 @@ export interface IngressRoute {
     readonly isOptional?: boolean | undefined;
 }
 
+/** Programs that install updates on a timer, and can reboot afterwards. */
+export const UPDATE_PROGRAMS = ["unattended-upgrades", "dnf-automatic"] as const;
+export type UpdateProgram = (typeof UPDATE_PROGRAMS)[number];
+
+/** A reason why a host may go down without quorate. */
+export type AutomaticReboot =
+    /** By `shutdown TIME`, which update programs also use. */
+    | { readonly kind: "scheduled"; readonly action: "reboot" | "shutdown"; readonly at: Date | undefined }
+    /** The program runs on a timer, and reboots after updates. A setting in `file` can disable that. */
+    | { readonly kind: "enabled"; readonly program: UpdateProgram; readonly file: string }
+    | { readonly kind: "unreadable"; readonly program: "unattended-upgrades" };
+
 /** What package updates have left undone on a host. */
 export interface PackageState {
     /** systemd services that map a deleted library, without `.service`; `systemd` is PID 1. */
@@ -44,6 +56,7 @@ export interface PackageState {
     readonly unconfigured: readonly string[];
     /** Why its next boot may fail. */
     readonly bootFaults: readonly string[];
+    readonly automaticReboots: readonly AutomaticReboot[];
 }
 
 /** What hosts tell of themselves. */
@@ -68,6 +81,8 @@ export interface HostReadings {
     /** Whether the host's packages, a new kernel or a deleted library require a reboot; undefined when the host cannot tell. */
     rebootRequired(host: string): Promise<boolean | undefined>;
     packageState(host: string): Promise<PackageState>;
+    /** That part of `packageState` alone, which is much cheaper to read. */
+    automaticReboots(host: string): Promise<readonly AutomaticReboot[]>;
     /**
      * Why the host would not come back as it is, such as a configuration that HAProxy rejects; each with its fix.
      * @param boots false if at most its services restart

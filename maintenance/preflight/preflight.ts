@@ -3,6 +3,7 @@ import { StoredFormatError } from "../../model/storedFormat";
 import { errorLine } from "../base/errorLine";
 import { RefusedError } from "../base/refusedError";
 import { against, type Finding, findingLines } from "../checks/check";
+import { automaticReboots } from "./automaticReboots";
 import { bootReadiness } from "./bootReadiness";
 import type { PlannedRun, PreflightCheck } from "./check";
 import { clusterHealth } from "./clusterHealth";
@@ -16,6 +17,7 @@ import { gates } from "./gates";
 export const PREFLIGHT: readonly PreflightCheck[] = [
     clusterHealth,
     bootReadiness,
+    automaticReboots,
     drainedHosts,
     downtime,
     earlierFaults,

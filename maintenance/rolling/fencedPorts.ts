@@ -77,6 +77,7 @@ const READINGS: Record<
         bootId: true,
         rebootRequired: true,
         packageState: true,
+        automaticReboots: true,
         rebootObstacles: true,
         stepUnderWay: true,
         hostLock: true,

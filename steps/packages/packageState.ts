@@ -1,5 +1,6 @@
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
+import { AUTOMATIC_REBOOTS } from "./automaticReboots";
 
 /** The functions `stale_services`, `unconfigured_packages` and `boot_faults`. */
 export const PACKAGE_STATE = loadScript(__dirname, "packageState.sh");
@@ -12,10 +13,14 @@ export const FINISH_INSTALLATION =
     "on the host, wait for a running update, or free space in /boot and run: dpkg --configure -a; " +
     "create a missing initramfs with update-initramfs or dracut";
 
-/** Prints lines of `stale SERVICE`, `unconfigured PACKAGE STATE` and `boot FAULT`. Takes no lock and needs no network. */
+/**
+ * Prints lines of `stale SERVICE`, `unconfigured PACKAGE STATE` and `boot FAULT`, and those of `automatic_reboots`. Takes no lock and
+ * needs no network.
+ */
 export const SHOW_PACKAGE_STATE = maintenanceScript(
     "package-state",
     {},
     PACKAGE_STATE,
+    AUTOMATIC_REBOOTS,
     loadScript(__dirname, "showState.sh"),
 );

@@ -2,7 +2,12 @@ import type { PackageState } from "../../maintenance/cluster/hosts";
 import type { Release } from "../../model/release";
 
 /** A host on which updates have left nothing undone. */
-export const CLEAN_PACKAGES: PackageState = { staleServices: [], unconfigured: [], bootFaults: [] };
+export const CLEAN_PACKAGES: PackageState = {
+    staleServices: [],
+    unconfigured: [],
+    bootFaults: [],
+    automaticReboots: [],
+};
 
 /** What a sample cluster runs before an upgrade. */
 export const OLD_RELEASE: Release = {

@@ -9,6 +9,7 @@ import { dnsScript } from "../../../steps/doctor/doctorScripts";
 import { unitsOf } from "../../../steps/host/hostUnits";
 import { STEP_UNDER_WAY } from "../../../steps/host/stepUnderWay";
 import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
+import { SHOW_AUTOMATIC_REBOOTS } from "../../../steps/packages/automaticReboots";
 import {
     bootIdScript,
     REBOOT_REQUIRED,
@@ -32,6 +33,7 @@ import { HostKeyError, type Remote, RemoteError, UnreachableError, execOk } from
 import { parseAddresses } from "./addressOutput";
 import { unreadyApiServer } from "./apiServerOnHost";
 import { stopApiServer } from "./apiServerStop";
+import { parseAutomaticReboots } from "./automaticRebootOutput";
 import { openHostScripts } from "./hostScripts";
 import { openHostTeardown } from "./hostTeardown";
 import type { ClusterMark } from "./hostTraces";
@@ -87,6 +89,8 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
         },
         packageState: async (host) =>
             parsePackageState(await run(host, SHOW_PACKAGE_STATE, "checking its packages", PACKAGES)),
+        automaticReboots: async (host) =>
+            parseAutomaticReboots(await run(host, SHOW_AUTOMATIC_REBOOTS, "checking for automatic reboots", timeout)),
         async rebootObstacles(host, boots) {
             const units = unitsOf(inventory, at(host));
             const each = timeout.isLongerThan(CONFIGURATION_TEST) ? timeout : CONFIGURATION_TEST;

@@ -1,4 +1,5 @@
 import type { PackageState } from "../../cluster/hosts";
+import { parseAutomaticReboots } from "./automaticRebootOutput";
 import { linesOf } from "./releaseOutput";
 
 /** Reads showState.sh. */
@@ -7,5 +8,6 @@ export function parsePackageState(output: string): PackageState {
         staleServices: linesOf(output, "stale"),
         unconfigured: linesOf(output, "unconfigured").map((line) => line.replace(/ .*/, "")),
         bootFaults: linesOf(output, "boot"),
+        automaticReboots: parseAutomaticReboots(output),
     };
 }

@@ -7,6 +7,7 @@ import { markDrained } from "../../cluster/drains";
 import { describeHost } from "../../discover/hostDescription";
 import { distributionOf } from "../../distributions/distribution";
 import { cpuRequestWarnings } from "../../doctor/cpuRequests";
+import { automaticRebootWarnings } from "../../doctor/automaticReboots";
 import type { Diagnosis } from "../../doctor/diagnosis";
 import { bootstrapWarnings } from "../../doctor/etcdBootstrap";
 import { availabilityGaps } from "../../endpoints/gaps/availabilityGaps";
@@ -52,7 +53,11 @@ export async function runDoctor(
         const gaps = focus === undefined ? await availabilityGaps(remote, inventory) : [];
         const warnings =
             focus === undefined
-                ? [...(await etcdWarnings(cluster, remote, options.timeout)), ...cpuRequestWarnings(cluster.pods)]
+                ? [
+                      ...(await etcdWarnings(cluster, remote, options.timeout)),
+                      ...cpuRequestWarnings(cluster.pods),
+                      ...automaticRebootWarnings(status.findings),
+                  ]
                 : [];
         const impact: RebootImpact =
             focus === undefined && cluster.apiError === "" ? await rebootImpact(inventory, api) : {};

@@ -1,6 +1,8 @@
 import { coalesced } from "../../base/coalesced";
+import { automaticRebootWarning } from "../../checks/automaticReboots";
 import { hostLocks, lockableHosts } from "../../cluster/recoveryPorts";
 import { lockedCommand } from "../../cluster/restore";
+import { distributionOf } from "../../distributions/distribution";
 import { askEach, gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
 import type { GateFacts } from "../../facts/disruption/disruptionFacts";
 import { sharedHosts, upAtWork } from "../../facts/upAtWork";
@@ -25,15 +27,34 @@ export async function gateFacts(scope: HostScope): Promise<GateFacts> {
     };
 }
 
-async function clusterFacts({ inventory, ports, together }: HostScope): Promise<GateFacts> {
-    const [facts, { step }, [lock]] = await Promise.all([
+async function clusterFacts(scope: HostScope): Promise<GateFacts> {
+    const { inventory, ports, together } = scope;
+    const [facts, { step }, [lock], shutdown] = await Promise.all([
         gatherDisruptionFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: together }),
         upAtWork(ports.hosts, sharedHosts(inventory)),
         // A recovery does not wait for a Lease that it cannot read.
         hostLocks(lockableHosts(inventory), (name) => ports.hosts.hostLock(name)),
+        scheduledShutdown(scope),
     ]);
     const locked = lock && `\`${lockedCommand(lock)}\` of ${lock.holder} holds the host lock`;
-    return { facts, concurrent: locked ?? inProgress(step) };
+    return { facts, concurrent: locked ?? inProgress(step) ?? shutdown };
+}
+
+/**
+ * Repeats the preflight's refusal for the hosts that the cluster cannot lose together with another, which are few in a cluster of any
+ * size. Other checks report a host that does not respond.
+ */
+async function scheduledShutdown({ inventory, ports, together }: HostScope): Promise<string | undefined> {
+    if (distributionOf(inventory).toleratesRebooters) return undefined;
+    const others = sharedHosts(inventory).filter((name) => !together.includes(name));
+    const { answers } = await askEach(others, (name) => ports.hosts.automaticReboots(name));
+    const reasons = others.flatMap((name) =>
+        (answers[name] ?? [])
+            .filter(({ kind }) => kind === "scheduled")
+            .map((reboot) => automaticRebootWarning(name, reboot))
+            .map(({ found, next }) => `${name}: ${found}: ${next}`),
+    );
+    return reasons.length === 0 ? undefined : reasons.join("; ");
 }
 
 function inProgress(step: string | undefined): string | undefined {

@@ -69,6 +69,7 @@ import {
 import { kubernetesPackagesScript } from "../../../steps/packages/kubernetesScripts";
 import { packageScript, SHOW_LOCK_HOLDER } from "../../../steps/packages/packageScript";
 import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
+import { SHOW_AUTOMATIC_REBOOTS } from "../../../steps/packages/automaticReboots";
 import { declaredRelease } from "../../../steps/release/declaredRelease";
 import * as packaged from "../../../steps/kubeadmUpgrade/upgradeScripts";
 import * as release from "../../../steps/release/releaseScripts";
@@ -240,6 +241,7 @@ export const SENT: readonly string[] = [
     closedPortsScript(["192.0.2.31/80"]),
     REBOOT_REQUIRED,
     SHOW_PACKAGE_STATE,
+    SHOW_AUTOMATIC_REBOOTS,
     SHOW_LOCK_HOLDER,
     kubernetesPackagesScript("download", "v1.36.3"),
     STEP_UNDER_WAY,

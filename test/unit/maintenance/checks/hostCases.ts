@@ -109,6 +109,16 @@ export const hostCases: readonly Case[] = [
         says: /^lb1: a deleted library is still mapped by haproxy and ssh; .*`quorate reboot --only-required`/,
     },
     {
+        check: "automatic-reboots",
+        when: "a reboot is scheduled",
+        change() {
+            const automaticReboots = [{ kind: "scheduled", action: "reboot", at: new Date("2027-01-05T02:00Z") }];
+            return { packages: { cp2: answered({ ...CLEAN_PACKAGES, automaticReboots }) } };
+        },
+        severity: "warning",
+        says: /^cp2: a reboot is scheduled for 2027-01-05 02:00 UTC; .*`shutdown -c`/,
+    },
+    {
         check: "package-installation",
         when: "one is unfinished",
         change: () => ({ packages: { w1: answered({ ...CLEAN_PACKAGES, unconfigured: ["editor"] }) } }),

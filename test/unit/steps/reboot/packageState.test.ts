@@ -66,7 +66,7 @@ describe("the state of a host's packages", () => {
         addProcess(host(), 20, "/system.slice/containerd.service", ...files.map((file) => `${file} (deleted)`));
         host().write("/proc/21/maps", `0-1 r-xp 0 0:0 1 ${LIBSSL}\n`);
         assert.equal(isRebootRequired(), "no");
-        assert.deepEqual(state(), { staleServices: [], unconfigured: [], bootFaults: [] });
+        assert.deepEqual(state(), { staleServices: [], unconfigured: [], bootFaults: [], automaticReboots: [] });
     });
 
     it("stops a reboot into a half-configured kernel, but not one with another half-configured package", function () {

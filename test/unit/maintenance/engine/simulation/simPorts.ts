@@ -291,6 +291,7 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
         }),
         rebootRequired: request(() => true),
         packageState: () => Promise.resolve(CLEAN_PACKAGES),
+        automaticReboots: () => Promise.resolve([]),
         rebootObstacles: () => Promise.resolve([]),
         stepUnderWay: request(() => ""),
         hostLock: () => Promise.resolve(undefined),

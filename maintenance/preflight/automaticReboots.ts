@@ -1,0 +1,39 @@
+import { groupBy } from "../../model/groupBy";
+import { shortList } from "../base/shortList";
+import { withoutName } from "../base/withoutName";
+import { automaticRebootWarning } from "../checks/automaticReboots";
+import type { Finding } from "../checks/check";
+import { distributionOf } from "../distributions/distribution";
+import { plannedHosts } from "../engine/plan";
+import { askEach } from "../facts/disruption/gatherDisruptionFacts";
+import type { PreflightCheck } from "./check";
+
+/**
+ * No host in service goes down by itself while the run has another one down (TRAPS 44). A scheduled shutdown is as serious as kured.
+ * A program that may schedule one is a warning: on most days it does not, and the gate checks again.
+ */
+export const automaticReboots: PreflightCheck = {
+    name: "automatic reboots",
+    async evaluate({ inventory, facts, plan, ports }) {
+        const hosts = inventory.hosts.map(({ name }) => name).filter((name) => !Object.hasOwn(facts.unreachable, name));
+        const { answers, failed } = await askEach(hosts, (host) => ports.hosts.automaticReboots(host));
+        const planned = plannedHosts(plan);
+        const findings = hosts.flatMap((host): Finding[] => {
+            const canOverlap = planned.some((other) => other !== host);
+            const severity = canOverlap && !distributionOf(inventory).toleratesRebooters ? "problem" : "warning";
+            const reboots = answers[host];
+            if (reboots === undefined) {
+                const found = `could not check for a scheduled reboot (${withoutName(failed[host] ?? "", host)})`;
+                return [{ severity, subject: host, found, expected: "", next: "run again, or raise --timeout" }];
+            }
+            return reboots.map((reboot) => ({
+                ...automaticRebootWarning(host, reboot),
+                ...(reboot.kind === "scheduled" && { severity }),
+            }));
+        });
+        const alike = groupBy(findings, ({ severity, found, next }) => `${severity} ${found} ${next}`);
+        return [...alike.values()].flatMap((same) =>
+            same.slice(0, 1).map((first) => ({ ...first, subject: shortList(same.map(({ subject }) => subject)) })),
+        );
+    },
+};
