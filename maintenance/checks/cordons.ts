@@ -1,4 +1,4 @@
-import { EXCLUSION } from "../cluster/nodes";
+import { EXCLUSION, REMEDIATION_EXCLUSION } from "../cluster/nodes";
 import { valueOf } from "../facts/answer";
 import type { Observation } from "../facts/clusterFacts";
 import type { SharedFacts } from "../facts/sharedFacts";
@@ -25,19 +25,26 @@ export const cordons: Check<SharedFacts> = {
             ),
 };
 
-/** `kubectl uncordon` after an interrupted run leaves the run's label. */
+const EXCLUSIONS = [
+    { nodes: "excluded", from: "external load balancers", labels: [EXCLUSION.label] },
+    { nodes: "excludedFromRemediation", from: "remediation", labels: Object.values(REMEDIATION_EXCLUSION) },
+] as const;
+
+/** `kubectl uncordon` after an interrupted run leaves the run's labels. */
 export const excludedNodes: Check<Observation> = {
     name: "excluded-nodes",
-    title: "no run has left a node excluded from external load balancers",
+    title: "no run has left a node excluded from external load balancers or from remediation",
 
     findings: ({ facts }) =>
-        (valueOf(facts.kubernetes)?.excluded ?? []).map((name) =>
-            warning({
-                subject: name,
-                found: "an interrupted run has left the node excluded from external load balancers",
-                expected: "that only while it is cordoned",
-                next: `run \`kubectl label node ${name} ${EXCLUSION.label}-\``,
-            }),
+        EXCLUSIONS.flatMap(({ nodes, from, labels }) =>
+            (valueOf(facts.kubernetes)?.[nodes] ?? []).map((name) =>
+                warning({
+                    subject: name,
+                    found: `an interrupted run has left the node excluded from ${from}`,
+                    expected: "that only while it is cordoned",
+                    next: `run \`kubectl label node ${name} ${labels.map((label) => `${label}-`).join(" ")}\``,
+                }),
+            ),
         ),
 };
 

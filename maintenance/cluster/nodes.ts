@@ -3,6 +3,15 @@ import { EXCLUSION_LABEL } from "../../model/drainLabel";
 /** The label that a run sets. Its value tells a run's from a user's. */
 export const EXCLUSION = { label: EXCLUSION_LABEL, value: "quorate" } as const;
 
+/**
+ * medik8s' Node Health Check (0.8 and later) and Self Node Remediation ignore a cordon, and skip a node whose `label` is `true`. A run
+ * that sets it also sets the label `marker`, which tells it from an operator's. A restore keeps labels, and so both.
+ */
+export const REMEDIATION_EXCLUSION = {
+    label: "remediation.medik8s.io/exclude-from-remediation",
+    marker: "quorate.dev/excluded-from-remediation",
+} as const;
+
 /** CPU in thousandths, memory in bytes. */
 export interface Resources {
     readonly cpu: number;
@@ -21,6 +30,8 @@ export interface NodeView extends NodeFacts {
     readonly lacksFlannel: boolean;
     /** Whether it has a run's exclusion label. */
     readonly excluded: boolean;
+    /** Whether a run has excluded it from remediation. */
+    readonly excludedFromRemediation: boolean;
     /** Run that has cordoned it, from our annotation; undefined when it was someone else (TRAPS 36). */
     readonly cordonedByRun: string | undefined;
     /** Taints that the cluster has put on it because it was not Ready; each is taken off up to 5 s after it is (TRAPS 64). */
@@ -62,6 +73,23 @@ export interface Rebooter {
     readonly name: string;
 }
 
+/** A NodeHealthCheck of medik8s that is neither paused nor disabled. */
+export interface NodeHealthCheck {
+    readonly name: string;
+    /** The nodes that it selects, each with the value of its exclusion label. */
+    readonly nodes: readonly { readonly name: string; readonly exclusion: string | undefined }[];
+    /** Unhealthy nodes whose remediation has started. */
+    readonly remediating: readonly string[];
+}
+
+/** What fences or replaces a node that stays NotReady. */
+export interface Remediators {
+    /** `forbidden`: medik8s is installed, and the credentials may not list them. */
+    readonly healthChecks: readonly NodeHealthCheck[] | "forbidden";
+    /** Machines of Cluster API. They and their MachineHealthChecks are stored in the management cluster. */
+    readonly machines: readonly { readonly node: string; readonly namespace: string; readonly name: string }[];
+}
+
 /** What the API tells of nodes. */
 export interface NodeReadings {
     /** @param options whether the requests of all pods are asked for as well, which costs by far the most; they are when it is left out */
@@ -77,6 +105,7 @@ export interface NodeReadings {
     volumesAttached(name: string, claims: readonly string[]): Promise<readonly string[]>;
     /** The other tools that may reboot a node now. */
     rebooters(): Promise<readonly Rebooter[]>;
+    remediators(): Promise<Remediators>;
     /** What runs on the node by itself now. */
     ownWork(name: string): Promise<OwnWork>;
     /**
@@ -92,11 +121,12 @@ export interface NodeReadings {
 /** What a run does with them. */
 export interface NodeChanges {
     /**
-     * Remembers the run and the state before. A node that someone else has cordoned stays theirs.
+     * Remembers the run and the state before. A node that someone else has cordoned stays theirs. The same patch excludes the node
+     * from remediation, unless it has that label already.
      * @param options whether the node is also excluded from the load balancers of Services
      */
     cordon(name: string, runId: string, options?: { readonly exclude: boolean }): Promise<void>;
-    /** Reverts that exclusion, and the cordon if it is this run's. */
+    /** Reverts both exclusions, and the cordon if it is this run's. Another run's cordon keeps the node excluded from remediation. */
     uncordon(name: string, runId: string): Promise<void>;
     /** Sets or removes our PreferNoSchedule taint, so that evicted pods move once (TRAPS 34). */
     setAvoided(names: readonly string[], avoided: boolean): Promise<void>;

@@ -162,6 +162,8 @@ export interface KubernetesFacts {
     readonly withoutFlannel: readonly string[];
     /** Schedulable nodes that still have a run's exclusion label. */
     readonly excluded: readonly string[];
+    /** Schedulable nodes that a run still excludes from remediation. */
+    readonly excludedFromRemediation: readonly string[];
     readonly leases: readonly LeaseFacts[];
     readonly daemonSets: readonly ReplicaCount[];
     /** Of kube-system: the cluster's DNS, and what else serves all. */

@@ -129,6 +129,9 @@ export async function kubernetesFacts({ nodes, components, leaders }: ClusterPor
         podCidrs: Object.fromEntries(all.map(({ name, podCidr }) => [name, podCidr])),
         withoutFlannel: all.filter((node) => node.lacksFlannel).map(({ name }) => name),
         excluded: all.filter((node) => node.excluded && !node.cordoned).map(({ name }) => name),
+        excludedFromRemediation: all
+            .filter((node) => node.excludedFromRemediation && !node.cordoned)
+            .map(({ name }) => name),
         daemonSets,
         deployments,
         leases,

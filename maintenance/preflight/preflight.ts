@@ -12,12 +12,14 @@ import { drainedHosts } from "./drainedHosts";
 import { earlierFaults } from "./earlierFaults";
 import { etcdZones } from "./etcdZones";
 import { gates } from "./gates";
+import { nodeRemediation } from "./nodeRemediation";
 
 /** Every safeguard, in the order in which findings are printed. */
 export const PREFLIGHT: readonly PreflightCheck[] = [
     clusterHealth,
     bootReadiness,
     automaticReboots,
+    nodeRemediation,
     drainedHosts,
     downtime,
     earlierFaults,

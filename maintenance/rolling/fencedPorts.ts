@@ -44,6 +44,7 @@ const READINGS: Record<
         unreadyWork: true,
         absentWork: true,
         rebooters: true,
+        remediators: true,
     } satisfies Names<NodeReadings>,
     pods: {
         evictable: true,

@@ -58,6 +58,9 @@ converge() {
     )
 }
 [ -z "$saved" ] || retry "$seconds" 2 converge || exit 1
+# A run excludes a node from remediation only as long as it is cordoned.
+retry "$seconds" 2 api label nodes -l quorate.dev/excluded-from-remediation --field-selector spec.unschedulable=false \
+    remediation.medik8s.io/exclude-from-remediation- quorate.dev/excluded-from-remediation- >/dev/null || exit 1
 
 # A new Node lacks flannel's annotations, which flannel writes only when it starts. And a running flannel does not notice that another node's
 # subnet has changed, so all nodes are listed if that may have happened. A Node gets its subnet a moment after it has registered.

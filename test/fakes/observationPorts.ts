@@ -34,12 +34,13 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
         virtualAddress: { addresses: async (host) => given(facts.balancerAddresses[host]) },
         nodes: {
             async list() {
-                const { nodes, podCidrs, withoutFlannel, excluded } = given(facts.kubernetes);
+                const { nodes, podCidrs, withoutFlannel, excluded, excludedFromRemediation } = given(facts.kubernetes);
                 return nodes.map((node) => ({
                     ...node,
                     podCidr: podCidrs[node.name],
                     lacksFlannel: withoutFlannel.includes(node.name),
                     excluded: excluded.includes(node.name),
+                    excludedFromRemediation: excludedFromRemediation.includes(node.name),
                 }));
             },
         },

@@ -202,6 +202,7 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
             })),
             withoutFlannel: [],
             excluded: [],
+            excludedFromRemediation: [],
             podCidrs: Object.fromEntries(nodes.map((name, index) => [name, `${podSubnet(index)}.0/24`])),
             leases: ["kube-scheduler", "kube-controller-manager"].map((name) => ({
                 name,

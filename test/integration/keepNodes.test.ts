@@ -6,6 +6,7 @@ import type { V1Node } from "@kubernetes/client-node";
 import { ensureArtifact } from "../../lab/artifacts/artifact";
 import { clusterArtifacts } from "../../lab/artifacts/catalogue";
 import { Progress } from "../../lab/progress";
+import { REMEDIATION_EXCLUSION } from "../../maintenance/cluster/nodes";
 import {
     keepNodesScript,
     recreateNodesScript,
@@ -146,6 +147,31 @@ describe("nodes after a restore, on a real API server", function () {
             run(settleScript(sampleInventory(), "0a", 1));
             run(restoreNodesScript("0a", [], []));
             assert.deepEqual(state(), before);
+        });
+
+    for (const isSaved of [true, false])
+        it(`stay excluded from remediation only if drained or by an operator, ${isSaved ? "with" : "without"} saved nodes`, () => {
+            const operators = { [REMEDIATION_EXCLUSION.label]: "true" };
+            const labels = { ...operators, [REMEDIATION_EXCLUSION.marker]: "true" };
+            const cordoned = (name: string) => ({
+                metadata: { name, labels, annotations: { "quorate.dev/cordoned-by-run": "run1" } },
+                spec: { unschedulable: true },
+            });
+            setNodes(
+                cordoned("drained"),
+                { metadata: { name: "operators", labels: operators } },
+                cordoned("rebooting"),
+            );
+            kubectl("delete configmap quorate-drained -n kube-system --ignore-not-found");
+            kubectl(`create configmap quorate-drained -n kube-system --from-literal hosts={"drained":{}}`);
+            if (isSaved) run(keepNodesScript("0a"));
+            host().fake("etcdctl");
+            run(settleScript(sampleInventory(), "0a", 1));
+            run(restoreNodesScript("0a", [], []));
+            assert.deepEqual(
+                nodes().map((node) => node.labels),
+                [labels, operators, undefined],
+            );
         });
 
     it("lose nothing because of the file of the first release, which does not list cordons", () => {

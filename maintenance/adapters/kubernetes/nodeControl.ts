@@ -1,7 +1,7 @@
 import type { V1Node, V1Taint } from "@kubernetes/client-node";
 import pLimit from "p-limit";
 import { ZONE_LABEL } from "../../../model/spread";
-import { EXCLUSION, type NodeControl, type NodeView, type Resources } from "../../cluster/nodes";
+import { EXCLUSION, type NodeControl, type NodeView, REMEDIATION_EXCLUSION, type Resources } from "../../cluster/nodes";
 import { orUndefined, type ApiCaller } from "./apiCaller";
 import { attachedVolumes } from "./attachedVolumes";
 import { changeInTurn } from "./changeInTurn";
@@ -25,6 +25,7 @@ import {
     sum,
 } from "./podView";
 import { readRebooters } from "./rebooters";
+import { readRemediators } from "./remediation";
 
 /** On a node that a run has cordoned: the run's id (TRAPS 36). */
 export const CORDONED_BY = "quorate.dev/cordoned-by-run";
@@ -118,6 +119,7 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
             await orUndefined(api.call(k8s().CoreV1Api, (core, options) => core.deleteNode({ name }, options)));
         },
         rebooters: () => readRebooters(api, reads),
+        remediators: () => readRemediators(api, reads),
         volumesAttached: (name, claims) => attachedVolumes(reads, name, claims),
         ownWork: async (name) => ownWork(reads, await podsOnNodes(reads, [name])),
         absentWork: async (name, before) => absentWork(reads, await podsOnNodes(reads, [name]), before),
@@ -140,6 +142,7 @@ function nodeView(node: Node, { requested, pods }: Load = UNKNOWN): NodeView {
         podCidr: node.spec?.podCIDR,
         lacksFlannel: lacksFlannel(node),
         excluded: node.metadata?.labels?.[EXCLUSION.label] === EXCLUSION.value,
+        excludedFromRemediation: node.metadata?.labels?.[REMEDIATION_EXCLUSION.marker] !== undefined,
         cordonedByRun: facts.cordoned ? node.metadata?.annotations?.[CORDONED_BY] : undefined,
         notReadyTaints: [...new Set(taints.map(({ key }) => key))].filter((key) => NOT_READY_TAINTS.has(key)),
         avoided: taints.some(({ key }) => key === AVOIDED_TAINT),
@@ -163,12 +166,13 @@ function loadByNode(pods: readonly Pod[]): ReadonlyMap<string, Load> {
 }
 
 function cordonPatch({ metadata, spec }: V1Node, runId: string, exclude: boolean): object | undefined {
-    const label =
-        exclude && metadata?.labels?.[EXCLUSION.label] === undefined
-            ? { labels: { [EXCLUSION.label]: EXCLUSION.value } }
-            : undefined;
-    if (spec?.unschedulable === true) return label && { metadata: label };
-    return { metadata: { ...label, annotations: { [CORDONED_BY]: runId } }, spec: { unschedulable: true } };
+    const { label, marker } = REMEDIATION_EXCLUSION;
+    const labels = labelPatch({
+        ...(exclude && metadata?.labels?.[EXCLUSION.label] === undefined && { [EXCLUSION.label]: EXCLUSION.value }),
+        ...(metadata?.labels?.[label] === undefined && { [label]: "true", [marker]: "true" }),
+    });
+    if (spec?.unschedulable === true) return labels && { metadata: labels };
+    return { metadata: { ...labels, annotations: { [CORDONED_BY]: runId } }, spec: { unschedulable: true } };
 }
 
 /**
@@ -176,15 +180,23 @@ function cordonPatch({ metadata, spec }: V1Node, runId: string, exclude: boolean
  * was faster; a node is open at once when both go together.
  */
 function uncordonPatch(node: V1Node, runId: string): object | undefined {
-    const label =
-        node.metadata?.labels?.[EXCLUSION.label] === EXCLUSION.value
-            ? { labels: { [EXCLUSION.label]: null } }
-            : undefined;
-    if (node.metadata?.annotations?.[CORDONED_BY] !== runId) return label && { metadata: label };
+    const { label, marker } = REMEDIATION_EXCLUSION;
+    const present = node.metadata?.labels ?? {};
+    const cordonedBy = node.metadata?.annotations?.[CORDONED_BY];
+    const isHeldByOtherRun = node.spec?.unschedulable === true && cordonedBy !== undefined && cordonedBy !== runId;
+    const labels = labelPatch({
+        ...(present[EXCLUSION.label] === EXCLUSION.value && { [EXCLUSION.label]: null }),
+        ...(marker in present && !isHeldByOtherRun && { [label]: null, [marker]: null }),
+    });
+    if (cordonedBy !== runId) return labels && { metadata: labels };
     return {
-        metadata: { ...label, annotations: { [CORDONED_BY]: null } },
+        metadata: { ...labels, annotations: { [CORDONED_BY]: null } },
         spec: { unschedulable: false, taints: taintsBut(node, CORDON_TAINT.key) },
     };
+}
+
+function labelPatch(labels: Readonly<Record<string, string | null>>): object | undefined {
+    return Object.keys(labels).length === 0 ? undefined : { labels };
 }
 
 function taintPatch(node: V1Node, avoided: boolean): object | undefined {

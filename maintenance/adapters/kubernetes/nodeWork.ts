@@ -3,6 +3,7 @@ import type { OwnDaemonSet, OwnWork } from "../../cluster/nodes";
 import { readEach, type ClusterReads } from "./clusterReads";
 import type { Pod } from "./pod";
 import { belongsToNode, controllerOf, isFinished, isMirror, isReady } from "./podView";
+import { avoidsExcludedNodes } from "./remediation";
 
 /** What runs on a node by itself. @param pods all pods on the node */
 export async function ownWork(reads: ClusterReads, pods: readonly Pod[]): Promise<OwnWork> {
@@ -78,12 +79,15 @@ function endedWithoutSuccessor(pods: readonly Pod[], own: readonly Pod[]): strin
         .map((pod) => `${nameOf(pod)} has terminated`);
 }
 
+/** Without those whose pods return only after the uncordon. */
 async function daemonSets(reads: ClusterReads): Promise<OwnDaemonSet[]> {
-    return (await reads.list("apps/v1/daemonsets")).map((set) => ({
-        name: nameOf(set),
-        uid: set.metadata?.uid ?? "",
-        generation: set.metadata?.generation ?? 0,
-    }));
+    return (await reads.list("apps/v1/daemonsets"))
+        .filter((set) => !avoidsExcludedNodes(set))
+        .map((set) => ({
+            name: nameOf(set),
+            uid: set.metadata?.uid ?? "",
+            generation: set.metadata?.generation ?? 0,
+        }));
 }
 
 function version({ uid, generation }: OwnDaemonSet): string {

@@ -119,6 +119,16 @@ describe("a node's own pods over the Kubernetes API", () => {
         ]);
     });
 
+    it("are not missed if the exclusion from remediation has removed them", async () => {
+        const key = "remediation.medik8s.io/exclude-from-remediation";
+        const nodeSelectorTerms = [{ matchExpressions: [{ key, operator: "NotIn", values: ["true"] }] }];
+        const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
+        daemonSets = [{ ...flannel(), spec: { template: { spec: { affinity } } } }];
+        const before = await noted(pod("c-1", "True", { deletionTimestamp: "x" }));
+        pods = [];
+        assert.deepEqual(await nodes.absentWork("w1", before), []);
+    });
+
     it("are not missed when there is another one, or their DaemonSet was deleted or changed meanwhile", async () => {
         const before = await noted(pod("c-1", "True"));
         pods = [pod("c-2", "False", { name: "flannel-2", uid: "u-2" })];

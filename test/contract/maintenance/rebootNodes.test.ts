@@ -4,14 +4,19 @@ import { AVOIDED_TAINT, CORDONED_BY, openNodeControl } from "../../../maintenanc
 import { list, refusal, startRebootApi, type Answer, type Asked, type RebootApi } from "./rebootApi";
 
 interface TestNode {
-    metadata: { name: string; resourceVersion: string; annotations: Record<string, string> };
+    metadata: {
+        name: string;
+        resourceVersion: string;
+        annotations: Record<string, string>;
+        labels: Record<string, string>;
+    };
     spec: { unschedulable?: boolean; taints?: { key: string; effect: string }[] };
     status: object;
 }
 
 function node(change: Partial<TestNode["spec"]> = {}, annotations: Record<string, string> = {}): TestNode {
     return {
-        metadata: { name: "w1", resourceVersion: "1", annotations },
+        metadata: { name: "w1", resourceVersion: "1", annotations, labels: {} },
         spec: { ...change },
         status: {
             conditions: [{ type: "Ready", status: "True" }],
@@ -36,10 +41,11 @@ class OneNode {
         if (asked.method === "PATCH") {
             if (this.conflicts-- > 0) return refusal(409, "the object has been modified");
             const { metadata = {}, spec = {} } = asked.body as { metadata?: { annotations?: object }; spec?: object };
-            for (const [key, value] of Object.entries(metadata.annotations ?? {})) {
-                if (value === null) delete this.node.metadata.annotations[key];
-                else this.node.metadata.annotations[key] = value as string;
-            }
+            for (const field of ["annotations", "labels"])
+                for (const [key, value] of Object.entries(metadata[field] ?? {})) {
+                    if (value === null) delete this.node.metadata[field][key];
+                    else this.node.metadata[field][key] = value;
+                }
             Object.assign(this.node.spec, spec);
         }
         return { body: this.node };
@@ -82,6 +88,51 @@ describe("nodes over the Kubernetes API", () => {
         await server?.close();
         await (await open(others)).uncordon("w1", "run-1");
         assert.equal(others.node.spec.unschedulable, true);
+    });
+
+    describe("the exclusion from remediation", () => {
+        const LABEL = "remediation.medik8s.io/exclude-from-remediation";
+        const patches = () => server!.asked.filter(({ method }) => method === "PATCH").length;
+
+        it("comes and goes in the same patch as the cordon, so that no kill separates them", async () => {
+            const cluster = new OneNode(node());
+            const nodes = await open(cluster);
+            await nodes.cordon("w1", "run-1");
+            await nodes.cordon("w1", "run-1");
+            assert.deepEqual([cluster.node.metadata.labels[LABEL], patches()], ["true", 1]);
+            await nodes.uncordon("w1", "run-1");
+            assert.deepEqual([cluster.node.metadata.labels, patches()], [{}, 2]);
+        });
+
+        for (const value of ["true", "false", ""])
+            it(`stays as it is if an operator has set it to "${value}"`, async () => {
+                const cluster = new OneNode(node());
+                cluster.node.metadata.labels[LABEL] = value;
+                const nodes = await open(cluster);
+                await nodes.cordon("w1", "run-1");
+                assert.deepEqual(cluster.node.metadata.labels, { [LABEL]: value });
+                await nodes.uncordon("w1", "run-1");
+                assert.deepEqual(cluster.node.metadata.labels, { [LABEL]: value });
+            });
+
+        it("also covers a node that an operator has cordoned, until another run undrains it", async () => {
+            const cluster = new OneNode(node({ unschedulable: true }));
+            const nodes = await open(cluster);
+            await nodes.cordon("w1", "drain");
+            assert.equal(cluster.node.metadata.labels[LABEL], "true");
+            await nodes.uncordon("w1", "undrain");
+            assert.deepEqual([cluster.node.spec.unschedulable, cluster.node.metadata.labels], [true, {}]);
+        });
+
+        it("is added to the cordon of an earlier version, and stays as long as that cordon", async () => {
+            const cluster = new OneNode(node({ unschedulable: true }, { [CORDONED_BY]: "drain" }));
+            const nodes = await open(cluster);
+            await nodes.cordon("w1", "certs");
+            await nodes.uncordon("w1", "certs");
+            assert.equal(cluster.node.metadata.labels[LABEL], "true");
+            await nodes.uncordon("w1", "drain");
+            assert.deepEqual(cluster.node.metadata.labels, {});
+        });
     });
 
     it("writes again on what is there when somebody else wrote in between", async () => {

@@ -16,6 +16,13 @@ export const kubernetesCases: readonly Case[] = [
         says: /kubectl label node w1 node.kubernetes.io\/exclude-from-external-load-balancers-`/,
     },
     {
+        check: "excluded-nodes",
+        when: "a run has left it excluded from remediation",
+        change: kubernetes(() => ({ excludedFromRemediation: ["w1"] })),
+        severity: "warning",
+        says: /label node w1 remediation.medik8s.io\/exclude-from-remediation- quorate.dev\/excluded-from-remediation-`/,
+    },
+    {
         check: "health-checks",
         when: "an object fails",
         change: () => ({

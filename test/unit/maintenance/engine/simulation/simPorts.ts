@@ -271,6 +271,7 @@ function nodes(world: World, request: Request): ClusterPorts["nodes"] {
             for (const name of names) world.hosts.get(name)!.avoided = avoided;
         }),
         rebooters: () => Promise.resolve([]),
+        remediators: () => Promise.resolve({ healthChecks: [], machines: [] }),
         removeEnded: request(() => []),
         absentWork: request(() => []),
         ownWork: request(() => ({ daemonSets: [], staticPods: [], containers: [] })),
