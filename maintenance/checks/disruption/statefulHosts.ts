@@ -66,13 +66,15 @@ function conflictingHosts(view: DisruptionFacts & Going, hasSpareNode: boolean):
 
 /**
  * Whether PDBs speak for these pods of a namespace. One that blocks now does not: Longhorn lifts those of all cordoned nodes unless a
- * volume would lose its last replica.
+ * volume would lose its last replica. Nor does one that keeps no other pod, such as that of a primary whose replica has another owner.
  */
 function areGuarded(pods: readonly DataPod[]): boolean {
     const domains = new Set(pods.flatMap(({ domain }) => domain ?? []));
+    const keepsAnother = (budget: BudgetView | undefined): boolean =>
+        budget !== undefined && budget.pods.length > pods.filter((pod) => pod.budget === budget).length;
     return (
         domains.size <= 1 &&
-        pods.every(({ domain, budget, isBlocked }) => domain !== undefined || (budget !== undefined && !isBlocked))
+        pods.every(({ domain, budget, isBlocked }) => domain !== undefined || (keepsAnother(budget) && !isBlocked))
     );
 }
 

@@ -59,6 +59,8 @@ describe("hosts with storage in one zone", () => {
         assert.equal(batchesOf(db), "w1 w2 w3");
         assert.equal(batchesOf(osds), "w1 w2 w3");
         assert.equal(batchesOf(db, { budgets: db.map((each) => pdb([each], 1)) }), "w1 w2 w3");
+        const roles = WORKERS.map((node) => pod(node, `StatefulSet/db-${node}`));
+        assert.equal(batchesOf(roles, { budgets: roles.map((each) => pdb([each], 1, 0)) }), "w1 w2 w3");
     });
 
     it("go together if their bound pods are in different namespaces", () =>
