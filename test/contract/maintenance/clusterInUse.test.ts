@@ -159,7 +159,7 @@ describe("maintenance of a cluster that is in use", () => {
         it("refuses a Deployment whose PDB allows nothing, unless an operator manages that PDB", async () => {
             onEach("Deployment/web");
             budget("web", 0);
-            expect(await cluster.reboot(), 4, [0, 0, 0], /run more replicas.*nothing was changed/);
+            expect(await cluster.reboot(), 4, [0, 0, 0], /run more replicas[^]*nothing was changed/);
             cluster.budgets[0].ownerReferences = [{ kind: "Shop" }];
             expect(await cluster.reboot({ dryRun: true }), 0, [0, 0, 0]);
         });
@@ -226,7 +226,7 @@ describe("maintenance of a cluster that is in use", () => {
 
             it(`evicts a copy of a degraded ${owner} only if a PDB allows it`, async () => {
                 onEach(owner, { pin: "volume" })[2].isBroken = true;
-                expect(await cluster.reboot(), 4, [0, 0, 0], /2 of 3.*no PodDisruptionBudget.*nothing was changed/);
+                expect(await cluster.reboot(), 4, [0, 0, 0], /2 of 3.*no PodDisruptionBudget[^]*nothing was changed/);
                 budget("db", 2);
                 expect(await cluster.reboot({ host: ["w1"] }), 0, [1, 0, 0]);
             });

@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import { addClusterOptions, inGroup, type ClusterOptions } from "../../options/commonOptions";
 import { examples } from "../../options/examples";
-import { oneHostSelectorOption } from "../../options/runOptions";
+import { selectorOption } from "../../options/runOptions";
 import type { Io } from "../../../base/io";
 
 export interface CreateSnapshotOptions extends ClusterOptions {
@@ -58,7 +58,7 @@ function createCommand(io: Io): Command {
     );
     inGroup("The snapshot:", [
         new Option("--host <name>", "control plane that takes the snapshot (default: the first available one)"),
-        oneHostSelectorOption().helpGroup("The snapshot:"),
+        selectorOption("select that control plane by a label selector that matches exactly one node"),
         new Option("--label <text>", "note that `snapshot list` shows; stored unencrypted, at most 63 characters"),
     ]).forEach((option) => command.addOption(option));
     return command.action(async (options: CreateSnapshotOptions) => {
