@@ -36,6 +36,8 @@ export interface PlannedRun extends RollingContext, Planned {
     readonly runId: string;
     readonly action: Action;
     readonly settings: RunSettings;
+    /** The cluster including the workers that the run skips only because they are down. */
+    readonly declared: Omit<RollingContext, "settings">;
     /** What the plan was made from. */
     readonly facts: DisruptionFacts;
     /** Whether a step that runs the sequence of its role drains its hosts. Otherwise the planner evaluates the cluster's health. */

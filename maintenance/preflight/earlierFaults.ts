@@ -14,7 +14,9 @@ export const earlierFaults: PreflightCheck = {
     name: "the faults of earlier runs",
     async evaluate(run) {
         if (!applies(run)) return [];
-        const { inventory, ports, acceptedFaults: accepted } = run;
+        // A worker that an earlier run has left down is a fault until the operator declares it out of service.
+        const { inventory, ports } = run.declared;
+        const accepted = run.acceptedFaults;
         const record = await ports.faultRecord.read();
         const observe = async (): Promise<Map<string, string>> => {
             const found = new Map<string, string>();

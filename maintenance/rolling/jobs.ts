@@ -116,15 +116,15 @@ export function leaseJob(
     makePlan: Planner<Described>,
 ): Job<RollingContext> {
     const { action, request } = wanted;
-    const declared = withoutDeclared(whole, request);
+    const configured = withoutDeclared(whole, request);
     // A mistyped name is reported without a connection. Planning checks again, once it knows the drained hosts.
-    refuseUnknownHosts(request.host, declared.inventory);
-    const { lock, warn, ...opened } = openRolling(declared, action.command, wanted.settings, io);
+    refuseUnknownHosts(request.host, configured.inventory);
+    const { lock, warn, ...opened } = openRolling(configured, action.command, wanted.settings, io);
     const { clock } = opened.context.ports;
     const report = (line: string) => void io.stderr.write(`quorate: waiting: ${line}\n`);
     let drained: DrainRecord | undefined;
     return {
-        clusterName: declared.inventory.clusterName,
+        clusterName: configured.inventory.clusterName,
         clock,
         lock,
         async checkLocked() {
@@ -135,7 +135,7 @@ export function leaseJob(
             const start = clock.monotonic();
             drained = await readDrains(whole);
             const serving = withoutDrained(whole, drained, action.takesDrainedHosts && request.host);
-            const { context, skipped, needed } = await withoutDownWorkers(serving, wanted, warn);
+            const { context, skipped, needed, declared } = await withoutDownWorkers(serving, wanted, warn);
             const { plan, text, findings, disruption, verification, ...own } = await makePlan(context, runId, report);
             skipWarnings(context.inventory, skipped).forEach((warning) => warn(warning));
             const settings: RunSettings = {
@@ -152,6 +152,7 @@ export function leaseJob(
             const run: PlannedRun | undefined = disruption && {
                 ...planned,
                 ...disruption,
+                declared,
                 acceptedFaults: request.acceptFaults ?? [],
                 isUnattended: request.unattended === true,
                 remaining: ({ milliseconds }) =>
@@ -182,12 +183,19 @@ export function leaseJob(
     };
 }
 
+/** The hosts that a new run counts on, and the workers that are down. */
+interface InService extends Pick<PlannedRun, "declared"> {
+    readonly context: RollingContext;
+    readonly skipped: readonly DownWorker[];
+    readonly needed: readonly DownWorker[];
+}
+
 /** Leaves out the workers that are down and that the run does not need. @throws ConfigError for an unknown host or gate */
 async function withoutDownWorkers(
     serving: MaintenanceCluster,
     { settings, request, needs }: NewRun,
     warn: (line: string) => void,
-): Promise<{ readonly context: RollingContext; readonly skipped: DownWorker[]; readonly needed: DownWorker[] }> {
+): Promise<InService> {
     const cluster = withoutDeclared(serving, request);
     refuseUnknownHosts(request.host, cluster.inventory);
     refuseUnknownGates(request.ignoreGate ?? [], cluster.inventory);
@@ -205,6 +213,7 @@ async function withoutDownWorkers(
             ports: skipped.length === 0 ? ports : rest.ports(settings.route, warn),
             settings,
         },
+        declared: { inventory: cluster.inventory, ports },
         skipped,
         needed: down.filter((worker) => !skipped.includes(worker)),
     };

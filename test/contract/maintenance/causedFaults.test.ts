@@ -97,7 +97,7 @@ describe("a fault that a run has caused", () => {
         cleanUpByHand();
         await reboot({ dryRun: true }, 0, [1, 0, 0]);
         ports.hosts.reachable = async () => ({ pods: [], silentNodes: ["w2", "w3"], dns: false });
-        assert.match(await reboot({}, 4, [1, 0, 0]), /w1 no longer reaches cluster DNS, pods on w2;/);
+        assert.match(await reboot({}, 4, [1, 0, 0]), /w1 no longer reaches cluster DNS, pods on w2:/);
     });
 
     it("includes a worker that did not return, until it is declared out of service", async () => {
