@@ -1,3 +1,6 @@
+import { groupBy } from "../../model/groupBy";
+import { shortList } from "../base/shortList";
+
 /** One thing that is not as it should be: what was found on whom, what was expected, what to do next. */
 export interface Finding {
     /** Of status: a `problem` makes the cluster unhealthy, a `warning` only wants to be known. Gates mind both. */
@@ -55,6 +58,19 @@ export function findingsOf(severity: Finding["severity"], messages: readonly str
 /** The same findings with another severity. */
 export function withSeverity(severity: Finding["severity"], findings: readonly Finding[]): Finding[] {
     return findings.map((finding) => ({ ...finding, severity }));
+}
+
+/** Merges findings that differ only in their subject into one, whose subject lists them. */
+export function mergeSubjects(findings: readonly Finding[]): Finding[] {
+    const groups = groupBy(findings, (finding) => JSON.stringify({ ...finding, subject: "" }));
+    return [...groups.values()].flatMap((group) =>
+        group.slice(0, 1).map((first) => ({ ...first, subject: shortList(group.map(({ subject }) => subject)) })),
+    );
+}
+
+/** Findings about a host, from messages that already have their fix. */
+export function hostFindings(severity: Finding["severity"], host: string, messages: readonly string[]): Finding[] {
+    return findingsOf(severity, messages).map((finding) => ({ ...finding, subject: host }));
 }
 
 /** A line for each distinct finding: its subject, what is wrong, and what to do. */

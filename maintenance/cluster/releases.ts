@@ -49,6 +49,8 @@ export interface ClusterRelease {
 /** The updates that a host's repositories offer. */
 export interface PackageUpdates {
     readonly names: readonly string[];
+    /** The repositories that the scope needs and the host cannot use, each with its fix. No update is listed then. */
+    readonly problems: readonly string[];
     /** Why some may be missing. */
     readonly warnings: readonly string[];
 }
@@ -57,7 +59,9 @@ export interface PackageUpdates {
 export interface PackageControl {
     /** Refreshes the host's package lists. @param report told who holds the package manager's lock */
     updates(host: string, scope: PackageScope, report: Report): Promise<PackageUpdates>;
-    install(host: string, scope: PackageScope, report: Report): Promise<void>;
+    /** Lets {@link install} work without the repositories. Both warn of a repository that has failed since {@link updates}. */
+    download(host: string, scope: PackageScope, reporter: Reporter): Promise<void>;
+    install(host: string, scope: PackageScope, reporter: Reporter): Promise<void>;
     /** Holds quorate's packages again after an interrupted installation. */
     hold(host: string): Promise<void>;
 }

@@ -1,4 +1,5 @@
-# Moves kubeadm, kubelet and kubectl to $version, such as 1.36.3. Needs packageManager.sh, keepStopped.sh and the other kubernetes*.sh.
+# Moves kubeadm, kubelet and kubectl to $version, such as 1.36.3. Needs packageManager.sh, keepStopped.sh, sourceErrors.sh and the
+# other kubernetes*.sh.
 # $downloaded appears only when it is complete: new/ and old/ hold NAME.deb or NAME.rpm, and `minor` is what the host's source named.
 set -euo pipefail
 shopt -s nullglob
@@ -20,7 +21,11 @@ decline() {
 }
 
 # The package manager's last errors on one line, without the credentials in URLs.
-last_errors() { tail -n 6 "$work/errors" | sed -E 's|://[^/ ]*@|://|g; s|(://[^? ]*)[?][^ ]*|\1|g' | paste -sd ' ' | tr -s ' '; }
+last_errors() { tail -n 6 "$work/errors" | without_credentials | paste -sd ' ' | tr -s ' '; }
+
+# Both describe the entry in $repository.
+repository_url() { sed -nE "/^[#;]|^gpgkey/d; s,^(.*[ =])?([a-z+]+:/[^ ]*v1[.][0-9]+/${format}[^ ]*).*,\\2,p" "$repository"/sources/* | without_credentials | tail -n 1; }
+repository_key() { sed -nE 's/^([^#]*signed-by[=:]|gpgkey *=) *([a-z/][^] ]*).*/\2/Ip' "$repository"/sources/* | without_credentials | tail -n 1; }
 
 require_packaged() {
     local name file pattern='path=([^ ]*/kubelet) ' advice="install the packages from pkgs.k8s.io or a mirror, and remove other copies"
@@ -39,24 +44,28 @@ require_source() {
 
 # use_repository MINOR: sets $repository to a directory with a temporary source for it, and the list `offers`.
 use_repository() {
+    local key
     repository=$work/$1
     require_source "$1"
     [ ! -e "$repository" ] || return 0
     mkdir -p "$repository/sources"
     (umask 077 && derived_source "$1" >"$repository/sources/kubernetes.${source_file##*.}")
-    "${format}_offers" >"$repository/offers" 2>"$work/errors" ||
-        decline "cannot read or verify the repository for v$1, derived from $source_file: $(last_errors)" \
-            "make sure that the repository exists and is signed, and that the host has its current key"
+    "${format}_offers" >"$repository/offers" 2>"$work/errors" && return
+    key=$(repository_key)
+    decline "cannot read or verify the repository for v$1, $(repository_url), derived from $source_file: $(last_errors)" \
+        "make sure that the repository is reachable and signed, and that the host has its current signing key${key:+ ($key)}"
 }
 
 offered() { awk -v name="$1" '$1 == name { print $2 }' "$repository/offers" | sort -V; }
 
 # fetch new|old NAME VERSION
 fetch() {
-    local file
+    local file key
+    key=$(repository_key)
     mkdir -p "$work/fetched" "$work/packages/$1"
     (cd "$work/fetched" && "${format}_fetch" "$2" "$3") 2>"$work/errors" ||
-        decline "cannot download or verify $2 $3: $(last_errors)" "fix the repository or its key, or install the missing dependency"
+        decline "cannot download or verify $2 $3 from $(repository_url): $(last_errors)" \
+            "fix the repository or its signing key${key:+ ($key)}, or install the missing dependency"
     for file in "$work"/fetched/*."$format"; do mv "$file" "$work/packages/$1/$("${format}_name" "$file").$format"; done
     [ -e "$work/packages/$1/$2.$format" ] || { echo "the package manager has not downloaded $2 $3" >&2; exit 1; }
 }

@@ -28,11 +28,14 @@ dnf_in_repository() {
 rpm_offers() { dnf_in_repository repoquery --arch="$(uname -m),noarch" --queryformat '%{name} %{evr}\n' "${names[@]}"; }
 
 rpm_fetch() {
-    local action=install
+    local action=install checked
     [ "$(rpm_installed "$1")" != "$2" ] || action=reinstall
     dnf_in_repository --setopt=destdir="$PWD" "$action" --downloadonly "$1-$2" >/dev/null || return
-    rpm_is_unverified || timeout 120 rpmkeys --define '_pkgverify_level all' --checksig ./*.rpm >&2 ||
-        { echo "it is not signed with a key that rpm has imported" >&2; return 1; }
+    rpm_is_unverified || checked=$(timeout 120 rpmkeys --define '_pkgverify_level all' --verbose --checksig ./*.rpm 2>&1) && return
+    # These lines have the key's ID.
+    grep -vE ': OK$|:$' <<<"$checked" | sort -u >&2
+    echo "it is not signed with a valid key that rpm has imported" >&2
+    return 1
 }
 
 # Without a terminal, rpm does not wait for its lock. Its message is reworded for with_package_lock.

@@ -4,7 +4,14 @@ import { UPGRADE_LOCK } from "../release/releaseScripts";
 import { PACKAGE_MANAGER } from "./packageState";
 
 const CACHE = "/var/cache/quorate-kubernetes";
-const PARTS = ["keepStopped.sh", "kubernetesSource.sh", "kubernetesApt.sh", "kubernetesDnf.sh", "kubernetes.sh"];
+const PARTS = [
+    "keepStopped.sh",
+    "sourceErrors.sh",
+    "kubernetesSource.sh",
+    "kubernetesApt.sh",
+    "kubernetesDnf.sh",
+    "kubernetes.sh",
+];
 
 /** What {@link kubernetesPackagesScript} does. */
 export type PackagesVerb = "resolve" | "download" | "install-kubeadm" | "install-kubelet" | "roll-back";

@@ -20,12 +20,20 @@ export type PackageScope = (typeof PACKAGE_SCOPES)[number];
 /** Prints the process that holds a lock of apt or dpkg; nothing if none does. */
 export const SHOW_LOCK_HOLDER = maintenanceScript("package-lock", {}, loadScript(__dirname, "lockHolder.sh"));
 
+/** The exit code of {@link packageScript} if it needs a repository that it cannot use. Standard error has one reason a line. */
+export const SOURCE_REFUSED = 69;
+
+const PARTS = [
+    ...["protect.sh", "keepStopped.sh", "sourceErrors.sh", "sources.sh"],
+    ...["packagesApt.sh", "packagesDnf.sh", "packages.sh"],
+];
+
 /**
- * `list` refreshes the package lists and prints one name a line, and lines of `warning TEXT`. `hold` restores quorate's holds after an
- * interrupted `install`.
+ * `list` refreshes the package lists and prints one name a line. After `download`, `install` needs no network. All three print lines of
+ * `warning TEXT`. `hold` restores quorate's holds after an interrupted `install`.
  */
 export function packageScript(
-    verb: "list" | "install" | "hold",
+    verb: "list" | "download" | "install" | "hold",
     scope: PackageScope,
     inventory: ClusterInventory,
     host: InventoryHost,
@@ -38,11 +46,12 @@ export function packageScript(
     const settings = {
         verb,
         scope,
+        work: "/run/quorate-upgrade.work",
         held: hasClusterPackages ? [] : [...new Set([...balancing, ...(hasLocalBalancer ? ["haproxy"] : [])])],
         ...(hasClusterPackages ? protectedOn(host, balancer) : { protected_programs: [], protected_units: [] }),
         units: [...balancing, ...(hasLocalBalancer ? [LOCAL_BALANCER_UNIT] : [])],
     };
-    const texts = ["protect.sh", "keepStopped.sh", "packages.sh"].map((name) => loadScript(__dirname, name));
+    const texts = PARTS.map((name) => loadScript(__dirname, name));
     return maintenanceScript("packages", settings, UPGRADE_LOCK, PACKAGE_MANAGER, ...texts);
 }
 

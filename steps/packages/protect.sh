@@ -32,14 +32,15 @@ protected_packages() {
     return 1
 }
 
-# pin_protected FILE: writes apt preferences that keep those packages at their versions, followed by the host's own. Unlike a hold, they
-# affect only the commands that are given the file, so an interruption leaves nothing to revert.
-pin_protected() {
-    local packages package version own=
-    packages=$(protected_packages dpkg)
-    for package in $packages; do
-        version=$(timeout 60 dpkg --status "$package" | sed -n 's/^Version: //p')
-        printf 'Package: %s\nPin: version %s\nPin-Priority: 1001\n\n' "${package%:*}" "$version"
+# write_pins FILE PACKAGES: writes apt preferences that keep the packages at their versions, or uninstalled, followed by the host's own.
+# Unlike a hold, they affect only the commands that are given the file, so an interruption leaves nothing to revert.
+write_pins() {
+    local package version priority own=
+    for package in $2; do
+        version=$({ timeout 60 dpkg --status "$package" 2>/dev/null || [ $? = 1 ]; } |
+            awk '/^Status: .* config-files/ { is_removed = 1 } $1 == "Version:" && !is_removed { print $2 }')
+        if [ -n "$version" ]; then priority=1001; else priority=-1; fi
+        printf 'Package: %s\nPin: version %s\nPin-Priority: %s\n\n' "$package" "${version:-*}" $priority
     done >"$1"
     eval "$(timeout 60 apt-config shell own Dir::Etc::Preferences/f)"
     [ ! -f "$own" ] || cat "$own" >>"$1"

@@ -126,6 +126,14 @@ export function stopApiServerForUpgrade(options: { readonly withIngress: boolean
     return restoringFilesFirst(stopApiServer({ ...options, hasPreparedRelease }));
 }
 
+/** For `catch`, before the host has left service. */
+function refuseHost({ host }: Scope): (error: unknown) => never {
+    return (error) => {
+        if (!hasFailed(error)) throw error;
+        throw new RefusedError(`upgrade of ${host.name}`, [errorLine(error)], "fix this, then run again");
+    };
+}
+
 /** Comes before the drain, so that a release that cannot be activated stops nothing. */
 export const prepareRelease: Phase<Scope> = {
     name: "prepare-release",
@@ -134,12 +142,25 @@ export const prepareRelease: Phase<Scope> = {
     shouldRun: changesRelease,
     async run(scope) {
         const { host, ports } = scope;
-        await ports.releases.prepare(host.name, changeOf(scope), scope.progress).catch((error: unknown) => {
-            if (!hasFailed(error)) throw error;
-            throw new RefusedError(`upgrade of ${host.name}`, [errorLine(error)], "fix this, then run again");
-        });
+        await ports.releases.prepare(host.name, changeOf(scope), scope.progress).catch(refuseHost(scope));
     },
     undo: restoreFiles,
+};
+
+/** Once the host is restarting, newer updates wait for the next upgrade. */
+const installsPackages = (scope: Scope): boolean =>
+    workOf(scope).packages !== undefined && restartOf(scope) === undefined;
+
+/** Comes before the drain, so that a repository's outage never affects a host that is out of service. */
+export const downloadPackages: Phase<Scope> = {
+    name: "download-packages",
+    purpose: "check",
+    title: ({ host }) => `download package updates on ${host.name}`,
+    shouldRun: installsPackages,
+    async run(scope) {
+        const { host, ports, progress } = scope;
+        await ports.packages.download(host.name, workOf(scope).packages ?? "all", progress).catch(refuseHost(scope));
+    },
 };
 
 /** Packages are never rolled back. */
@@ -148,9 +169,8 @@ export const installPackages: Phase<Scope> = {
     purpose: "change",
     keepsServing: true,
     title: ({ host }) => `install package updates on ${host.name}`,
-    // Once the host is restarting, newer updates wait for the next upgrade.
-    shouldRun: (scope) => workOf(scope).packages !== undefined && restartOf(scope) === undefined,
-    run: (scope) => scope.ports.packages.install(scope.host.name, workOf(scope).packages ?? "all", reportTo(scope)),
+    shouldRun: installsPackages,
+    run: (scope) => scope.ports.packages.install(scope.host.name, workOf(scope).packages ?? "all", scope.progress),
     undo: ({ host, ports }) => ports.packages.hold(host.name),
 };
 

@@ -1,4 +1,4 @@
-import { type Finding, findingsOf } from "../../checks/check";
+import { type Finding, findingsOf, hostFindings, mergeSubjects } from "../../checks/check";
 import { bootFindings, packageWarnings } from "../../checks/packages";
 import type { HostFacts, UpgradeWishes } from "./upgradeFacts";
 
@@ -12,9 +12,17 @@ export function packagesToInstall(facts: HostFacts, wishes: UpgradeWishes): stri
     return [...new Set([...facts.updates, ...packagesToFinish(facts, wishes)])];
 }
 
-/** What the state of a host's packages means for the upgrade. */
-export function packageFindings(facts: HostFacts, wishes: UpgradeWishes): Finding[] {
-    return [...rebootFindings(facts, wishes), ...findingsOf("warning", remainingFaults(facts, wishes))];
+/** What the hosts' repositories and packages mean for the upgrade. A repository is reported once for all hosts. */
+export function packageFindings(hosts: readonly HostFacts[], wishes: UpgradeWishes): Finding[] {
+    const ofRepositories = hosts.flatMap(({ host, updateProblems = [], updateWarnings = [] }) => [
+        ...hostFindings("problem", host.name, updateProblems),
+        ...hostFindings("warning", host.name, updateWarnings),
+    ]);
+    return [
+        ...mergeSubjects(ofRepositories),
+        ...hosts.flatMap((facts) => rebootFindings(facts, wishes)),
+        ...hosts.flatMap((facts) => findingsOf("warning", remainingFaults(facts, wishes))),
+    ];
 }
 
 /** Why a host that the upgrade would reboot must not be rebooted. */
@@ -24,14 +32,13 @@ function rebootFindings(facts: HostFacts, wishes: UpgradeWishes): Finding[] {
     return bootFindings(host.name, packageState);
 }
 
-/** Warnings for updates that a host may miss, and for what earlier ones have left there that the upgrade does not fix. */
+/** Warnings for what earlier updates have left on a host that the upgrade does not fix. */
 function remainingFaults(facts: HostFacts, wishes: UpgradeWishes): string[] {
-    const { host, packageState, needsReboot, updateWarnings = [] } = facts;
+    const { host, packageState, needsReboot } = facts;
     if (packageState === undefined) return [];
-    const left = packageWarnings(host.name, {
+    return packageWarnings(host.name, {
         ...packageState,
         ...(needsReboot && { staleServices: [] }),
         ...(packagesToFinish(facts, wishes).length > 0 && { unconfigured: [], bootFaults: [] }),
     });
-    return [...updateWarnings.map((text) => `${host.name}: ${text}`), ...left];
 }

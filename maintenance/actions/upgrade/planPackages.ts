@@ -41,6 +41,6 @@ export function planPackages(health: DisruptionFacts, facts: PackageFacts, optio
     return {
         plan: { steps, hosts, cluster: [], manifestDiff: [], surged },
         upgrade: { hosts: Object.fromEntries(inOrder.map(({ host, work }) => [host.name, work])) },
-        findings: [...facts.findings, ...facts.hosts.flatMap((host) => packageFindings(host, options))],
+        findings: [...facts.findings, ...packageFindings(facts.hosts, options)],
     };
 }

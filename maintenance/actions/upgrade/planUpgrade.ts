@@ -182,7 +182,7 @@ export function planUpgrade(health: DisruptionFacts, facts: UpgradeFacts, option
                 ...(steps.length === 0 ? [] : versionWarnings(to)),
                 ...(facts.kubeadm?.warnings ?? []),
             ]),
-            ...facts.hosts.flatMap((host) => packageFindings(host, options)),
+            ...packageFindings(facts.hosts, options),
         ],
     };
 }

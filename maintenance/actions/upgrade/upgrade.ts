@@ -50,6 +50,7 @@ import { configureCluster, controlPlane, rollOut, takeSnapshot } from "./cluster
 import {
     activateKubeletSettings,
     activateRelease,
+    downloadPackages,
     installPackages,
     orRollBack,
     prepareRelease,
@@ -88,13 +89,14 @@ const SEQUENCES: Sequences<UpgradeContext> = {
     stage: { lockstep: true, away: [], change: stageRelease, back: [], rollback: "always" },
     snapshot: { lockstep: true, away: [], change: takeSnapshot, back: [], rollback: "always" },
     etcd: {
-        away: [[before], [prepareRelease], [install], [moveLeaderAway], [again], [activateRelease]],
+        away: [[before], [downloadPackages], [prepareRelease], [install], [moveLeaderAway], [again], [activateRelease]],
         change: restartHost,
         back: [[verifyRelease], [memberBack]],
     },
     "control-plane": {
         away: [
             [before],
+            [downloadPackages],
             [prepareRelease],
             [handOverAddress],
             ...drain,
@@ -143,6 +145,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
     worker: {
         away: [
             [before],
+            [downloadPackages],
             [prepareRelease],
             ...drain,
             [install],
@@ -163,7 +166,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
     },
     "in-place": { away: [[before], [prepareRelease], [activateRelease]], change: restartHost, back: [[verifyRelease]] },
     "load-balancer": {
-        away: [[before], [handOverAddress], [install], [again]],
+        away: [[before], [downloadPackages], [handOverAddress], [install], [again]],
         change: restartHost,
         back: [[balancerBack], [releaseAddress]],
     },

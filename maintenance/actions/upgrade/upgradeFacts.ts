@@ -36,6 +36,8 @@ export interface HostFacts {
     /** Its active release, with the versions that its components report where those are not the declared ones. */
     readonly from?: Release;
     readonly updates: readonly string[];
+    /** Why its updates cannot be listed. */
+    readonly updateProblems?: readonly string[];
     /** Why updates may be missing. */
     readonly updateWarnings?: readonly string[];
     readonly needsReboot: boolean;
@@ -133,15 +135,18 @@ async function askPackages(
 ): Promise<HostFacts> {
     const { packages, reboot, selected } = wishes;
     const isSelected = selected.includes(host.name);
-    const { names: updates, warnings: updateWarnings } =
-        isSelected && packages
-            ? await ports.packages.updates(host.name, packages, report)
-            : { names: [], warnings: [] };
+    const {
+        names: updates,
+        problems: updateProblems,
+        warnings: updateWarnings,
+    } = isSelected && packages
+        ? await ports.packages.updates(host.name, packages, report)
+        : { names: [], problems: [], warnings: [] };
     const needsReboot =
         isSelected &&
         (reboot === "required" ? (await ports.hosts.rebootRequired(host.name)) === true : reboot === "always");
     const packageState = isSelected ? await ports.hosts.packageState(host.name) : undefined;
-    const facts = { host, updates, updateWarnings, needsReboot, packageState };
+    const facts = { host, updates, updateProblems, updateWarnings, needsReboot, packageState };
     if (!isSelected || reboot === "never" || !isOwnMachine(await ports.hosts.bootId(host.name))) return facts;
     const omitted = needsReboot || updates.length > 0 ? [`it is not rebooted: ${ownMachineAdvice(host.name)}`] : [];
     return { ...facts, needsReboot: false, reboot: "never", updateWarnings: [...updateWarnings, ...omitted] };

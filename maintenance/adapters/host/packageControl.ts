@@ -1,15 +1,15 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
-import { packageScript, SHOW_LOCK_HOLDER } from "../../../steps/packages/packageScript";
+import { packageScript, SHOW_LOCK_HOLDER, SOURCE_REFUSED } from "../../../steps/packages/packageScript";
 import type { PackageControl } from "../../cluster/releases";
 import type { Report } from "../../cluster/report";
-import type { Remote } from "../ssh/remote";
+import { type Remote, RemoteError } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
 import { linesOf } from "./releaseOutput";
 
 /** For scripts that wait for the package manager's lock, and refresh package lists. */
-const LONG = Duration.parse("15m");
-const INSTALLATION = { unit: "quorate-install-packages", what: "installing packages", deadline: Duration.parse("1h") };
+const LONG = Duration.parse("30m");
+const DETACHED = Duration.parse("1h");
 
 /** OS packages, over SSH. */
 export function openPackageControl(remote: Remote, inventory: ClusterInventory): PackageControl {
@@ -18,20 +18,39 @@ export function openPackageControl(remote: Remote, inventory: ClusterInventory):
         const holder = (await run(host, SHOW_LOCK_HOLDER, "checking the package manager's lock")).trim();
         if (holder !== "") report(`${holder} holds the package manager's lock on ${host}`);
     };
+    const detached =
+        (verb: "download" | "install"): PackageControl[typeof verb] =>
+        async (host, scope, reporter) => {
+            const report: Report = (line) => reporter.report(line);
+            await reportLockHolder(host, report);
+            const script = packageScript(verb, scope, inventory, at(host));
+            const step = { unit: `quorate-${verb}-packages`, what: `${verb}ing packages`, script, deadline: DETACHED };
+            const output = await change(host, step, report).catch((error: unknown) => {
+                throw new RemoteError(host, refusalsOf(error).join("; "), SOURCE_REFUSED);
+            });
+            for (const warning of linesOf(output, "warning")) reporter.warn(warning);
+        };
     return {
         async updates(host, scope, report) {
             await reportLockHolder(host, report);
             const script = packageScript("list", scope, inventory, at(host));
-            const output = await run(host, script, "listing package updates", LONG);
-            const names = output.split("\n").filter((line) => /^\S+$/.test(line));
-            return { names, warnings: linesOf(output, "warning") };
+            try {
+                const output = await run(host, script, "listing package updates", LONG);
+                const names = output.split("\n").filter((line) => /^\S+$/.test(line));
+                return { names, problems: [], warnings: linesOf(output, "warning") };
+            } catch (error) {
+                return { names: [], problems: refusalsOf(error), warnings: [] };
+            }
         },
-        async install(host, scope, report) {
-            await reportLockHolder(host, report);
-            const script = packageScript("install", scope, inventory, at(host));
-            await change(host, { ...INSTALLATION, script }, report);
-        },
+        download: detached("download"),
+        install: detached("install"),
         hold: async (host) =>
             void (await run(host, packageScript("hold", "all", inventory, at(host)), "holding packages", LONG)),
     };
+}
+
+/** The script's reasons for a refusal. @throws every other error */
+function refusalsOf(error: unknown): string[] {
+    if (error instanceof RemoteError && error.exit === SOURCE_REFUSED) return error.stderrTail.split("\n");
+    throw error;
 }

@@ -32,10 +32,10 @@ describe("package updates with the real dnf", () => {
         assert.deepEqual(upgraded(), ["glibc", "utility"]);
     });
 
-    it("are an error if a repository is unreachable, even one that may be skipped", () => {
+    it("are an error if the operating system's repository is unreachable, even if dnf may skip it", () => {
         host.run("rm -r /srv/os");
         const { status, stderr } = host.attempt(script("list", "all"));
         assert.notEqual(status, 0);
-        assert.match(stderr, /Failed to download metadata for repo 'os'/);
+        assert.match(stderr, /cannot refresh the repository os at file:...srv.os/);
     });
 });

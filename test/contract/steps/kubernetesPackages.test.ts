@@ -115,6 +115,12 @@ for (const format of ["deb", "rpm"] as const) {
             format === "deb"
                 ? `sed -i s,/srv/key.asc,$(ls /usr/share/keyrings/*.gpg | head -n 1), ${SOURCE.deb}`
                 : "rpm --erase gpg-pubkey";
+        const expiredKey = `gpg() { command gpg --quiet --batch --yes --passphrase '' --faked-system-time 20200101T000000! "$@"; }
+            gpg --quick-generate-key expired rsa2048 sign 1y
+            gpg --armor --export >/srv/expired.asc
+            sed -i 's/key.asc/expired.asc/; s/^gpgcheck=1/&\\nrepo_gpgcheck=1/' ${SOURCE[format]}
+            cd ${repository("1.36")}
+            gpg ${format === "deb" ? "--clearsign --output InRelease Release" : "--armor --detach-sign repodata/repomd.xml"}`;
         const refusals: readonly (readonly [string, string, string, RegExp])[] = [
             [
                 "a missing version",
@@ -125,7 +131,18 @@ for (const format of ["deb", "rpm"] as const) {
             ["a missing repository", "", "v1.37.0", /cannot read or verify the repository for v1.37/],
             ["a missing dependency", "", "v1.36.4", /cannot download or verify kubeadm.*absent/],
             ["an unsigned repository", unsign, VERSION, /is not signed/],
-            ["an unknown key", otherKey, VERSION, /is not signed/],
+            [
+                "an expired key",
+                expiredKey,
+                VERSION,
+                /file:.*v1.36.*(EXPKEYSIG \w{16}|Bad GPG signature).*signing key \(.*expired.asc\)/,
+            ],
+            [
+                "an unknown key",
+                otherKey,
+                VERSION,
+                /file:.*v1.36.*(NO_PUBKEY|key ID) \w{8}.*is not signed.*signing key \(/,
+            ],
             [
                 "a damaged package",
                 `truncate -s -9 ${repository("1.36")}/kubeadm_*`,

@@ -61,8 +61,11 @@ rpm --import /srv/key.asc
 rpm --upgrade /srv/core:/stable:/v1.35/rpm/*_1.35.[04]-* /srv/os/rpm/*_1-1.rpm`,
 };
 
-/** For a suite: a new host for each test, with Kubernetes 1.35.4 and the real package manager, in namespaces without a network. */
-export function packageHost(format: Format) {
+/**
+ * For a suite: a new host for each test, with Kubernetes 1.35.4 and the real package manager, in namespaces without a network.
+ * @param setup a script that runs once, before the host is saved
+ */
+export function packageHost(format: Format, setup = "") {
     let directory = "";
     const at = (name: string) => path.join(directory, name);
     const copy = (from: string, to: string) => {
@@ -98,7 +101,7 @@ export function packageHost(format: Format) {
         for (const name of ["host", "repositories"]) mkdirSync(at(name));
         const build = `${REPOSITORY_FUNCTIONS}\n${readFileSync(path.join(__dirname, "packageRepositories.sh"), "utf8")}`;
         execFileSync("bash", ["-c", build, "bash", format], { cwd: at("repositories"), stdio: "pipe" });
-        run(`${COMMON}\n${INSTALL[format]}`);
+        run(`${COMMON}\n${INSTALL[format]}\n${setup}`);
         save("new");
     });
     beforeEach(() => copy("new", "host"));

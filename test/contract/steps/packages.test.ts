@@ -92,7 +92,7 @@ describe("package updates with apt", () => {
         for (const verb of ["list", "install"] as const) {
             const { code, stderr } = runWithApt(host(), script(verb, "all"));
             assert.notEqual(code, 0);
-            assert.match(stderr, /Failed to fetch http:\/\/127\.0\.0\.1/);
+            assert.match(stderr, /^no repository can be used: cannot refresh the repository http:\/\/127\.0\.0\.1/);
         }
         assert.deepEqual(installed(host()), { haproxy: "1 held", keepalived: "1 held" });
     });
@@ -223,32 +223,20 @@ describe("package updates with dnf", () => {
     const run = (text: string, dnf: string) => {
         host().fake("systemctl", "echo 0");
         host().fake("dnf", dnf);
-        return host().runWith(["awk", "cat", "flock", "grep", "readlink", "sed", "sort", "timeout"], text);
+        return host().runWith("awk cat cut flock grep mkdir readlink rm sed sort timeout".split(" "), text);
     };
     const dnfCalls = () =>
         host()
             .read("/calls")
-            .match(/^dnf .*/gm) ?? [];
+            .match(/^dnf upgrade .*/gm) ?? [];
 
     it("are listed by name", () => {
-        const { code, stdout } = run(script("list", "all"), `cat <<'END'${CHECK_UPDATE}END\nexit 100`);
+        const { code, stdout } = run(
+            script("list", "all"),
+            `[ $1 = check-update ] || exit 0\ncat <<'END'${CHECK_UPDATE}END\nexit 100`,
+        );
         assert.deepEqual([code, stdout], [0, "haproxy\npython3.11-setuptools-wheel-long\n"]);
         assert.deepEqual(run(script("list", "all"), ""), { code: 0, stdout: "", stderr: "" });
-    });
-
-    it("are limited to the scope", () => {
-        for (const scope of ["security", "all"] as const) assert.equal(run(script("install", scope), "").code, 0);
-        assert.deepEqual(
-            dnfCalls().map((call) => / upgrade\b/.test(call) && call.includes("--security")),
-            [true, true, false, false],
-        );
-    });
-
-    it("ignore the exclusions of dnf.conf only for the packages that quorate holds", () => {
-        run(script("install", "all"), "");
-        const [others, held] = dnfCalls();
-        assert.doesNotMatch(others, /disable_excludes/);
-        assert.match(held, / --setopt=disable_excludes=main haproxy keepalived$/);
     });
 
     it("exclude the packages of another installer's kubelet and runtime, and lift no exclusion", () => {
@@ -257,7 +245,7 @@ describe("package updates with dnf", () => {
         assert.equal(run(otherScript("install"), "").code, 0);
         assert.deepEqual(
             dnfCalls().map((call) => call.replace(/.* --nobest /, "")),
-            ["--exclude=cri-o,kubelet"],
+            ["--exclude=cri-o,kubelet -q"],
         );
     });
 
@@ -275,10 +263,5 @@ describe("package updates with dnf", () => {
         assert.match(stderr, /sshd -t fails.*OpenSSL version mismatch/);
         const repairing = `[[ $* != *openssh* || $* == *--security* ]] || : >${host().at("/repaired")}`;
         assert.equal(run(script("install", "security"), repairing).code, 0);
-    });
-
-    it("come from fresh metadata, and an unreachable repository is an error whatever its configuration says", () => {
-        assert.notEqual(run(script("list", "all"), "exit 1").code, 0);
-        assert.match(dnfCalls()[0] ?? "", /--refresh .*--setopt=\*\.skip_if_unavailable=False/);
     });
 });

@@ -65,6 +65,16 @@ describe("the plan of an upgrade after earlier package updates", () => {
         assert.deepEqual(warnings, ["w1: no advisories"]);
     });
 
+    it("reports a repository once for all hosts that cannot use it", async () => {
+        const skipping = (name) => onHost(name, () => ({ updateWarnings: ["expired key"] }));
+        const { warnings } = await plan({ edit: (facts) => skipping("w1")(skipping("w3")(facts)) });
+        assert.deepEqual(warnings, ["w1, w3: expired key"]);
+        const world = worldOf({});
+        for (const name of ["w1", "w3"]) world.releases.hosts[name].sourceFault = "refresh";
+        const { objections } = await planIn(world, { packages: "all" });
+        assert.deepEqual(objections, ["w1, w3: the repository is unreachable"]);
+    });
+
     it("refuses a reboot into a half-configured kernel, unless --packages finishes its installation first", async () => {
         assert.match((await left(KERNEL)).objections.join(), /^lb1: its next boot may fail: linux-image-6 is half/);
         assert.match((await left(KERNEL, { reboot: "never" })).warnings.join(), /^lb1: its next boot may fail/);

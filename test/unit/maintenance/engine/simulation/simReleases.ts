@@ -36,6 +36,9 @@ export interface SimInstallation {
     /** Its staged kubelet fields, whether they are in place, and whether kubelet has started with them. */
     kubelet?: { readonly fields: string[]; isActive?: boolean; isLoaded?: boolean };
     updates: string[];
+    isDownloaded?: boolean;
+    /** When a repository that the updates need starts to fail. */
+    sourceFault?: "refresh" | "download";
     /** Whether the updates bring a kernel. */
     hasKernelUpdate: boolean;
     needsReboot: boolean;
@@ -319,10 +322,19 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
             }),
         },
         packages: {
-            updates: script((own) => ({ names: own.updates, warnings: [] })),
+            updates: script((own) =>
+                own.sourceFault === "refresh"
+                    ? { names: [], problems: ["the repository is unreachable"], warnings: [] }
+                    : { names: own.updates, problems: [], warnings: [] },
+            ),
+            download: script((own, name) => {
+                if (own.sourceFault !== undefined) throw new RemoteError(name, "the repository is unreachable", 69);
+                own.isDownloaded = true;
+            }),
             install: script((own, name) => {
                 if (own.updates.length === 0) return;
                 const host = world.hosts.get(name)!;
+                if (!own.isDownloaded) broken(`packages downloaded on ${name} while it is out of service`);
                 if (world.addressOwner === name) broken(`packages installed on ${name} while it has the address`);
                 if ([...world.pods.values()].some(({ node }) => node === name))
                     broken(`packages installed on ${name} before its drain`);

@@ -117,6 +117,17 @@ const isKilled = (run: Promise<unknown>) =>
     );
 
 describe("an upgrade", () => {
+    for (const name of ["lb2", "cp2", "w1"])
+        it(`is refused before ${name} leaves service if its updates cannot be downloaded`, async () => {
+            const world = smallWorld("stacked");
+            const { hosts } = stage(world, OLD_RELEASE, OLD_RELEASE);
+            Object.assign(hosts[name]!, { updates: ["openssl"], sourceFault: "download" });
+            const { run } = await upgradeOf(world, { packages: "security" });
+            assert.equal((await run()).kind, "refused");
+            assertConsistent(world);
+            assert.deepEqual([hosts[name]!.cordons, hosts[name]!.updates], [0, ["openssl"]]);
+        });
+
     for (const title of ["a minor version", "a patch version"])
         it(`rolls back ${title} whose controller manager fails only as the leader`, async () => {
             const world = smallWorld("stacked");
