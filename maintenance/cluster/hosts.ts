@@ -48,6 +48,13 @@ export type AutomaticReboot =
     | { readonly kind: "enabled"; readonly program: UpdateProgram; readonly file: string }
     | { readonly kind: "unreadable"; readonly program: "unattended-upgrades" };
 
+/** What a reboot, or a restart of its services, would do to a host. Each message has its fix. */
+export interface RestartFindings {
+    readonly problems: readonly string[];
+    /** Settings that a boot would reset, and that something else may restore. */
+    readonly warnings: readonly string[];
+}
+
 /** What package updates have left undone on a host. */
 export interface PackageState {
     /** systemd services that map a deleted library, without `.service`; `systemd` is PID 1. */
@@ -84,10 +91,10 @@ export interface HostReadings {
     /** That part of `packageState` alone, which is much cheaper to read. */
     automaticReboots(host: string): Promise<readonly AutomaticReboot[]>;
     /**
-     * Why the host would not come back as it is, such as a configuration that HAProxy rejects; each with its fix.
+     * Why the host would not come back as it is, such as a configuration that HAProxy rejects.
      * @param boots false if at most its services restart
      */
-    rebootObstacles(host: string, boots: boolean): Promise<readonly string[]>;
+    rebootObstacles(host: string, boots: boolean): Promise<RestartFindings>;
     /** The step of `pulumi up` that is at work on the host now; empty when none is. */
     stepUnderWay(host: string): Promise<string>;
     /** The lock of a restore or another change to etcd. @throws StoredFormatError for one that cannot be read */

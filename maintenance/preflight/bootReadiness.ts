@@ -1,5 +1,5 @@
 import { withoutName } from "../base/withoutName";
-import { type Finding, problem, withSeverity } from "../checks/check";
+import { type Finding, hostFindings, withSeverity } from "../checks/check";
 import { bootFindings } from "../checks/packages";
 import type { HostReadings } from "../cluster/hosts";
 import { askEach } from "../facts/disruption/gatherDisruptionFacts";
@@ -17,20 +17,21 @@ export const bootReadiness: PreflightCheck = {
         const { answers, failed } = await askEach(hosts, (host) =>
             inspect(byHost.get(host) ?? { host, boots: true }, ports.hosts),
         );
-        return hosts.flatMap((host) => answers[host] ?? about(host, withoutName(failed[host] ?? "", host)));
+        return hosts.flatMap(
+            (host) => answers[host] ?? hostFindings("problem", host, [withoutName(failed[host] ?? "", host)]),
+        );
     },
 };
 
 async function inspect({ host, boots, managesPackages }: Restart, hosts: HostReadings): Promise<Finding[]> {
-    const obstacles = async (atBoot: boolean) =>
-        (await hosts.rebootObstacles(host, atBoot)).map((text) => about(host, text));
+    const ofPackages = managesPackages ? [] : bootFindings(host, await hosts.packageState(host));
+    const { problems, warnings } = await hosts.rebootObstacles(host, true);
     const atBoot = [
-        ...(managesPackages ? [] : bootFindings(host, await hosts.packageState(host))),
-        ...(await obstacles(true)),
+        ...ofPackages,
+        ...hostFindings("problem", host, problems),
+        ...hostFindings("warning", host, warnings),
     ];
-    return boots || atBoot.length === 0 ? atBoot : [...(await obstacles(false)), ...withSeverity("warning", atBoot)];
-}
-
-function about(subject: string, found: string): Finding {
-    return problem({ subject, found, expected: "", next: "" });
+    if (boots) return atBoot;
+    const atRestart = problems.length === 0 ? [] : (await hosts.rebootObstacles(host, false)).problems;
+    return [...hostFindings("problem", host, atRestart), ...withSeverity("warning", atBoot)];
 }

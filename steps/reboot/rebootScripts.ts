@@ -61,14 +61,18 @@ export function restartObstaclesScript(units: readonly string[], timeout: Durati
     return maintenanceScript("restart-obstacles", { units, test_seconds: timeout.wholeSeconds }, ...CONFIGURATIONS);
 }
 
-/** Prints why a host cannot be rebooted safely, one reason a line. @param units must start at boot */
-export function rebootObstaclesScript({ role }: InventoryHost, units: readonly string[], timeout: Duration): string {
+/**
+ * Prints why a host cannot be rebooted safely, one reason a line, and lines of `warning TEXT`.
+ * @param units must start at boot
+ */
+export function rebootObstaclesScript(host: InventoryHost, units: readonly string[], timeout: Duration): string {
     // Without the first two, the API server would not be found, and so not be stopped before the reboot.
-    const programs = [...(role === "control-plane" ? ["pgrep", "ps", "curl"] : []), "flock", "systemd-run"];
+    const programs = [...(host.role === "control-plane" ? ["pgrep", "ps", "curl"] : []), "flock", "systemd-run"];
     return maintenanceScript(
         "reboot-obstacles",
-        { programs, units, test_seconds: timeout.wholeSeconds },
+        { programs, units, is_node: isNode(host), test_seconds: timeout.wholeSeconds },
         loadScript(__dirname, "obstacles.sh"),
+        loadScript(__dirname, "bootSettings.sh"),
         ...CONFIGURATIONS,
     );
 }

@@ -42,6 +42,7 @@ import { parseReleases } from "./releaseOutput";
 import { parseTraces } from "./restoreOutput";
 import { readSnapshotStatus } from "./snapshotLooks";
 import { readServices } from "./systemd";
+import { linesOf } from "./releaseOutput";
 
 const SHORT = Duration.seconds(10);
 /** For scripts that query the package manager. */
@@ -95,7 +96,9 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
             const units = unitsOf(inventory, at(host));
             const each = timeout.isLongerThan(CONFIGURATION_TEST) ? timeout : CONFIGURATION_TEST;
             const script = boots ? rebootObstaclesScript(at(host), units, each) : restartObstaclesScript(units, each);
-            return (await run(host, script, "checking its services", each.times(3))).split("\n").filter(Boolean);
+            const output = await run(host, script, "checking its services", each.times(3));
+            const problems = output.split("\n").filter((line) => line !== "" && !line.startsWith("warning "));
+            return { problems, warnings: linesOf(output, "warning") };
         },
         async stepUnderWay(host) {
             return (await run(host, STEP_UNDER_WAY, "checking whether `pulumi up` is in progress there")).trim();

@@ -1,8 +1,9 @@
 import { Duration } from "../../../model/duration";
+import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { untilOrLast } from "../../base/until";
-import { rebootObstacles } from "../../facts/disruption/rebootObstacles";
+import type { HostReadings } from "../../cluster/hosts";
 import type { HostScope } from "../hostScope";
 
 /** Outlasts a dropped connection, or a file that is being written. */
@@ -26,7 +27,7 @@ export function requireStartable<S extends HostScope>(
             const obstacles = await untilOrLast({
                 deadline: RETRY_FOR,
                 clock: ports.clock,
-                observe: async () => (await rebootObstacles(ports.hosts, [host.name], [])).filter(counts),
+                observe: async () => (await restartProblems(ports.hosts, host.name)).filter(counts),
                 satisfied: (found) => found.length === 0,
             });
             if (obstacles.length > 0)
@@ -37,4 +38,12 @@ export function requireStartable<S extends HostScope>(
                 );
         },
     };
+}
+
+/** A failed query is a problem, too. The plan has reported the warnings. */
+function restartProblems(hosts: HostReadings, host: string): Promise<string[]> {
+    return hosts.rebootObstacles(host, false).then(
+        ({ problems }) => problems.map((problem) => `${host}: ${problem}`),
+        (error: unknown) => [errorLine(error)],
+    );
 }

@@ -319,8 +319,11 @@ describe("unattended runs", () => {
 
         it("an update that leaves a service unable to start, although the host returns to service", async () => {
             publish({ hasKernelUpdate: false });
-            host.ports.hosts.rebootObstacles = async (name) =>
-                world.releases.hosts[name].updates.length === 0 ? ["containerd rejects its configuration"] : [];
+            host.ports.hosts.rebootObstacles = async (name) => ({
+                problems:
+                    world.releases.hosts[name].updates.length === 0 ? ["containerd rejects its configuration"] : [],
+                warnings: [],
+            });
             assert.match(await exits(4, ...PATCH), /containerd rejects/);
             assert.deepEqual(cordoned(), []);
             await staysStopped();

@@ -72,13 +72,13 @@ describe("another installer's cluster", () => {
     it("refuses a host that would not come back", async () => {
         const { hosts, ports, reboot, upgrade } = setUp();
         hosts["w1"].updates = ["openssl"];
-        ports.hosts.rebootObstacles = async () => ["kubelet would not start at boot"];
+        ports.hosts.rebootObstacles = async () => ({ problems: ["kubelet would not start at boot"], warnings: [] });
         for (const run of [reboot, upgrade]) await assert.rejects(run(), /w1: kubelet would not start at boot/);
     });
 
     it("refuses a service that would not start again, on quorate's own cluster too", async () => {
         const { ports, reboot } = setUp(sampleInventory());
-        ports.hosts.rebootObstacles = async () => ["sshd would not start again"];
+        ports.hosts.rebootObstacles = async () => ({ problems: ["sshd would not start again"], warnings: [] });
         await assert.rejects(reboot(), /w1: sshd would not start again/);
     });
 
@@ -86,9 +86,12 @@ describe("another installer's cluster", () => {
         const [edited, updated] = [setUp(), setUp()];
         const broken = ["sshd would not start again"];
         let checks = 0;
-        edited.ports.hosts.rebootObstacles = async () => (checks++ === 0 ? [] : broken);
+        edited.ports.hosts.rebootObstacles = async () => ({ problems: checks++ === 0 ? [] : broken, warnings: [] });
         Object.assign(updated.hosts["w1"], { updates: ["openssh"], needsReboot: true });
-        updated.ports.hosts.rebootObstacles = async () => (updated.hosts["w1"].updates.length > 0 ? [] : broken);
+        updated.ports.hosts.rebootObstacles = async () => ({
+            problems: updated.hosts["w1"].updates.length > 0 ? [] : broken,
+            warnings: [],
+        });
         assert.deepEqual([await edited.reboot(), await updated.upgrade()], [4, 4]);
         for (const { world } of [edited, updated]) {
             assert.equal(world.hosts.get("w1")!.boots, 0);

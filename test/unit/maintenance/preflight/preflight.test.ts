@@ -30,7 +30,10 @@ const STAGES = [
     },
     {
         name: "a service that would not start again",
-        plant: (operator) => operator.inject(({ hosts }) => (hosts.rebootObstacles = async () => ["bad haproxy.cfg"])),
+        plant: (operator) =>
+            operator.inject(
+                ({ hosts }) => (hosts.rebootObstacles = async () => ({ problems: ["bad haproxy.cfg"], warnings: [] })),
+            ),
         refusal: /cp1: bad haproxy\.cfg/,
         except: ["certs"],
     },
@@ -85,6 +88,16 @@ describe("the preflight", () => {
                 assert.match(await refusalOf(line), refusal);
             });
 
+    for (const line of Object.values(commands("w1")).slice(0, 3))
+        it(`only warns of a setting that the next boot would reset, in ${line}`, async () => {
+            operator = new Operator();
+            const found = { problems: [], warnings: ["br_netfilter is loaded by hand"] };
+            operator.inject(({ hosts }) => (hosts.rebootObstacles = async () => found));
+            const { code, text } = await operator.quorate(line);
+            assert.equal(code, 0, text);
+            assert.match(text, /warning: w1: br_netfilter is loaded by hand/);
+        });
+
     it("refuses a downtime of a certificate renewal", async () => {
         operator = new Operator("lb1 cp1* e1* w1+ w2+");
         assert.match(await refusalOf("certs renew --host e1"), /--accept-downtime/);
@@ -98,7 +111,10 @@ describe("the preflight", () => {
                     firingAlert(operator);
                     operator.inject(({ nodes, hosts }) => {
                         nodes.rebooters = async () => [KURED];
-                        hosts.rebootObstacles = async (_, boots) => (boots ? [DISABLED] : []);
+                        hosts.rebootObstacles = async (_, boots) => ({
+                            problems: boots ? [DISABLED] : [],
+                            warnings: [],
+                        });
                     });
                     const lines = (await refusalOf(line + options)).split("\n");
                     const lineWith = (text: string) => lines.filter((each) => each.includes(text));

@@ -52,8 +52,17 @@ describe("hosts over SSH", () => {
         });
         const limits = (seconds, boots) =>
             openHostControl({ exec }, { inventory, timeout: Duration.seconds(seconds) }).rebootObstacles("w1", boots);
-        assert.deepEqual(await limits(20, true), ["30", "90"]);
-        for (const boots of [true, false]) assert.deepEqual(await limits(100, boots), ["100", "300"]);
+        assert.deepEqual((await limits(20, true)).problems, ["30", "90"]);
+        for (const boots of [true, false]) assert.deepEqual((await limits(100, boots)).problems, ["100", "300"]);
+    });
+
+    it("tells warnings about the next boot from problems", async () => {
+        const exec = async () => ({ code: 0, stdout: "firewalld is stopped\nwarning br_netfilter is loaded\n" });
+        const hosts = openHostControl({ exec }, { inventory, timeout: Duration.seconds(20) });
+        assert.deepEqual(await hosts.rebootObstacles("w1", true), {
+            problems: ["firewalld is stopped"],
+            warnings: ["br_netfilter is loaded"],
+        });
     });
 
     it("waits for a command whose timeout is longer than a timer can be", async () => {

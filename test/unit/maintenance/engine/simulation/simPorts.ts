@@ -293,7 +293,7 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
         rebootRequired: request(() => true),
         packageState: () => Promise.resolve(CLEAN_PACKAGES),
         automaticReboots: () => Promise.resolve([]),
-        rebootObstacles: () => Promise.resolve([]),
+        rebootObstacles: () => Promise.resolve({ problems: [], warnings: [] }),
         stepUnderWay: request(() => ""),
         hostLock: () => Promise.resolve(undefined),
         unreadyApiServer: request((name: string) => (ready(name) ? "" : "connection refused")),
