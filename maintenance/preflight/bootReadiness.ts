@@ -1,3 +1,4 @@
+import { errorLine } from "../base/errorLine";
 import { withoutName } from "../base/withoutName";
 import { type Finding, hostFindings, withSeverity } from "../checks/check";
 import { bootFindings } from "../checks/packages";
@@ -18,13 +19,26 @@ export const bootReadiness: PreflightCheck = {
             inspect(byHost.get(host) ?? { host, boots: true }, ports.hosts),
         );
         return hosts.flatMap(
-            (host) => answers[host] ?? hostFindings("problem", host, [withoutName(failed[host] ?? "", host)]),
+            (host) =>
+                answers[host] ??
+                hostFindings("problem", host, [
+                    `its next boot could not be checked (${withoutName(failed[host] ?? "", host)}): run again, or raise --timeout`,
+                ]),
         );
     },
 };
 
 async function inspect({ host, boots, managesPackages }: Restart, hosts: HostReadings): Promise<Finding[]> {
-    const ofPackages = managesPackages ? [] : bootFindings(host, await hosts.packageState(host));
+    const ofPackages = managesPackages
+        ? []
+        : await hosts.packageState(host).then(
+              (state) => bootFindings(host, state),
+              // They are checked again when the reboot is ordered.
+              (error: unknown) =>
+                  hostFindings("warning", host, [
+                      `its packages could not be checked (${withoutName(errorLine(error), host)})`,
+                  ]),
+          );
     const { problems, warnings } = await hosts.rebootObstacles(host, true);
     const atBoot = [
         ...ofPackages,

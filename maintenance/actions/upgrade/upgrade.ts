@@ -1,6 +1,7 @@
 import { ConfigError } from "../../../model/configError";
 import type { PackageScope } from "../../../steps/packages/packageScript";
 import { type Addon, ADDONS } from "../../../steps/release/releaseScripts";
+import { ageOf, readClock } from "../../base/clockReading";
 import type { Io } from "../../base/io";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import { RefusedError } from "../../base/refusedError";
@@ -37,7 +38,7 @@ import { memberBack } from "../../phases/etcd/memberBack";
 import { moveLeaderAway } from "../../phases/etcd/moveLeaderAway";
 import { gate } from "../../phases/gate/gate";
 import { requireStartable } from "../../phases/host/requireStartable";
-import type { RollingContext } from "../../phases/hostScope";
+import { type RollingContext, STILL_TRUE } from "../../phases/hostScope";
 import { cordon } from "../../phases/node/cordon";
 import { nodeBack } from "../../phases/node/nodeBack";
 import { nodeReady } from "../../phases/node/nodeReady";
@@ -80,6 +81,15 @@ export interface UpgradeRequest extends DrainRequest, UnattendedRequest {
 }
 
 const before = requireStartable(gate("gate"), replacedUnits);
+/** A download can take so long that the gate before it is out of date. */
+const download: typeof downloadPackages = {
+    ...downloadPackages,
+    async run(scope) {
+        const start = readClock(scope.ports.clock);
+        await downloadPackages.run(scope);
+        if (ageOf(start, scope.ports.clock) > STILL_TRUE.milliseconds) await before.run(scope);
+    },
+};
 const install = requireStartable(installPackages, replacedUnits);
 const drain = DRAIN.map((phases) => phases.map(uncordonOnlyWithNetwork));
 const again = gate("gate-again", { afterDrain: true });
@@ -89,14 +99,14 @@ const SEQUENCES: Sequences<UpgradeContext> = {
     stage: { lockstep: true, away: [], change: stageRelease, back: [], rollback: "always" },
     snapshot: { lockstep: true, away: [], change: takeSnapshot, back: [], rollback: "always" },
     etcd: {
-        away: [[before], [downloadPackages], [prepareRelease], [install], [moveLeaderAway], [again], [activateRelease]],
+        away: [[before], [download], [prepareRelease], [install], [moveLeaderAway], [again], [activateRelease]],
         change: restartHost,
         back: [[verifyRelease], [memberBack]],
     },
     "control-plane": {
         away: [
             [before],
-            [downloadPackages],
+            [download],
             [prepareRelease],
             [handOverAddress],
             ...drain,
@@ -145,7 +155,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
     worker: {
         away: [
             [before],
-            [downloadPackages],
+            [download],
             [prepareRelease],
             ...drain,
             [install],
@@ -166,7 +176,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
     },
     "in-place": { away: [[before], [prepareRelease], [activateRelease]], change: restartHost, back: [[verifyRelease]] },
     "load-balancer": {
-        away: [[before], [downloadPackages], [handOverAddress], [install], [again]],
+        away: [[before], [download], [handOverAddress], [install], [again]],
         change: restartHost,
         back: [[balancerBack], [releaseAddress]],
     },

@@ -131,7 +131,10 @@ describe("external traffic during a drain", function () {
         it("aborts a run that stopped after the reboot", async () => {
             cluster.deploy(WORKERS);
             let passed = false;
-            cluster.ports.hosts.podNetworkProof = async () => ({ passed, seen: "no route" });
+            cluster.ports.hosts.podNetworkProof = async () => ({
+                passed: passed || cluster.boots()[0] === 0,
+                seen: "no route",
+            });
             await cluster.reboot();
             assert.ok(cluster.isCordoned("w1"));
             passed = true;

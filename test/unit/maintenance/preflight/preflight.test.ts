@@ -151,6 +151,30 @@ describe("the preflight", () => {
             assert.match(lines[0], /lb2: no answer: (check its power|only a running host)/);
         });
 
+    it("only warns if a host's packages cannot be read, but refuses if its services cannot", async () => {
+        operator = new Operator();
+        operator.inject(({ hosts }) => (hosts.packageState = refused));
+        const { code, text } = await operator.quorate("reboot --host w1 --dry-run");
+        assert.deepEqual([code, /warning: w1: its packages could not be checked/.test(text)], [0, true], text);
+        operator.inject(({ hosts }) => (hosts.rebootObstacles = refused));
+        assert.match(await refusalOf("reboot --host w1"), /w1: its next boot could not be checked.*--timeout/);
+    });
+
+    it("is followed by another health check if a download takes long", async () => {
+        operator = new Operator();
+        const { world } = operator;
+        world.releases.hosts.w1.updates = ["openssl"];
+        operator.inject(({ packages }) => {
+            packages.download = async () => {
+                world.now += 600_000;
+                world.hosts.get("w2").readyAt = Infinity;
+            };
+        });
+        const { code, text } = await operator.quorate("upgrade --host w1 --packages all");
+        assert.equal(code, 4, text);
+        assert.doesNotMatch(text, /withdraw-ingress/);
+    });
+
     it("does not add the wait for an earlier fault to the wait for a healthy cluster", async () => {
         operator = new Operator();
         earlierFault(operator);
