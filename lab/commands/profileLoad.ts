@@ -1,9 +1,13 @@
 import { withDefaults } from "../cluster/quorate";
 import { idleCores, requestRate } from "../cluster/requestRate";
 import { exitCode } from "../errors";
+import { takeCpuShare } from "../hosts/cpuShares";
 import { labProfile } from "../profiles";
 import { Progress } from "../progress";
 import { STATEFUL_RATE, renderStateful, statefulFailures, underWrites } from "../stateful/measure";
+
+/** Runs `quorate` with these options, and returns its exit code. */
+type Command = (options: readonly string[]) => Promise<number>;
 
 const UNMEASURED = ["--help", "-h", "--dry-run", "--no-probe"];
 
@@ -29,13 +33,20 @@ export async function withMachineLoad(
  * Runs a `quorate` command under load; in a stateful profile, under writes to the database.
  * @returns its exit code, or 1 if it succeeded but the database lost a row or failed over
  */
-export async function withProfileLoad(
-    command: (options: readonly string[]) => Promise<number>,
-    options: readonly string[],
-): Promise<number> {
-    const profile = await labProfile();
+export async function withProfileLoad(command: Command, options: readonly string[]): Promise<number> {
+    const { stateful } = await labProfile();
     if (options.some((option) => UNMEASURED.includes(option))) return command(options);
-    if (!profile.stateful) return command(await withMachineLoad(options, new Progress()));
+    const release = takeCpuShare();
+    try {
+        return await (stateful
+            ? withWrites(command, options)
+            : command(await withMachineLoad(options, new Progress())));
+    } finally {
+        release();
+    }
+}
+
+async function withWrites(command: Command, options: readonly string[]): Promise<number> {
     const { result, stateful } = await underWrites(() =>
         command(withDefaults(["--probe-rate", String(STATEFUL_RATE), "--max-stall", MAX_STALL], options)),
     );

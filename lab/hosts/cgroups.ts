@@ -88,7 +88,8 @@ export async function removeLabCgroups(layout: CgroupLayout): Promise<void> {
     for (const hierarchy of layout.hierarchies) await removeTree(path.join(hierarchy, labCgroup()));
 }
 
-function processesBelow(group: string): number[] {
+/** Processes of a cgroup and of those below it; none if it does not exist. */
+export function processesBelow(group: string): number[] {
     return groupsBelow(group).flatMap((folder) => {
         try {
             return readFileSync(path.join(folder, "cgroup.procs"), "utf8").split("\n").filter(Boolean).map(Number);
@@ -122,9 +123,14 @@ async function delegateControllers(group: string): Promise<void> {
 
 /** Does nothing in a hierarchy without the cpu controller. */
 async function setWeight({ version }: CgroupLayout, group: string, weight: number): Promise<void> {
-    const [name, unit] = version === 1 ? ["cpu.shares", 1024] : ["cpu.weight", 100];
-    const file = path.join(group, name);
-    if (existsSync(file)) await writeFile(file, String(weight * unit));
+    const { file, value } = weightSetting(version, weight);
+    if (existsSync(path.join(group, file))) await writeFile(path.join(group, file), value);
+}
+
+/** The file of a cgroup and its content for a CPU weight, 1 being a thread of normal priority. */
+export function weightSetting(version: 1 | 2, weight: number): { file: string; value: string } {
+    const [file, unit] = version === 1 ? ["cpu.shares", 1024] : ["cpu.weight", 100];
+    return { file, value: String(weight * unit) };
 }
 
 async function copySetting(from: string, to: string): Promise<void> {

@@ -7,6 +7,7 @@ import { labHosts } from "../topology";
 import { type BootReport, bootHosts } from "./boot";
 import { machineCgroups, removeLabCgroups } from "./cgroups";
 import { assertLabState, assertNothingMounted } from "./claim";
+import { removeCpuShares } from "./cpuShares";
 import { hostFolders } from "./folders";
 import { forgetHostKey } from "./keys";
 import { unmountBelow, unmountLab } from "./mounts";
@@ -25,6 +26,7 @@ export async function removeHosts(): Promise<void> {
     await Promise.all(labHosts.map((host) => removeHostPort(host.name)));
     await unmountLab();
     await removeLabCgroups(machineCgroups());
+    removeCpuShares(machineCgroups());
     await removeNetwork();
     await assertNothingMounted();
     await rm(stateDirectory(), { recursive: true, force: true });

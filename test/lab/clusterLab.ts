@@ -169,8 +169,8 @@ export function suiteCluster(...options: readonly string[]): ClusterLab {
     const lab = new ClusterLab(process.env["QUORATE_TEST_LAB"] === "existing");
     before(async function () {
         await orSkip(this);
-        if (lab.isExisting) return lab.readEnvironment();
         await lab.start();
+        if (lab.isExisting) return lab.readEnvironment();
         await madeCluster(lab, ...options);
     });
     after(async () => lab.stop());

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { rmSync } from "node:fs";
 import path from "node:path";
 import { projectDirectory } from "../../lab/cluster/pulumi";
+import { takeCpuShare } from "../../lab/hosts/cpuShares";
 import { sshAddress } from "../../lab/hosts/traits";
 import { importImage } from "../../lab/hosts/upload";
 import { prepareLab } from "../../lab/prepare";
@@ -20,6 +21,7 @@ export const LAB: readonly string[] = ["node", ...TYPESCRIPT, "lab/main.ts"];
 export class HostsLab {
     private readonly namespace = labNamespace(process.pid);
     private isStarted = false;
+    private releaseCpuShare?: () => void;
     /** The option with which nsenter enters the lab's network. */
     private readonly network: string;
     readonly state: string;
@@ -34,13 +36,16 @@ export class HostsLab {
 
     async start(): Promise<void> {
         // What the lab still needs comes from outside, and the namespace has no way there.
-        await prepareLab(new Progress());
+        if (!this.isExisting) await prepareLab(new Progress());
+        this.releaseCpuShare = takeCpuShare(this.state);
+        if (this.isExisting) return;
         await run("ip", ["netns", "add", this.namespace]);
         this.isStarted = true;
         await run("ip", ["-n", this.namespace, "link", "set", "lo", "up"]);
     }
 
     async stop(): Promise<void> {
+        this.releaseCpuShare?.();
         if (this.isExisting) return;
         try {
             for (const part of ["runs", "probes"]) {

@@ -17,7 +17,7 @@ export async function assertNothingLeft(hosts: HostsLab): Promise<void> {
     assert.deepEqual(labProcesses(hosts.state), []);
     assert.ok(!read("/proc/self/mountinfo").includes(hosts.state));
     for (const hierarchy of machineCgroups().hierarchies) {
-        assert.ok(!readdirSync(hierarchy).includes(labCgroup(hosts.state)), hierarchy);
+        assert.ok(!readdirSync(hierarchy).some((name) => name.startsWith(labCgroup(hosts.state))), hierarchy);
     }
     const links = await hosts.inNamespace(["ip", "-brief", "link"]);
     assert.deepEqual(
