@@ -7,6 +7,15 @@ import type { HostFolders } from "./folders";
 import { authorizedKey, hostKeyPath } from "./keys";
 import { traitFiles, traitScript } from "./traits";
 
+/**
+ * On cgroup v1, a container's systemd creates no CPU cgroups, so each process of an SSH session would compete with all of the
+ * host's pods together. Early in each boot, this moves all processes into one cgroup, like a real host's system.slice. On
+ * cgroup v2, it fails without an effect.
+ */
+const GROUP_SYSTEM_PROCESSES = `[Service]
+ExecStart=-/bin/sh -c 'exec 2>/dev/null; cd /sys/fs/cgroup/cpu && mkdir -p system && for pid in 1 $$(cat cgroup.procs); do echo $$pid >system/cgroup.procs; done'
+`;
+
 /** The files that make a copy of the image one particular host, by path. */
 export function renderHostFiles(host: LabHost, authorizedKeys: string): Readonly<Record<string, string>> {
     return {
@@ -15,6 +24,7 @@ export function renderHostFiles(host: LabHost, authorizedKeys: string): Readonly
         // without an id of its own systemd would take each boot for the first and enable every installed service
         "etc/machine-id": `${createHash("sha256").update(`quorate lab ${host.name}`).digest("hex").slice(0, 32)}\n`,
         "etc/systemd/network/10-host0.network": renderNetwork(host),
+        "etc/systemd/system/writable-kernel.service.d/system-cgroup.conf": GROUP_SYSTEM_PROCESSES,
         "root/.ssh/authorized_keys": `${authorizedKeys}\n`,
     };
 }

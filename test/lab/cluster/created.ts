@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 import path from "node:path";
+import { machineCgroups } from "../../../lab/hosts/cgroups";
+import { ownCgroup } from "../../../lab/hosts/cpuShares";
 import type { ClusterLab } from "../clusterLab";
 import { assertWithout, secretsOf } from "./secrets";
 
@@ -35,6 +37,11 @@ export function created(lab: ClusterLab): void {
         const places = pods.stdout.split(" ");
         assert.equal(new Set(places).size, 2, `CoreDNS runs on ${pods.stdout}`);
         assert.ok(places.every((node) => node.startsWith("w")));
+    });
+
+    it("runs SSH sessions in a CPU cgroup next to that of the pods", async () => {
+        const group = ownCgroup(await lab.on(FIRST, "cat /proc/self/cgroup"), machineCgroups().version);
+        assert.match(group, /^\/(system|user)\b/);
     });
 
     it("answers anonymous requests on the health paths only", async () => {

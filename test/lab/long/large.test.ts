@@ -4,7 +4,6 @@ import { findHost } from "../../../lab/topology";
 import { healthy } from "../cluster/healthy";
 import { kubectlOk } from "../cluster/pods";
 import { batchSizes, journal } from "../cluster/runFolders";
-import { groupSystemProcesses } from "../cluster/systemCgroup";
 import { bootIds, lockHolder } from "../cluster/traces";
 import { suiteCluster } from "../clusterLab";
 import { countedInRun, countedText, ROUTE, underLoad } from "../probing";
@@ -24,7 +23,6 @@ describe("a cluster with 24 workers", function () {
 
     it("has all workers Ready", async () => {
         if (!lab.isExisting) console.log(`      created in ${secondsSince(started)}`);
-        await groupSystemProcesses(lab, ["cp1", "cp2", "cp3"]);
         await healthy(lab);
         const nodes = await kubectlOk(lab, "get", "nodes");
         assert.equal(nodes.match(/^w\d+ +Ready /gm)?.length, WORKERS.length, nodes);

@@ -5,7 +5,6 @@ import { untilDown } from "../cluster/balancers";
 import { assertClean, memberNames } from "../cluster/changed";
 import { healthy } from "../cluster/healthy";
 import { addHosts, removeHosts, replaceHost } from "../cluster/inventory";
-import { groupSystemProcesses } from "../cluster/systemCgroup";
 import { applied, preparedCluster } from "../preparedCluster";
 import { API, whileProbing } from "../probing";
 
@@ -32,7 +31,6 @@ describe("a cluster whose hosts change", function () {
 function membershipCases(lab: ClusterLab): void {
     /** One `pulumi up` under reads and writes of the API, of which none may fail; then the cluster is whole. */
     async function changes(name: string, controlPlanes: readonly string[], load = API): Promise<void> {
-        await groupSystemProcesses(lab, controlPlanes);
         // On two cores, the SSH commands of `quorate status` starve five etcd members.
         const isCrowded = controlPlanes.length > 3;
         await whileProbing(
