@@ -6,8 +6,13 @@ const RECOVERY_MS = 180_000;
 
 /** Waits until `quorate status` finds nothing wrong. @throws Error with the findings and what the hosts in them said last */
 export async function healthy(lab: ClusterLab): Promise<void> {
+    await healthyStatus(lab);
+}
+
+/** The same. @returns what it printed then */
+export async function healthyStatus(lab: ClusterLab): Promise<string> {
     try {
-        await until({
+        const { stdout } = await until({
             what: "the cluster to be healthy again",
             deadlineMs: RECOVERY_MS,
             intervalMs: 500,
@@ -15,6 +20,7 @@ export async function healthy(lab: ClusterLab): Promise<void> {
             satisfied: isHealthy,
             describe: ({ status, stdout, stderr }) => `status ${status}: ${stdout}${stderr}`,
         });
+        return stdout;
     } catch (error) {
         const { stdout } = await lab.quorate("status");
         const findings = stdout.slice(stdout.indexOf("Findings"));

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { labNetwork } from "../../../lab/topology";
 import type { ClusterLab } from "../clusterLab";
-import { healthy } from "./healthy";
+import { healthyStatus } from "./healthy";
 
 export const HOSTS = ["lb1", "lb2", "cp1", "cp2", "cp3", "w1", "w2", "w3"];
 const NODES = HOSTS.slice(2);
@@ -59,9 +59,7 @@ export async function nothingLeft(lab: ClusterLab): Promise<void> {
         );
         assert.equal(await lab.on(balancer, `ip -o addr show lo | grep ${labNetwork.virtualAddress} || true`), "");
     }
-    await healthy(lab);
-    const { stdout } = await lab.quorate("status");
-    assert.doesNotMatch(stdout, /maint|drain/);
+    assert.doesNotMatch(await healthyStatus(lab), /maint|drain/);
 }
 
 interface NodeList {

@@ -100,10 +100,11 @@ export async function upgrade(lab: ClusterLab, ...options: readonly string[]): P
 }
 
 export async function offerUpdates(lab: ClusterLab, hosts: readonly string[]): Promise<void> {
-    for (const host of hosts) {
+    const offer = async (host: string) => {
         assert.equal((await lab.copy(path.join(__dirname, "updates.sh"), host, "/root/updates.sh")).status, 0);
         await lab.on(host, "bash /root/updates.sh");
-    }
+    };
+    await Promise.all(hosts.map(offer));
 }
 
 /** The last run has installed the updates, except the one that the operator holds, and has drained and booted each host once. */
