@@ -1,4 +1,4 @@
-import { readdir, stat } from "node:fs/promises";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { run } from "../process";
 import type { Progress } from "../progress";
@@ -9,29 +9,23 @@ const SOURCES = ["model", "steps", "components", "stacks", "maintenance", "polic
 
 /** Compiles quorate and the lab's engine where a source is newer than what was compiled last. */
 export async function ensureCompiled(progress: Progress): Promise<void> {
-    if (!(await isStale())) return;
+    if (!isStale()) return;
     await progress.during("quorate and the lab's engine compiled", () =>
         run("npm", ["run", "--silent", "build"], { cwd: projectDirectory }),
     );
 }
 
 /** Whether a source is newer than the last build, which copies all scripts anew, or there was none. */
-async function isStale(): Promise<boolean> {
-    const [built = 0, ...sources] = await Promise.all(
-        ["dist", ...SOURCES].map((folder) => newestIn(path.join(projectDirectory, folder))),
-    );
+export function isStale(): boolean {
+    const [built = 0, ...sources] = ["dist", ...SOURCES].map((folder) => newestIn(path.join(projectDirectory, folder)));
     return Math.max(...sources) > built;
 }
 
-async function newestIn(folder: string): Promise<number> {
-    const files = await readdir(folder, { recursive: true }).catch(() => []);
-    const times = await Promise.all(
-        files.filter((file) => /\.(ts|sh)$/.test(file)).map((file) => modified(path.join(folder, file))),
-    );
+/** Milliseconds since 1970; 0 for a directory that is not there. */
+function newestIn(folder: string): number {
+    const files = existsSync(folder) ? readdirSync(folder, { encoding: "utf8", recursive: true }) : [];
+    const times = files
+        .filter((file) => /\.(ts|sh)$/.test(file))
+        .map((file) => statSync(path.join(folder, file), { throwIfNoEntry: false })?.mtimeMs ?? 0);
     return Math.max(0, ...times);
-}
-
-/** Milliseconds since 1970; 0 for a file that is not there. */
-async function modified(file: string): Promise<number> {
-    return (await stat(file).catch(() => undefined))?.mtimeMs ?? 0;
 }

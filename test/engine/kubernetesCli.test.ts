@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { FakeApiServer } from "./support/fakeApiServer";
 import { rollOut } from "./support/kubernetesSuite";
-import { pulumiProject } from "./support/pulumiProject";
+import { JAVASCRIPT, pulumiProject } from "./support/pulumiProject";
 
 const program = `
-import * as pulumi from "@pulumi/pulumi";
-import * as k8s from "@pulumi/kubernetes";
+const pulumi = require("@pulumi/pulumi");
+const k8s = require("@pulumi/kubernetes");
 
 const config = new pulumi.Config();
 const provider = new k8s.Provider("cluster", { kubeconfig: config.requireSecret("kubeconfig") });
@@ -28,13 +28,13 @@ new k8s.apps.v1.Deployment("web", {
 new k8s.yaml.ConfigGroup("manifests", {
     yaml: "apiVersion: v1\\nkind: ConfigMap\\nmetadata: {name: manifest, namespace: apps}\\ndata: {a: b}\\n",
 }, { provider, dependsOn: namespace });
-export const name = settings.metadata.name;
+exports.name = settings.metadata.name;
 `;
 
 describe("pulumi command line with the kubernetes plugin", function () {
     this.timeout(300_000);
     const server = new FakeApiServer();
-    const project = pulumiProject({ "index.ts": program });
+    const project = pulumiProject({ ...JAVASCRIPT, "index.js": program });
 
     before(async () => {
         await server.start();

@@ -32,12 +32,12 @@ describe("pulumi preview --policy-pack policies", function () {
     // The variable makes --event-log known, as in the example workflow.
     const project = pulumiProject({}, { PULUMI_DEBUG_COMMANDS: "true" });
 
-    const check = async (text: string, args: readonly string[] = [], stack = "dev"): Promise<Checked> => {
+    /** By default with the compiled pack, which starts faster. */
+    const check = async (text: string, { args = [], stack = "dev", pack = "dist/policies" } = {}): Promise<Checked> => {
         await project().write({ "index.ts": text });
         const events = path.join(project().directory, "events.ndjson");
-        const pack = path.join(root, "policies");
         const { code, output } = await project().run(
-            ...["preview", "--stack", stack, "--policy-pack", pack, "--event-log", events, ...args],
+            ...["preview", "--stack", stack, "--policy-pack", path.join(root, pack), "--event-log", events, ...args],
         );
         const log = readFileSync(events, "utf8");
         const findings = log
@@ -75,7 +75,7 @@ describe("pulumi preview --policy-pack policies", function () {
     describe("on a program that does everything wrong", () => {
         let checked: Checked;
         before(async () => {
-            checked = await check(program("bad"));
+            checked = await check(program("bad"), { pack: "policies" });
         });
 
         it("refuses", () => {
@@ -129,7 +129,7 @@ describe("pulumi preview --policy-pack policies", function () {
                 "pre-stop-fits-grace": "remediate",
             };
             await project().write({ "policies.json": JSON.stringify(config) });
-            checked = await check(program("bad"), ["--policy-pack-config", "policies.json"]);
+            checked = await check(program("bad"), { args: ["--policy-pack-config", "policies.json"] });
         });
 
         it("lets pass what is advisory and leaves out what is disabled", () => {
@@ -155,9 +155,9 @@ describe("pulumi preview --policy-pack policies", function () {
 
     it("finds nothing in the manual's program, whose kubeconfig is unknown in the first preview", async () => {
         await initSmallStack("shop");
-        const components = JSON.stringify(path.join(root, "stacks/components"));
+        const components = JSON.stringify(path.join(root, "dist/stacks/components"));
         const text = fenced("docs/guide/package.md", "program").replace('"quorate/components"', components);
-        const { code, output, findings } = await check(text, [], "shop");
+        const { code, output, findings } = await check(text, { stack: "shop" });
         assert.equal(code, 0, output);
         assert.deepEqual(findings.map(short), []);
     });
@@ -165,9 +165,8 @@ describe("pulumi preview --policy-pack policies", function () {
     it("finds nothing in quorate's own cluster stack, as a new stack without secrets", async () => {
         await initSmallStack("own");
         const { code, output, findings } = await check(
-            `export = require(${JSON.stringify(path.join(root, "stacks/index"))});\n`,
-            [],
-            "own",
+            `export = require(${JSON.stringify(path.join(root, "dist/stacks/index"))});\n`,
+            { stack: "own" },
         );
         assert.equal(code, 0, output);
         assert.deepEqual(findings.map(short), []);

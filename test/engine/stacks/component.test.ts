@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { testKey } from "../../fakes/sshServer";
 import { hostInput, sampleInput } from "../../unit/model/sampleConfig";
-import { pulumiProject } from "../support/pulumiProject";
+import { JAVASCRIPT, pulumiProject } from "../support/pulumiProject";
 
 const COMPONENTS = join(__dirname, "../../../dist/stacks/components");
 
 describe("a program with HaCluster that exports nothing", function () {
     this.timeout(0);
-    const project = pulumiProject({ "package.json": JSON.stringify({ name: "contract", main: "index.js" }) }, {}, true);
+    const project = pulumiProject(JAVASCRIPT, {}, true);
     const sshPrivateKey = testKey().privateKey;
 
     const write = (changes = {}, args = "{ ...settings, sshPrivateKey }") =>

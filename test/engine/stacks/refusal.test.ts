@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { pulumiProject } from "../support/pulumiProject";
+import { JAVASCRIPT, pulumiProject } from "../support/pulumiProject";
 
-const STACKS = join(__dirname, "../../../stacks");
+const STACKS = join(__dirname, "../../../dist/stacks");
 
 describe("a configuration that is refused", function () {
     this.timeout(0);
-    const program = `import program = require(${JSON.stringify(STACKS)});\nexport = program;\n`;
-    const project = pulumiProject({ "index.ts": program });
+    const program = `module.exports = require(${JSON.stringify(STACKS)});\n`;
+    const project = pulumiProject({ ...JAVASCRIPT, "index.js": program });
 
     const refused = async (...setting: readonly string[]) => {
         await project().succeed("config", "set", ...setting);

@@ -10,6 +10,12 @@ import { buildStandIns } from "./standIns";
 
 const root = join(__dirname, "../../..");
 
+/** The files of a project whose program is `index.js`. Pulumi then does not load a compiler at each start. */
+export const JAVASCRIPT: Readonly<Record<string, string>> = {
+    "Pulumi.yaml": "name: contract\nruntime:\n  name: nodejs\n  options:\n    typescript: false\n",
+    "package.json": JSON.stringify({ name: "contract", version: "0.0.1", main: "index.js" }),
+};
+
 /** How a `pulumi` command ended. */
 export interface PulumiEnd {
     readonly code: number | null;

@@ -1,16 +1,21 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
+import { isStale } from "../../../lab/cluster/compiled";
 
 const root = join(__dirname, "../../..");
 let built = false;
 
-/** Compiles the stand-ins, which run as they are built; the first caller of a test process does it for all. */
+/** Compiles quorate and the stand-ins if a source has changed; the first caller of a test process does it for all. */
 export function buildStandIns(): void {
     if (built) return;
-    const args = [require.resolve("typescript/bin/tsc"), "--project", "tsconfig.build.json"];
-    const { error, status, stdout } = spawnSync(process.execPath, args, { cwd: root, encoding: "utf8" });
-    if (error !== undefined) throw error;
-    if (status !== 0) throw new Error(`the stand-ins cannot be built: ${stdout}`);
+    if (isStale()) {
+        const { error, status, stdout } = spawnSync("npm", ["run", "--silent", "build"], {
+            cwd: root,
+            encoding: "utf8",
+        });
+        if (error !== undefined) throw error;
+        if (status !== 0) throw new Error(`the stand-ins cannot be built: ${stdout}`);
+    }
     built = true;
 }
 
