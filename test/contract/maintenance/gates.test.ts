@@ -62,7 +62,7 @@ describe("gates with the real Prometheus and Alertmanager", function () {
     });
 
     it("block for an alert that matches and is not inhibited, until it is silenced", async () => {
-        await blocks(alerts(), /gate own is blocked by alert DiskFull;/);
+        await blocks(alerts(), /gate own is blocked by alert DiskFull:/);
         await blocks(alerts("severity =~ warning|critical", 'team="a & b"'), /DiskFull/);
         await passes(alerts("team=c", "severity=critical"));
         await servers.silence("DiskFull");
