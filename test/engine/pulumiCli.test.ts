@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { setTimeout as wait } from "node:timers/promises";
-import { pulumiProject } from "./support/pulumiProject";
+import { JAVASCRIPT, pulumiProject } from "./support/pulumiProject";
 import { SshHost, newKeyPair } from "./support/sshHost";
 
 const key = newKeyPair();
 const keyLine = key.private.split("\n")[1] ?? "";
 
 const program = `
-import * as pulumi from "@pulumi/pulumi";
-import { local, remote } from "@pulumi/command";
+const pulumi = require("@pulumi/pulumi");
+const { local, remote } = require("@pulumi/command");
 
 const config = new pulumi.Config();
 const connection = {
@@ -38,9 +38,9 @@ const second = new remote.Command("second", {
 new local.Command("third", { create: config.get("third") ?? "true", delete: "cat > /dev/null", stdin: "x" });
 if (config.getBoolean("broken")) throw new Error("the program is broken");
 const own = new pulumi.StackReference(\`organization/contract/\${pulumi.getStack()}\`);
-export const out = first.stdout;
-export const joined = second.stdout;
-export const before = own.getOutput("out");
+exports.out = first.stdout;
+exports.joined = second.stdout;
+exports.before = own.getOutput("out");
 `;
 
 const pack = `
@@ -66,7 +66,8 @@ new PolicyPack("contract", {
 `;
 
 const files = {
-    "index.ts": program,
+    ...JAVASCRIPT,
+    "index.js": program,
     "policies/PulumiPolicy.yaml": "runtime: nodejs\nversion: 0.0.1\ndescription: contract\n",
     "policies/package.json": JSON.stringify({ name: "contract-policies", version: "0.0.1", main: "index.ts" }),
     "policies/index.ts": pack,
