@@ -423,7 +423,9 @@ describe("unattended runs", () => {
             const invocation = { url: host.url, command: "reboot", source: "prod", unattended: true };
             for (let hour = 0; hour < 30; hour++, world.now += HOUR) {
                 const notifier = new Notifier(invocation, io, host.ports.clock);
-                notifier.add(`worker-${hour === 5 ? 2 : 1} is down${hour % 2 ? "\n  warning: a pod is not ready" : ""}`);
+                notifier.add(
+                    `worker-${hour === 5 ? 2 : 1} is down${hour % 2 ? "\n  warning: a pod is not ready" : ""}`,
+                );
                 notifier.add(`for ${hour}h`);
                 await notifier.finish(4);
             }

@@ -31,7 +31,7 @@ describe("settings that the next boot would change", () => {
     const check = ({ host: name = "w1", files = {}, prints = {} }: State): string => {
         for (const [file, text] of Object.entries({ "/proc/cmdline": "ro", ...files })) host().write(file, `${text}\n`);
         const cases = Object.entries(prints).map(([command, output]) => `"${command}"*) echo '${output}' ;;`);
-        const programs = "systemctl getenforce grubby ufw sysctl lsmod".split(" ");
+        const programs = "systemctl getenforce grubby ufw sysctl lsmod swapon".split(" ");
         const functions = programs.map((name) => `${name}() { case "${name} $*" in ${cases.join(" ")} esac; }`);
         const target = inventoryHost(inventory, name);
         const script = rebootObstaclesScript(target, unitsOf(inventory, target), Duration.seconds(30))

@@ -21,7 +21,7 @@ describe("going back into ingress without a reboot", () => {
         const host = new RebootingHost("cp1");
         host.proofs = [false];
         await withdrawIngress.undo?.(host.scope);
-        assert.deepEqual(host.done, ["cp1 ready"]);
+        assert.deepEqual(host.done, ["note timed-out", "cp1 ready"]);
         assert.match(
             host.warnings.join(),
             /successful responses through the ingress of cp1; last seen: an answer; .*anyway/,
