@@ -27,12 +27,8 @@ function groupIn(hierarchy: string, group: Group, state: string): string {
  */
 export function takeCpuShare(state: string = stateDirectory(), layout: CgroupLayout = machineCgroups()): () => void {
     const origin = ownCgroup(readFileSync("/proc/self/cgroup", "utf8"), layout.version);
-    const hierarchy = cpuHierarchy(layout);
+    const hierarchy = layout.hierarchies.find((candidate) => createGroups(candidate, layout, state));
     if (hierarchy === undefined) return () => undefined;
-    for (const group of GROUPS) {
-        const { file, value } = weightSetting(layout.version, WEIGHTS[group]);
-        createGroup(groupIn(hierarchy, group, state), file, value);
-    }
     const clients = groupIn(hierarchy, "clients", state);
     move(process.pid, clients);
     const timer = setInterval(() => {
@@ -56,42 +52,24 @@ export function removeCpuShares({ hierarchies }: CgroupLayout, state: string = s
     }
 }
 
-/** A cgroup whose processes get only the CPU time that nothing else on the machine wants. */
-export interface IdleCgroup {
-    /** Moves a process there. Its future children start there too. */
-    add(pid: number): void;
-    /** Has no effect while it has processes. */
-    remove(): void;
-}
-
-/** For work next to a lab. @returns undefined without root, the cpu controller or Linux 5.15 */
-export function createIdleCgroup(layout: CgroupLayout = machineCgroups()): IdleCgroup | undefined {
-    const hierarchy = cpuHierarchy(layout);
-    if (hierarchy === undefined) return undefined;
-    const group = path.join(hierarchy, `quorate-idle-${process.pid}`);
-    const remove = (): void => void attempt(() => rmdirSync(group));
-    if (createGroup(group, "cpu.idle", "1")) return { add: (pid) => move(pid, group), remove };
-    remove();
-    return undefined;
-}
-
 /** The cgroup that decides a process's CPU share, from the text of its /proc/PID/cgroup. */
 export function ownCgroup(text: string, version: 1 | 2): string {
     const line = version === 1 ? /^\d+:(?:\w+,)*cpu(?:,\w+)*:(.*)$/m : /^0::(.*)$/m;
     return line.exec(text)?.[1] ?? "/";
 }
 
-/** The hierarchy in which new cgroups have the cpu controller, which this enables on version 2. */
-function cpuHierarchy({ version, hierarchies }: CgroupLayout): string | undefined {
-    return hierarchies.find((hierarchy) =>
-        version === 1
-            ? existsSync(path.join(hierarchy, "cpu.shares"))
-            : write(path.join(hierarchy, "cgroup.subtree_control"), "+cpu"),
-    );
-}
-
-function createGroup(group: string, file: string, value: string): boolean {
-    return attempt(() => mkdirSync(group, { recursive: true })) && write(path.join(group, file), value);
+/** @returns false if this is not the hierarchy of the cpu controller, or we may not change it */
+function createGroups(hierarchy: string, { version }: CgroupLayout, state: string): boolean {
+    if (version === 1 && !existsSync(path.join(hierarchy, "cpu.shares"))) return false;
+    return attempt(() => {
+        if (version === 2) writeFileSync(path.join(hierarchy, "cgroup.subtree_control"), "+cpu", { flag: "r+" });
+        for (const group of GROUPS) {
+            const directory = groupIn(hierarchy, group, state);
+            const { file, value } = weightSetting(version, WEIGHTS[group]);
+            mkdirSync(directory, { recursive: true });
+            writeFileSync(path.join(directory, file), value);
+        }
+    });
 }
 
 function hasHighPriority(pid: number): boolean {
@@ -104,11 +82,7 @@ function hasHighPriority(pid: number): boolean {
 
 /** The process may have exited, and `down` may have removed the cgroup. */
 function move(pid: number, group: string): void {
-    write(path.join(group, "cgroup.procs"), String(pid));
-}
-
-function write(file: string, value: string): boolean {
-    return attempt(() => writeFileSync(file, value, { flag: "r+" }));
+    attempt(() => writeFileSync(path.join(group, "cgroup.procs"), String(pid), { flag: "r+" }));
 }
 
 function attempt(work: () => void): boolean {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
 import { constants, setPriority, tmpdir } from "node:os";
 import path from "node:path";
 import { labCgroup, machineCgroups } from "../../lab/hosts/cgroups";
-import { createIdleCgroup, ownCgroup, removeCpuShares, takeCpuShare } from "../../lab/hosts/cpuShares";
+import { ownCgroup, removeCpuShares, takeCpuShare } from "../../lab/hosts/cpuShares";
 import { until } from "../../lab/wait";
 import { killAndWait } from "../contract/steps/killAndWait";
 import { skipWithoutRoot } from "../contract/steps/startedForEachTest";
@@ -67,21 +67,11 @@ describe("the CPU shares of a lab's clients", () => {
         assert.deepEqual([cgroupOf(child), groups()], ["/", []]);
     });
 
-    it("are the lowest for a process in the idle cgroup", () => {
-        const idle = createIdleCgroup();
-        release = () => idle?.remove();
-        const child = startChild();
-        idle?.add(child);
-        const files = machineCgroups().hierarchies.map((root) => path.join(root, cgroupOf(child), "cpu.idle"));
-        assert.equal(readFileSync(files.find(existsSync), "utf8"), "1\n");
-    });
-
     it("change nothing without the cpu controller", () => {
         const hierarchy = mkdtempSync(path.join(tmpdir(), "quorate-cgroup-"));
         try {
             for (const version of [1, 2] as const) {
                 release = takeCpuShare(state, { version, hierarchies: [hierarchy] });
-                assert.equal(createIdleCgroup({ version, hierarchies: [hierarchy] }), undefined);
                 assert.deepEqual([cgroupOf(process.pid), readdirSync(hierarchy)], [origin, []]);
             }
         } finally {
