@@ -6,7 +6,7 @@ export interface NamedFinding extends Finding {
     readonly check: string;
 }
 
-/** Everything that these checks find. Of a host without SSH nothing else is told: it all has that one cause. */
+/** The findings of these checks. An unreachable host gets no other finding, because they all have that cause. */
 export function evaluate<Facts>(checks: readonly Check<Facts>[], view: Facts & Going): NamedFinding[] {
     const all = checks.flatMap(({ name, findings }) => findings(view).map((finding) => ({ check: name, ...finding })));
     const isCause = ({ check }: NamedFinding) => check === hostsReachable.name;
@@ -14,7 +14,7 @@ export function evaluate<Facts>(checks: readonly Check<Facts>[], view: Facts & G
     return all.filter((finding) => isCause(finding) || !silent.includes(finding.subject));
 }
 
-/** The same as reasons not to go on, each once: on whom, what is wrong, what to do. */
+/** The same findings as distinct lines: the subject, what is wrong, and what to do. */
 export function reasons<Facts>(checks: readonly Check<Facts>[], view: Facts & Going): string[] {
     return findingLines(evaluate(checks, view));
 }

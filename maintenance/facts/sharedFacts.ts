@@ -20,7 +20,7 @@ import type { DisruptionFacts } from "./disruption/disruptionFacts";
 export type NodeFacts = Pick<NodeView, "name" | "ready" | "notReadyReason" | "cordoned"> &
     Partial<Pick<NodeView, "cordonedByRun" | "bootId">>;
 
-/** What is known of a cluster whoever asks: `quorate status`, a plan or a gate. `DisruptionFacts` are such facts, too. */
+/** The facts that `quorate status`, a plan and a gate all have. `DisruptionFacts` include them. */
 export interface SharedFacts extends Pick<
     DisruptionFacts,
     | "inventory"

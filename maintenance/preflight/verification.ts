@@ -59,40 +59,39 @@ export async function tryVerification(
  */
 async function probeNetwork(run: Run, nodes: readonly string[]): Promise<Outcome<"reachable">> {
     const mayHavePolicies = hasOwnCni(run.inventory);
-    const isComplete = ({ dns, silentNodes = [] }: Reachable): boolean => dns && silentNodes.length === 0;
-    const reached: Record<string, Reachable> = {};
+    const reached = new Map<string, Reachable>();
+    let open = [...new Set(nodes)];
     let errors: string[] = [];
     await retry(run, async () => {
-        const left = [...new Set(nodes)].filter(
-            (name) => !reached[name] || !(mayHavePolicies || isComplete(reached[name])),
-        );
-        const { answers, failed } = await askEach(left, (name) => run.ports.hosts.reachable(name));
-        Object.assign(reached, answers);
+        const { answers, failed } = await askEach(open, (name) => run.ports.hosts.reachable(name));
+        for (const [name, answer] of Object.entries(answers)) {
+            if (mayHavePolicies || !answer.dns || answer.silentNodes?.length) reached.set(name, answer);
+            else reached.delete(name);
+        }
+        const limited = mayHavePolicies ? [] : [...reached.keys()];
+        open = [...new Set([...Object.keys(failed), ...limited])];
         errors = Object.entries(failed).map(([name, why]) => `the pod network of ${name} cannot be probed: ${why}`);
-        const limited = mayHavePolicies
-            ? []
-            : Object.keys(answers).filter((name) => !reached[name] || !isComplete(reached[name]));
         return [...errors, ...limited.map((name) => `${name} does not reach the whole pod network`)];
     });
-    const stored = Object.entries(reached).filter(([, each]) => mayHavePolicies || !isComplete(each));
-    const hostsThat = (test: (each: Reachable) => boolean) =>
-        shortList(stored.flatMap(([name, each]) => (test(each) ? [name] : [])).sort());
-    const withoutDns = hostsThat(({ dns }) => !dns);
-    const silent = mayHavePolicies
-        ? []
-        : [...new Set(stored.flatMap(([, { silentNodes = [] }]) => silentNodes))].sort();
-    const warnings = [
-        ...(withoutDns ? [`cluster DNS does not respond to ${withoutDns}, so it is not required afterwards`] : []),
-        ...(silent.length > 0
-            ? [
-                  `pods on ${shortList(silent)} do not respond to ${hostsThat(({ silentNodes }) => silentNodes !== undefined)}, so they are not required afterwards; see \`quorate doctor\``,
-              ]
-            : []),
-    ];
+    const warnings = [...dnsWarnings(reached), ...(mayHavePolicies ? [] : podWarnings(reached))];
     return {
         findings: [...findingsOf("problem", errors), ...findingsOf("warning", warnings)],
-        stored: stored.length > 0 || mayHavePolicies ? { reachable: Object.fromEntries(stored) } : {},
+        stored: reached.size > 0 || mayHavePolicies ? { reachable: Object.fromEntries(reached) } : {},
     };
+}
+
+function dnsWarnings(reached: ReadonlyMap<string, Reachable>): string[] {
+    const hosts = [...reached].filter(([, { dns }]) => !dns).map(([name]) => name);
+    if (hosts.length === 0) return [];
+    return [`cluster DNS does not respond to ${shortList(hosts.sort())}, so it is not required afterwards`];
+}
+
+function podWarnings(reached: ReadonlyMap<string, Reachable>): string[] {
+    const hosts = [...reached].filter(([, { silentNodes }]) => silentNodes?.length).map(([name]) => name);
+    if (hosts.length === 0) return [];
+    const silent = [...new Set([...reached.values()].flatMap(({ silentNodes = [] }) => silentNodes))];
+    const found = `pods on ${shortList(silent.sort())} do not respond to ${shortList(hosts.sort())}`;
+    return [`${found}, so they are not required afterwards; see \`quorate doctor\``];
 }
 
 interface Trial {
