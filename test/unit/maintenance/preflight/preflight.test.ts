@@ -98,6 +98,16 @@ describe("the preflight", () => {
             assert.match(text, /warning: w1: br_netfilter is loaded by hand/);
         });
 
+    it("refuses a change of the whole cluster while a control plane is drained", async () => {
+        operator = new Operator();
+        STAGES[2].plant(operator);
+        operator.inject(({ addons }) => {
+            const { cluster } = addons;
+            addons.cluster = async (host) => ({ ...(await cluster(host)), images: { coredns: "coredns:previous" } });
+        });
+        assert.match(await refusalOf("upgrade --host w1"), STAGES[2].refusal);
+    });
+
     it("refuses a downtime of a certificate renewal", async () => {
         operator = new Operator("lb1 cp1* e1* w1+ w2+");
         assert.match(await refusalOf("certs renew --host e1"), /--accept-downtime/);
