@@ -77,7 +77,7 @@ export async function abortRun<C extends Context>(run: PlanRun<C>, mayAbandon = 
         if (lossAmong(failures)) break;
     }
     if (failures.length > 0) throw fail(run, failures);
-    for (const [key, why] of abandoned) run.reporter.hostEnded(subjectOf(key), "failed", why);
+    for (const key of abandoned.keys()) run.reporter.hostEnded(subjectOf(key), "failed", "it is still stuck");
     // A change that had to be finished may have failed its verification.
     const failed = hostsIn(run.journal.entries, ["put-back"]).filter((key) => finished.includes(key));
     await leaveNothing(run, "aborted");

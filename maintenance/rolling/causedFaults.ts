@@ -5,7 +5,7 @@ import { LockLostError } from "../base/lockErrors";
 import { untilOrLast } from "../base/until";
 import { isServingOwner, kindToAwait } from "../cluster/awaitedOwners";
 import { markDrained } from "../cluster/drains";
-import type { Disrupted } from "../cluster/faultRecord";
+import type { Disrupted, FaultRecord } from "../cluster/faultRecord";
 import { ownerKey } from "../cluster/ownerTurns";
 import { distributionOf } from "../distributions/distribution";
 import { remainingFaults } from "../facts/disruption/remainingFaults";
@@ -34,14 +34,26 @@ export async function recordDisruption(run: PlanRun, next: readonly string[]): P
     });
 }
 
-/** When a run ends, however it does, reduces its record to what has not recovered. */
-export async function recordRemainingFaults(run: PlanRun): Promise<void> {
+/** When a run ends, however it does, reduces its record to what has not recovered. @param returned drained hosts that it has verified */
+export async function recordRemainingFaults(run: PlanRun, returned: readonly string[] = []): Promise<void> {
     if (plannedNodes(run.plan).length === 0) return;
-    await store(run, async () => {
-        // The run itself may have recorded a host as drained.
-        const inventory = markDrained(run.inventory, await run.ports.drains.read());
-        return (await remainingFaults(disruptedBy(run, [], []), inventory, run.ports)).remaining;
-    });
+    await store(
+        run,
+        async () => {
+            // The run itself may have recorded a host as drained.
+            const inventory = markDrained(run.inventory, await run.ports.drains.read());
+            return (await remainingFaults(disruptedBy(run, [], []), inventory, run.ports)).remaining;
+        },
+        returned,
+    );
+}
+
+/** After `quorate undrain`, removes the verified host from the records of earlier runs, so that they are not blamed for later faults. */
+function withoutVerified(record: FaultRecord, verified: readonly string[]): FaultRecord {
+    const others = ({ host }: { readonly host: string }): boolean => !verified.includes(host);
+    return Object.fromEntries(
+        Object.entries(record).map(([id, each]) => [id, { ...each, nodes: each.nodes.filter(others) }]),
+    );
 }
 
 /** The nodes that the journal has cordoned and their workloads, added to those that come next. */
@@ -74,12 +86,16 @@ function disruptedBy(run: PlanRun, nextNodes: readonly string[], nextWorkloads: 
 }
 
 /** A failure is a warning: admission control that rejects the ConfigMap must not prevent all maintenance. @throws LockLostError */
-async function store({ ports, runId, settings, reporter }: PlanRun, observe: () => Promise<Disrupted>): Promise<void> {
+async function store(
+    { ports, runId, settings, reporter }: PlanRun,
+    observe: () => Promise<Disrupted>,
+    returned: readonly string[] = [],
+): Promise<void> {
     const { settledRuns = [] }: RunSettings = settings;
     const attempt = async (): Promise<string> => {
         try {
             const [before, own] = [await ports.faultRecord.read(), await observe()];
-            const kept = Object.entries({ ...before, [runId]: own }).filter(
+            const kept = Object.entries({ ...withoutVerified(before, returned), [runId]: own }).filter(
                 ([id, { nodes, workloads, warnings }]) =>
                     !settledRuns.includes(id) && (nodes.length + workloads.length > 0 || warnings !== undefined),
             );

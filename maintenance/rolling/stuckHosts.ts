@@ -8,6 +8,7 @@ import type { HostScope } from "../phases/hostScope";
 import { cordon } from "../phases/node/cordon";
 import { uncordon } from "../phases/node/uncordon";
 import { balancerBack } from "../phases/traffic/balancerBack";
+import { TIMED_OUT_NOTE } from "../phases/verify";
 import { recordAbandoned } from "./drainRecord";
 
 /** For a phase that has already had its whole timeout. */
@@ -30,7 +31,9 @@ export const STUCK_HOSTS: StuckHosts = {
             return `it stays out of service, and could not be recorded as drained (${error.lastObservation}); \`quorate status\` shows what to revert by hand`;
         }
         const undrain = `quorate undrain ${host.name}`;
-        return `it stays out of service as a drained host: fix it and run \`${undrain}\`, or accept the fault with \`${undrain} --accept-faults ${runId}\`; before you shut it down, run \`quorate drain ${host.name}\``;
+        const isAcceptable = scope.notes.read(TIMED_OUT_NOTE) !== undefined;
+        const accept = isAcceptable ? `, or accept the fault with \`${undrain} --accept-faults ${runId}\`` : "";
+        return `it stays out of service as a drained host: fix it and run \`${undrain}\`${accept}; before you shut it down, run \`quorate drain ${host.name}\``;
     },
 };
 

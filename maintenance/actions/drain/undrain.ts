@@ -31,7 +31,8 @@ export const UNDRAIN_HOST = rollingAction({
     sequences: UNDRAIN_SEQUENCES,
     verify: async (run, hosts) => (await settleAfter(run, hosts)) || awaitWorkloads(run, []),
     async cleanUp(run) {
-        if (hostsIn(run.journal.entries, ["done"]).length > 0) await recordRemainingFaults(run);
+        const returned = hostsIn(run.journal.entries, ["done"]);
+        if (returned.length > 0) await recordRemainingFaults(run, returned);
     },
     words: {
         would: "Would return to service",

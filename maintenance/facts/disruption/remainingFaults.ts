@@ -57,7 +57,10 @@ async function nodeAndPodFaults(
     const ofNodes = await Promise.all(
         disrupted.nodes.map(async ({ host, unready, reached, downIn }) => {
             const drained = drainOf(inventory, host);
-            if (drained?.by === ABANDONED_BY) return [`${host} is out of service, because ${drained.reason}`];
+            if (drained?.by === ABANDONED_BY)
+                return [
+                    `${host} is out of service, because ${drained.reason} (\`quorate undrain ${host}\` returns it)`,
+                ];
             if (!inService.has(host) || drained) return [];
             if (!ready.has(host)) return [`node ${host} is not Ready`];
             const lost = down.filter((server) => server.host === host && downIn?.includes(server.backend) === false);

@@ -132,6 +132,7 @@ describe("what a run requires after a host's change", () => {
                 isFixed = true;
                 if (!isAfterUncordon) await exits(0, /fix it and run `quorate (.*?)`/.exec(aborted)[1]);
                 assertNothingLeft(operator.world);
+                assert.deepEqual(operator.world.faults ?? {}, {});
                 await exits(0, "reboot --host w2");
             });
         });
@@ -210,7 +211,7 @@ describe("what a run requires after a host's change", () => {
         it("stops later runs until the fault is accepted, and then still the peers of the abandoned host", async () => {
             operator.world.hosts.get("cp1").trouble = "never-back";
             await exits(1, "reboot --host cp1");
-            await exits(1, "abort");
+            assert.doesNotMatch((await exits(1, "abort")).text, /--accept-faults/);
             assert.match((await exits(4, "reboot --host cp2")).error, /cp1 was drained by quorate abort.*phase reboot/);
             const { error } = await exits(4, "reboot --host w1");
             assert.match(error, /not recovered since run \S+ cp1 is out of service, because the reboot failed/);
