@@ -50,7 +50,7 @@ describe("gates with the real Prometheus and Alertmanager", function () {
 
     it("block while a query returns a series, except for the alerts that never block", async () => {
         await blocks(promql('ALERTS{alertstate="firing"}'), /gate own is blocked by alert DiskFull, alert Inhibited:/);
-        await blocks(promql('0 + sum by (team) (ALERTS{team="a & b"})'), /by series \{team="a & b"\};/);
+        await blocks(promql('0 + sum by (team) (ALERTS{team="a & b"})'), /by series \{team="a & b"\}:/);
         await passes(promql('ALERTS{severity=""}'));
     });
 
