@@ -220,7 +220,8 @@ describe("a cluster with extra settings", function () {
         const ingress = (cluster) => [cluster.endpoint.ingress[0], { name: "ingress-https", port: 443 }];
         lab.configure((cluster) => ({ ...cluster, endpoint: { ...cluster.endpoint, ingress: ingress(cluster) } }));
         await applied(lab);
-        // No Ingress has a certificate yet, so the new port never responds.
+        await succeeds(lab.pulumiWorkloads("up", "--yes", "--skip-preview"));
+        // The ingress controller listens on the new port, but no Ingress has a certificate yet, so every handshake fails.
         const reboot = await lab.quorate("reboot", "--host", "cp1", "--no-probe");
         assert.equal(reboot.status, 0, reboot.stderr);
         assert.match(reboot.stderr, /warning: the check ingress-proof fails for cp1: https:.*:443 returns 000/);
