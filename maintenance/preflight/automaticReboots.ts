@@ -1,8 +1,6 @@
-import { groupBy } from "../../model/groupBy";
-import { shortList } from "../base/shortList";
 import { withoutName } from "../base/withoutName";
 import { automaticRebootWarning } from "../checks/automaticReboots";
-import type { Finding } from "../checks/check";
+import { type Finding, mergeSubjects } from "../checks/check";
 import { distributionOf } from "../distributions/distribution";
 import { plannedHosts } from "../engine/plan";
 import { askEach } from "../facts/disruption/gatherDisruptionFacts";
@@ -31,9 +29,6 @@ export const automaticReboots: PreflightCheck = {
                 ...(reboot.kind === "scheduled" && { severity }),
             }));
         });
-        const alike = groupBy(findings, ({ severity, found, next }) => `${severity} ${found} ${next}`);
-        return [...alike.values()].flatMap((same) =>
-            same.slice(0, 1).map((first) => ({ ...first, subject: shortList(same.map(({ subject }) => subject)) })),
-        );
+        return mergeSubjects(findings);
     },
 };

@@ -31,8 +31,8 @@ export const PREFLIGHT: readonly PreflightCheck[] = [
  * Evaluates the checks concurrently, and returns their findings after those of the planner. An unreachable host is reported once.
  * @throws ConfigError, StoredFormatError
  */
-export async function preflight(run: PlannedRun, checks = PREFLIGHT): Promise<Finding[]> {
-    const found = await Promise.all(run.plan.steps.length === 0 ? [] : checks.map((check) => evaluate(check, run)));
+export async function preflight(run: PlannedRun): Promise<Finding[]> {
+    const found = await Promise.all(run.plan.steps.length === 0 ? [] : PREFLIGHT.map((check) => evaluate(check, run)));
     const all = [...run.findings, ...found.flat()];
     const firstProblem = (host: string) =>
         all.find(({ subject, severity }) => subject === host && severity === "problem");
