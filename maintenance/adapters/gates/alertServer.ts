@@ -7,37 +7,42 @@ import { readTextFile } from "../../base/textFile";
 import { type ApiCaller, NoAnswerError } from "../kubernetes/apiCaller";
 import { readBody } from "../kubernetes/apiRead";
 import { withHint } from "./hints";
+import { replicasOf } from "./replicas";
 
 const MAX_MIB = 32;
 /** The statuses whose body says what is wrong with a query or a matcher. */
 const INVALID_QUERY = [400, 422];
 
-/** The body of a GET request to Prometheus or Alertmanager. @throws Error without credentials */
-export async function readServer(
-    api: ApiCaller,
-    server: AlertServer,
-    path: string,
-    timeout: Duration,
-): Promise<string> {
-    const signal = AbortSignal.timeout(timeout.milliseconds);
-    const reading =
-        server.service === undefined
-            ? readUrl(server, path, signal).catch((error: unknown) => {
-                  throw signal.aborted ? new Error(`no response within ${timeout}`) : error;
-              })
-            : readService(api, server.service, path);
-    return reading.catch((error: unknown) => {
+/** Returns the body of a GET request for a path below a server's base. @throws Error without credentials */
+export type Read = (path: string) => Promise<string>;
+
+/** One reader for each replica of Prometheus or Alertmanager; never none. A `url` counts as one replica. */
+export async function serverReaders(api: ApiCaller, server: AlertServer, timeout: Duration): Promise<Read[]> {
+    const fail = (error: unknown, pod?: string): never => {
         // OpenSSL's message has a thread ID, so each refusal would be notified as a new one.
         const failure = errorLine(error).replace(/^.*:SSL routines:\w*:([^:]*).*/, "the TLS handshake failed: $1");
-        throw new Error(withHint(failure, server));
-    });
+        throw new Error(withHint(pod === undefined ? failure : `pod ${pod}: ${failure}`, server));
+    };
+    if (server.service !== undefined) {
+        const replicas = await replicasOf(api, server.service).catch(fail);
+        return replicas.map(
+            ({ pod, proxyPath }) =>
+                (path) =>
+                    readProxy(api, proxyPath + path).catch((error: unknown) => fail(error, pod)),
+        );
+    }
+    const read: Read = (path) => {
+        const signal = AbortSignal.timeout(timeout.milliseconds);
+        return readUrl(server, path, signal).catch((error: unknown) =>
+            fail(signal.aborted ? new Error(`no response within ${timeout}`) : error),
+        );
+    };
+    return [read];
 }
 
-async function readService(api: ApiCaller, service: string, path: string): Promise<string> {
-    const [namespace, name, ...prefix] = service.split("/");
-    const base = ["/api/v1/namespaces", namespace, "services", name, "proxy", ...prefix].join("/");
+async function readProxy(api: ApiCaller, path: string): Promise<string> {
     try {
-        return (await readBody(api, { path: base + path })).toString();
+        return (await readBody(api, { path })).toString();
     } catch (error) {
         // A Service without endpoints gets 503 from healthy API servers.
         throw (error instanceof NoAnswerError && error.refusals[0]) || error;

@@ -1,9 +1,7 @@
 import { z } from "zod";
 import { Duration } from "../../../model/duration";
 import type { Labels } from "../../cluster/health";
-
-/** The body of a GET request for a path below the server's base. */
-type Read = (path: string) => Promise<string>;
+import type { Read } from "./alertServer";
 
 /** Twice the default interval at which Prometheus resends alerts. */
 const RESEND = Duration.parse("2m");
@@ -16,12 +14,16 @@ const queryResponse = z.object({
         z.object({ resultType: z.enum(["scalar", "string"]) }),
     ]),
     warnings: z.array(z.string()).default([]),
+    /** VictoriaMetrics sets this if a storage node is down. */
+    isPartial: z.boolean().default(false),
 });
 
 /** The labels of each series that a query returns. @throws Error also for a result that may be incomplete */
 export async function querySeries(read: Read, query: string): Promise<Labels[]> {
-    const { data, warnings } = parse(queryResponse, await read(`/api/v1/query?${new URLSearchParams({ query })}`));
+    const body = await read(`/api/v1/query?${new URLSearchParams({ query })}`);
+    const { data, warnings, isPartial } = parse(queryResponse, body);
     if (!("result" in data)) throw new Error(`the query returns a ${data.resultType}; expected series`);
+    if (isPartial) throw new Error("the result may be incomplete: the server marks it as partial");
     // Thanos and remote read report a store that is down in this way.
     const partial = warnings.find((warning) => !warning.startsWith("PromQL info"));
     if (partial !== undefined) throw new Error(`the result may be incomplete: ${partial}`);

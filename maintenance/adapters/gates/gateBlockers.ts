@@ -8,18 +8,22 @@ import { readBody } from "../kubernetes/apiRead";
 import { selectorText } from "../kubernetes/labelSelector";
 import { listPages } from "../kubernetes/listPages";
 import { activeAlerts, querySeries, requireResentAlerts } from "./alerts";
-import { readServer } from "./alertServer";
+import { type Read, serverReaders } from "./alertServer";
 
 /** Evaluates gates of every kind. @param timeout of each request */
 export function gateBlockers(api: ApiCaller, clock: Clock, timeout: Duration): HealthReadings["blockers"] {
     const opened = clock.now();
-    const at = (server: AlertServer) => (path: string) => readServer(api, server, path, timeout);
-    return async ({ prometheus, alertmanager, pods = {} }) => {
-        if (prometheus) return blocking(await querySeries(at(prometheus), prometheus.query));
+    // Replicas do not share their alerts, and one that has just restarted has none.
+    const onAnyReplica = async (server: AlertServer, query: (read: Read) => Promise<Labels[]>) =>
+        blocking((await Promise.all((await serverReaders(api, server, timeout)).map(query))).flat());
+    return ({ prometheus, alertmanager, pods = {} }) => {
+        if (prometheus) return onAnyReplica(prometheus, (read) => querySeries(read, prometheus.query));
         if (!alertmanager) return unfinishedPods(api, pods);
-        const alerts = await activeAlerts(at(alertmanager), alertmanager.matchers);
-        await requireResentAlerts(at(alertmanager), opened, clock.now());
-        return blocking(alerts);
+        return onAnyReplica(alertmanager, async (read) => {
+            const alerts = await activeAlerts(read, alertmanager.matchers);
+            await requireResentAlerts(read, opened, clock.now());
+            return alerts;
+        });
     };
 }
 

@@ -10,7 +10,10 @@ const SERVICE_HINTS: Hints = [
     [NEEDS_TLS, "write `service` as NAMESPACE/https:NAME:PORT"],
     [/HTTP response to HTTPS client|not look like a TLS handshake/, "remove https: from `service`"],
     [/returned 401/, "if the server needs credentials, use `url` with `bearerTokenFile` or `basicAuthFile`"],
-    [/returned 403/, "check that the kubeconfig may get services/proxy"],
+    [
+        /returned 403/,
+        "check that the kubeconfig may get services, services/proxy and pods/proxy, and list endpointslices",
+    ],
     [/returned 404/, "check the namespace, name, port and route prefix in `service`"],
     [/no endpoints available/, "check the Service's pods, and the port's name or number in `service`"],
 ];

@@ -3,15 +3,14 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gateBlockers } from "../../../maintenance/adapters/gates/gateBlockers";
-import { openApiCaller } from "../../../maintenance/adapters/kubernetes/apiCaller";
-import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/kubeconfig";
 import { systemClock } from "../../../maintenance/base/clock";
 import { Duration } from "../../../model/duration";
-import { kubeconfigOf, startApiServer } from "../../fakes/apiServer";
+import { startApiServer } from "../../fakes/apiServer";
 import { testAuthority } from "../../fakes/testCertificates";
 import { missingForLab } from "../../runner/steps";
 import { runGated } from "../../unit/maintenance/engine/simulation/gatedCluster";
 import { Monitoring, monitoringPrograms } from "./monitoring";
+import { serviceProxy } from "./serviceProxy";
 
 const TIMEOUT = Duration.seconds(20);
 
@@ -85,6 +84,54 @@ describe("gates with the real Prometheus and Alertmanager", function () {
     });
 });
 
+describe("gates on a Service with two real replicas, of which one has just restarted", function () {
+    this.timeout(10 * 60_000);
+    const service = "monitoring/main:80";
+    const GATES = {
+        prometheus: { prometheus: { service, query: 'ALERTS{alertstate="firing", severity="critical"}' } },
+        alertmanager: { alertmanager: { service } },
+    };
+    const DOWN = "http://127.0.0.1:1";
+    let servers, fresh;
+    const through = async (replicas, gate = GATES.prometheus) => {
+        const proxy = await serviceProxy(replicas);
+        return reboot(gate, proxy.api).finally(proxy.close);
+    };
+
+    before(async function () {
+        if (missingForLab() !== undefined) this.skip();
+        servers = new Monitoring(await monitoringPrograms());
+        await servers.start({ DiskFull: { severity: "critical" } });
+        fresh = await servers.startReplicas("DiskFull");
+    });
+    after(() => servers?.stop());
+
+    for (const [kind, gate] of Object.entries(GATES))
+        it(`block while either ${kind} has the alert, and name it once`, async () => {
+            const [old, restarted] = [{ url: servers.urls[kind] }, { url: fresh[kind] }];
+            await passes(through([restarted], gate));
+            for (const replicas of [
+                [restarted, old],
+                [old, restarted],
+                [old, old],
+            ])
+                await blocks(through(replicas, gate), /gate own is blocked by alert DiskFull:/);
+        });
+
+    it("block while a ready replica does not respond", () =>
+        blocks(through([{ url: fresh.prometheus }, { url: DOWN }]), /cannot be evaluated \(pod main-1: .*503/));
+
+    it("skip a replica that is not ready, even if the Service publishes it", async () => {
+        for (const conditions of [{ ready: false }, { ready: true, serving: false }, { terminating: true }])
+            await passes(through([{ url: DOWN, conditions }, { url: fresh.prometheus }]));
+    });
+
+    it("block if no replica is ready", () => {
+        const down = { url: DOWN, conditions: { ready: false } };
+        return blocks(through([down, down]), /no endpoints available/);
+    });
+});
+
 describe("gates behind a proxy", function () {
     this.timeout(120_000);
     const EMPTY = { status: "success", data: { resultType: "vector", result: [] } };
@@ -100,10 +147,10 @@ describe("gates behind a proxy", function () {
         server = await startApiServer(authority, {
             "/api/v1/query": { body: EMPTY },
             "/partial/api/v1/query": { body: { ...EMPTY, warnings: ["a store is down"] } },
+            "/victoria/api/v1/query": { body: { ...EMPTY, isPartial: true } },
             "/login/api/v1/query": { body: "<html>hunter2" },
             "/echo/api/v1/query": { status: 400, body: "rejected hunter2" },
             "/denied/api/v1/query": { status: 401, body: "rejected hunter2" },
-            "/api/v1/namespaces/monitoring/services/https:prometheus:web/proxy/prefix/api/v1/query": { body: EMPTY },
         });
     });
     after(async () => {
@@ -127,13 +174,21 @@ describe("gates behind a proxy", function () {
         await blocks(reboot(at("", { bearerTokenFile: join(directory, "absent") })), /absent.*cannot be read/);
         await blocks(reboot(at("", { caFile: undefined })), /cannot be evaluated .*certificate/);
         await blocks(reboot(at("/partial")), /may be incomplete: a store is down/);
+        await blocks(reboot(at("/victoria")), /may be incomplete: .*partial/);
         await blocks(reboot(at("/hanging"), undefined, Duration.milliseconds(200)), /no response within/);
     });
 
-    it("reach a Service through the API server", async () => {
-        const access = readKubeconfig({ subject: "test", text: kubeconfigOf(server.url, authority.pem) });
-        const gate = { prometheus: { service: "monitoring/https:prometheus:web/prefix", query: "up + 1" } };
-        await passes(reboot(gate, openApiCaller(access, [server.url], TIMEOUT)));
-        assert.match(server.requests.at(-1), /\?query=up\+%2B\+1$/);
-    });
+    for (const [count, targets] of [
+        [1, ["services/https:main:web"]],
+        [2, ["pods/https:main-0:9090", "pods/https:main-1:9090"]],
+    ])
+        it(`reach ${targets.join(" and ")} through the API server`, async () => {
+            const proxy = await serviceProxy(Array(count).fill({ url: `data:,${JSON.stringify(EMPTY)}#` }));
+            const gate = { prometheus: { service: "monitoring/https:main:web/prefix", query: "up + 1" } };
+            await passes(reboot(gate, proxy.api).finally(proxy.close));
+            assert.deepEqual(
+                [...new Set(proxy.proxied)].sort(),
+                targets.map((target) => `${target}/proxy/prefix/api/v1/query?query=up+%2B+1`),
+            );
+        });
 });

@@ -33,11 +33,7 @@ export class Monitoring {
 
     /** Returns once Alertmanager has all of these alerts from Prometheus. @param alerts labels by name */
     async start(alerts: Record<string, object>): Promise<void> {
-        this.urls.alertmanager = await this.spawn("prometheus-alertmanager", [
-            `--config.file=${this.write("alertmanager.yml", ALERTMANAGER)}`,
-            `--storage.path=${this.directory}/alertmanager`,
-            "--cluster.listen-address=",
-        ]);
+        this.urls.alertmanager = await this.spawnAlertmanager("alertmanager");
         const rules = Object.entries(alerts).map(([alert, labels]) => ({ alert, labels, expr: "vector(1)" }));
         const config = {
             global: { evaluation_interval: "500ms" },
@@ -59,6 +55,28 @@ export class Monitoring {
         });
     }
 
+    /** Starts a Prometheus without data, whose alert is pending for an hour, and an Alertmanager without alerts. */
+    async startReplicas(alert: string): Promise<Monitoring["urls"]> {
+        const rules = [{ alert, expr: "vector(1)", for: "1h" }];
+        const config = { rule_files: [this.write("pending.yml", { groups: [{ name: "test", rules }] })] };
+        const urls = {
+            prometheus: await this.spawn("prometheus", [
+                `--config.file=${this.write("replica.yml", config)}`,
+                `--storage.tsdb.path=${this.directory}/prometheus-1`,
+            ]),
+            alertmanager: await this.spawnAlertmanager("alertmanager-1"),
+        };
+        await until({
+            what: "the replicas to be ready",
+            deadlineMs: 90_000,
+            observe: () =>
+                Promise.all(Object.values(urls).map((url) => fetch(`${url}/-/ready`).then(({ ok }) => ok, String))),
+            satisfied: (results) => results.every((result) => result === true),
+            describe: (results) => `${results.join()}\n${this.log}`,
+        });
+        return urls;
+    }
+
     async silence(value: string): Promise<void> {
         const [startsAt, endsAt] = [new Date(), new Date(Date.now() + 3_600_000)];
         const matchers = [{ name: "alertname", value, isRegex: false }];
@@ -71,7 +89,7 @@ export class Monitoring {
     }
 
     stopPrometheus(): Promise<void> {
-        return killAndWait(this.running.get("prometheus"));
+        return killAndWait(this.running.get(this.urls.prometheus));
     }
 
     async stop(): Promise<void> {
@@ -84,6 +102,14 @@ export class Monitoring {
         return path.join(this.directory, name);
     }
 
+    private spawnAlertmanager(name: string): Promise<string> {
+        return this.spawn("prometheus-alertmanager", [
+            `--config.file=${this.write(`${name}.yml`, ALERTMANAGER)}`,
+            `--storage.path=${this.directory}/${name}`,
+            "--cluster.listen-address=",
+        ]);
+    }
+
     private async spawn(name: string, flags: readonly string[]): Promise<string> {
         const address = `127.0.0.1:${await freePort()}`;
         const command = [...debianProgram(this.root, `usr/bin/${name}`), ...flags, `--web.listen-address=${address}`];
@@ -91,7 +117,7 @@ export class Monitoring {
         const script = 'mount --bind "$0/usr/share" /usr/share && exec "$@"';
         const child = spawn("unshare", ["--mount", "sh", "-c", script, this.root, ...command], { cwd: this.directory });
         child.stderr.on("data", (data) => (this.log += data));
-        this.running.set(name, child);
+        this.running.set(`http://${address}`, child);
         return `http://${address}`;
     }
 }

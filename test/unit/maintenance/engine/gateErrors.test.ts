@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
-import { readServer } from "../../../../maintenance/adapters/gates/alertServer";
+import { serverReaders } from "../../../../maintenance/adapters/gates/alertServer";
 import { ApiError } from "../../../../maintenance/adapters/kubernetes/apiCaller";
 import { gates as gateCheck } from "../../../../maintenance/preflight/gates";
 import { refuseProblems } from "../../../../maintenance/preflight/preflight";
@@ -10,6 +10,8 @@ import { Duration } from "../../../../model/duration";
 const TIMEOUT = Duration.seconds(20);
 const NEEDS_TLS = "Client sent an HTTP request to an HTTPS server.";
 
+const readServer = async (api, server, path) => (await serverReaders(api, server, TIMEOUT))[0](path);
+
 describe("a gate that cannot be evaluated", () => {
     const server = createServer(({ url, socket }, response) =>
         url === "/reset" ? socket.destroy() : response.writeHead(Number(url.slice(1))).end(NEEDS_TLS),
@@ -17,7 +19,7 @@ describe("a gate that cannot be evaluated", () => {
     before(() => once(server.listen(0, "127.0.0.1"), "listening"));
     after(() => void server.close());
     const read = (scheme, path, keys = {}) =>
-        readServer(undefined, { url: `${scheme}://127.0.0.1:${server.address().port}`, ...keys }, path, TIMEOUT);
+        readServer(undefined, { url: `${scheme}://127.0.0.1:${server.address().port}`, ...keys }, path);
 
     for (const [scheme, path, hint] of [
         ["http", "/401", /HTTP 401; set `bearerTokenFile` or `basicAuthFile`/],
@@ -44,7 +46,7 @@ describe("a gate that cannot be evaluated", () => {
     ])
         it(`has a hint for ${code} from a Service`, () => {
             const api = new Proxy({}, { get: () => () => Promise.reject(new ApiError(code, reason, [])) });
-            return assert.rejects(readServer(api, { service: "monitoring/prometheus:9090" }, "/", TIMEOUT), hint);
+            return assert.rejects(readServer(api, { service: "monitoring/prometheus:9090" }, "/"), hint);
         });
 
     it("gets its own line among several", async () => {

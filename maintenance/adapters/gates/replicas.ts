@@ -1,0 +1,57 @@
+import type { V1EndpointSlice, V1Service } from "@kubernetes/client-node";
+import { type ApiCaller, orUndefined } from "../kubernetes/apiCaller";
+import { readJson } from "../kubernetes/apiRead";
+import { listPages } from "../kubernetes/listPages";
+
+/** One server behind a Service. */
+export interface Replica {
+    /** Its base path on the API server. */
+    readonly proxyPath: string;
+    /** Undefined if the API server chooses the pod. */
+    readonly pod?: string;
+}
+
+/**
+ * The ready pods of a Service, because its proxy would choose one at random. Returns the Service itself if it has
+ * only one pod or no ready pod, or does not exist: the API server's response then explains the problem.
+ * @param service `NAMESPACE/[https:]NAME:PORT[/PREFIX]`
+ */
+export async function replicasOf(api: ApiCaller, service: string): Promise<Replica[]> {
+    const [namespace, target = "", ...prefix] = service.split("/");
+    const [port, name, ...scheme] = target.split(":").reverse();
+    const proxy = (kind: string, id: string) =>
+        ["/api/v1/namespaces", namespace, kind, id, "proxy", ...prefix].join("/");
+    const [found, slices] = await Promise.all([
+        orUndefined(readJson<V1Service>(api, `/api/v1/namespaces/${namespace}/services/${name}`)),
+        listPages<V1EndpointSlice>(api, {
+            path: `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices`,
+            query: { labelSelector: `kubernetes.io/service-name=${name}` },
+        }),
+    ]);
+    const servicePort = found?.spec?.ports?.find((each) => each.name === port || String(each.port) === port);
+    const pods = servicePort === undefined ? [] : podsOf(slices, servicePort.name ?? "");
+    const ready = pods.filter(({ isReady }) => isReady);
+    if (pods.length === 1 || ready.length === 0) return [{ proxyPath: proxy("services", target) }];
+    return ready.map(({ pod, port }) => ({ pod, proxyPath: proxy("pods", [...scheme, pod, port].join(":")) }));
+}
+
+interface Endpoint {
+    readonly pod: string;
+    readonly port: number;
+    readonly isReady: boolean;
+}
+
+/** Sorted by name. Each pod is listed once, although a dual-stack Service has it in two slices. */
+function podsOf(slices: readonly V1EndpointSlice[], portName: string): Endpoint[] {
+    const pods = new Map<string, Endpoint>();
+    for (const { ports, endpoints } of slices) {
+        const port = ports?.find(({ name = "" }) => name === portName)?.port;
+        for (const { targetRef, conditions = {} } of endpoints ?? []) {
+            if (port === undefined || targetRef?.kind !== "Pod" || targetRef.name === undefined) continue;
+            // `ready` is always true with publishNotReadyAddresses, which Alertmanager's peers need.
+            const isReady = (conditions.serving ?? conditions.ready ?? true) && !conditions.terminating;
+            pods.set(targetRef.name, { pod: targetRef.name, port, isReady });
+        }
+    }
+    return [...pods.values()].sort((one, other) => one.pod.localeCompare(other.pod));
+}
