@@ -8,6 +8,7 @@ import { Duration } from "../../model/duration";
 import { errorLine } from "../base/errorLine";
 import { streamedBytes } from "../base/textFile";
 import type { Measured, Prober } from "../engine/prober";
+import { valuesOf } from "../probe/applications";
 import { BUDGET_QUERY } from "../probe/interimBudget";
 import { parseProbeReport } from "../probe/reportShape";
 import { availabilityDetails } from "../report/availabilityTable";
@@ -31,7 +32,7 @@ export function startProber(
 ): Promise<Prober> {
     const out = availabilityFolder(folder);
     // Input that this process has read from a pipe goes to the prober on descriptors 3 and up.
-    const piped = (["cluster", "outputs", "kubeconfig", "probeBodyFile"] as const).flatMap((name) => {
+    const piped = (["cluster", "outputs", "kubeconfig", "probeBodyFile", "probeCaFile"] as const).flatMap((name) => {
         const bytes = streamedBytes(options[name] ?? "");
         return bytes === undefined ? [] : [{ name, bytes }];
     });
@@ -119,8 +120,9 @@ export function commandLine(folder: string, out: string, options: RunOptions): s
         ["--cwd", options.stack === undefined ? undefined : options.cwd],
         ["--kubeconfig", options.kubeconfig],
         ["--context", options.context],
-        ["--ingress-url", options.probeIngress],
-        ["--ingress-host-header", options.probeIngressHost],
+        ...valuesOf(options.probeIngress).map((url) => ["--ingress-url", url] as const),
+        ...valuesOf(options.probeIngressHost).map((host) => ["--ingress-host-header", host] as const),
+        ["--ca-file", options.probeCaFile],
         ["--method", options.probeMethod?.join(",")],
         ["--body-file", options.probeBodyFile],
         ["--content-type", options.probeContentType],

@@ -1,13 +1,17 @@
 import * as http from "node:http";
 import * as https from "node:https";
+import { http2Caller } from "./http2Caller";
 import { exchange, type Ask, type Exchange } from "./httpExchange";
 import { NaiveClient } from "./naiveClient";
 import type { Moment } from "./standstill";
 import type { Target } from "./target";
+import { webSocketCaller } from "./webSocketClient";
 
 /** An exchange, and whether it took a second connection. */
 export interface Call extends Exchange {
     readonly retriedOnFreshConnection: boolean;
+    /** It was meant for HTTP/2, but met a server that offers only HTTP/1.1. */
+    readonly fellBack?: boolean;
 }
 
 /** Sends the requests of one target over its connections. */
@@ -19,10 +23,13 @@ export interface Caller {
 }
 
 /**
- * New connections are closed after one answer. Kept ones are held by one agent each: a request whose connection is busy
+ * New connections are closed after one answer. With HTTP/1.1, kept ones are held by one agent each: a request whose connection is busy
  * gets another, as in any client's pool, so that no request waits for the one before.
  */
-export function openCaller({ connection, channels, naive }: Target, secure: boolean, moment: () => Moment): Caller {
+export function openCaller(target: Target, secure: boolean, moment: () => Moment): Caller {
+    const { protocol, connection, channels, naive } = target;
+    if (protocol === "HTTP/2") return http2Caller(connection, moment);
+    if (protocol === "WebSocket") return webSocketCaller(moment);
     const Agent = secure ? https.Agent : http.Agent;
     if (naive) return naiveCaller(() => new NaiveClient(() => keepOne(Agent), moment));
     const kept = connection === "new" ? [] : Array.from({ length: channels }, () => keepOne(Agent));

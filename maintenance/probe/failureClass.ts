@@ -27,7 +27,7 @@ const CODES: readonly (readonly [RegExp, FailureClass])[] = [
     [/^(EHOSTUNREACH|ENETUNREACH|EHOSTDOWN|ENETDOWN)$/, "unreachable"],
     [/^(ENOTFOUND|EAI_)/, "names"],
     [/^(EMFILE|ENFILE|ENOBUFS|ENOMEM|EADDRNOTAVAIL|EADDRINUSE)$/, "local"],
-    [/^HPE_/, "protocol"],
+    [/^(HPE_|ERR_HTTP2_)/, "protocol"],
     [/^(ERR_TLS|ERR_SSL|EPROTO|CERT_|UNABLE_TO_|SELF_SIGNED|DEPTH_ZERO)/, "tls"],
 ];
 

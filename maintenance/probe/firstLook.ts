@@ -8,7 +8,7 @@ import type { HttpTarget } from "./target";
 import { toSample } from "./toSample";
 
 /** So many answers must agree, each over a connection of its own: one server among several may be the odd one. */
-const LOOKS = 5;
+export const LOOKS = 5;
 
 /**
  * Asks a target a few times before the run. Nothing to say when an answer counts as served.
@@ -21,19 +21,22 @@ export async function firstLook(target: HttpTarget, patience: number): Promise<s
         const request = { channel: 0, planned: preciseNow(), patience };
         const sample = toSample(target, request, await caller.call({ method: "GET", ...target.question }, 0, patience));
         if (sample.ok) return undefined;
-        if (sample.status === null || sample.status >= 500) {
+        // An application that HTTP/1.1 reaches has the right URL.
+        if (sample.status === null || sample.status >= 500 || target.protocol === "HTTP/2") {
             return `${target.name} fails before the measurement starts: ${words(sample)}`;
         }
         if (looks === LOOKS) throw refusal(target, sample);
     }
 }
 
-function refusal({ question, served = SUCCESS }: HttpTarget, sample: Sample): ConfigError {
+function refusal({ question, protocol, served = SUCCESS }: HttpTarget, sample: Sample): ConfigError {
     const to = question.method === undefined ? "" : ` to ${question.method}`;
-    const message =
-        `${question.host} responds${to} with ${words(sample)}, which does not count as success; expected ` +
-        `${served.text}: use a URL that the application serves, or list the expected statuses with ` +
-        "--expect-status (during a run: --probe-expect-status)";
+    const expected =
+        protocol === "WebSocket"
+            ? "does not open a WebSocket; use a URL at which the application accepts one"
+            : `does not count as success; expected ${served.text}: use a URL that the application serves, or list ` +
+              "the expected statuses with --expect-status (during a run: --probe-expect-status)";
+    const message = `${question.host} responds${to} with ${words(sample)}, which ${expected}`;
     return new ConfigError("command line", [{ path: "--ingress-url", message }]);
 }
 

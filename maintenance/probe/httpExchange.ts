@@ -1,21 +1,18 @@
 import * as http from "node:http";
 import * as https from "node:https";
 import type { Socket } from "node:net";
-import type { SecureContext } from "node:tls";
 import { errorLine } from "../base/errorLine";
+import { awakeTimeout } from "./awakeTimeout";
 import { failureClass, type FailureClass } from "./failureClass";
 import type { Method } from "./ingressRequests";
 import { unwatched } from "./stallWatch";
 import type { Moment } from "./standstill";
 import type { Question } from "./target";
+import { tlsOptions } from "./tlsConnection";
 
 /** A request as it goes out. */
 export interface Ask extends Question {
     readonly method: Method;
-    /** Trust and client certificate, made once: making them for each connection costs more than the handshake. */
-    readonly secureContext?: SecureContext | undefined;
-    /** Only for a kubeconfig that asks for no verification. */
-    readonly rejectUnauthorized?: boolean | undefined;
 }
 
 /** What came back. */
@@ -37,6 +34,11 @@ export interface Exchange {
 
 const BODY_LIMIT = 65_536;
 
+/** The start of a body, with its next chunk unless it is long enough. */
+export function withChunk(body: string, chunk: Buffer): string {
+    return body.length < BODY_LIMIT ? body + chunk.toString("latin1", 0, BODY_LIMIT) : body;
+}
+
 /**
  * Sends one request and waits for the whole answer. Never throws: failures are what is measured.
  * @param agent false for a connection of its own
@@ -55,20 +57,16 @@ export function exchange(
         const request = send(ask, agent);
         let socket: Socket | undefined;
         const settle = (error: FailureClass | null, detail: string) => {
-            clearTimeout(timer);
+            cancelTimeout();
             const { status, headers, body } = seen;
             const answered = status !== null || (socket?.bytesRead ?? 0) > seen.bytesBefore;
             const reused = request.reusedSocket;
             resolve({ start, end: moment(), status, error, detail, reused, answered, headers, body });
         };
-        const giveUpOrWaitOn = (): void => {
-            const { at, awake } = moment();
-            const left = patience - (awake - start.awake);
-            if (left > 0) return void (timer = setTimeout(giveUpOrWaitOn, left));
-            settle("timeout", `no complete response within ${Math.round(at - start.at)} ms`);
+        const cancelTimeout = awakeTimeout(start, patience, moment, (elapsed) => {
+            settle("timeout", `no complete response within ${elapsed} ms`);
             request.destroy();
-        };
-        let timer: NodeJS.Timeout = setTimeout(giveUpOrWaitOn, patience);
+        });
         request.on("socket", (given) => {
             socket = given;
             seen.bytesBefore = given.bytesRead;
@@ -77,9 +75,7 @@ export function exchange(
         request.on("response", (response) => {
             seen.status = response.statusCode ?? null;
             seen.headers = response.headers;
-            response.on("data", (chunk: Buffer) => {
-                if (seen.body.length < BODY_LIMIT) seen.body += chunk.toString("latin1", 0, BODY_LIMIT);
-            });
+            response.on("data", (chunk: Buffer) => (seen.body = withChunk(seen.body, chunk)));
             response.on("error", () => settle("cut", "the response was truncated"));
             response.on("end", () => settle(null, ""));
         });
@@ -88,15 +84,9 @@ export function exchange(
 }
 
 function send(ask: Ask, agent: http.Agent | false): http.ClientRequest {
-    const { secure, host, port, path, method, headers, servername, secureContext, rejectUnauthorized, lookup } = ask;
+    const { secure, host, port, path, method, headers, lookup } = ask;
     const length = ask.body === undefined ? {} : { "content-length": String(Buffer.byteLength(ask.body)) };
     const found = lookup !== undefined && { lookup };
     const common = { host, port, path, method, headers: { ...headers, ...length }, agent, ...found };
-    if (!secure) return http.request(common);
-    return https.request({
-        ...common,
-        ...(servername !== undefined && { servername }),
-        ...(secureContext !== undefined && { secureContext }),
-        ...(rejectUnauthorized !== undefined && { rejectUnauthorized }),
-    });
+    return secure ? https.request({ ...tlsOptions(ask), ...common }) : http.request(common);
 }

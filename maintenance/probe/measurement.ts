@@ -1,5 +1,5 @@
 import type { MaintenanceEvents } from "./maintenanceEvents";
-import type { Pause } from "./reportShape";
+import type { Pause, SessionCounts } from "./reportShape";
 import type { Sample } from "./sample";
 import type { Target } from "./target";
 
@@ -10,6 +10,8 @@ export interface Dispatch {
     readonly crowded: number;
     /** The prober came too late for them. */
     readonly missed: number;
+    /** Only for WebSockets. */
+    readonly sessions?: SessionCounts;
 }
 
 /** Everything that a run has measured, before it is judged. */

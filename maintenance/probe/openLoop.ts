@@ -101,7 +101,8 @@ const STANDSTILL = 100;
 /** Node's longest timer; a longer wait is cut into several by the caller's loop. */
 const LONGEST_TIMER = 2 ** 31 - 1;
 
-function wait(milliseconds: number, stop: AbortSignal): Promise<void> {
+/** Ends after so long, or when stopped. */
+export function wait(milliseconds: number, stop: AbortSignal): Promise<void> {
     if (milliseconds <= 0 || stop.aborted) return Promise.resolve();
     return new Promise((resolve) => {
         const done = () => {

@@ -3,19 +3,19 @@ import { Duration } from "../../model/duration";
 import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import { apiSession, renewCredentials } from "./apiSession";
 import { CANARY_OBJECTS, makeCanary } from "./canary";
-import { apiTargets, ingressTargets, readinessTargets, type ProbePlan } from "./clusterTargets";
-import { firstLook } from "./firstLook";
-import { fixedLookup } from "./fixedLookup";
+import { apiTargets, readinessTargets, type ProbePlan } from "./clusterTargets";
 import { keptWrites } from "./keptWrites";
 import type { Dispatch, Measurement } from "./measurement";
 import { openLoop } from "./openLoop";
 import { watchCost } from "./ownCost";
 import { preciseNow } from "./preciseClock";
+import { prepareIngress } from "./prepareIngress";
 import { httpLane, readLane, writeLane, type Api, type OpenLane, type Recorder } from "./runLanes";
 import type { SampleLog } from "./sampleLog";
 import { watchStalls } from "./stallWatch";
 import type { HttpTarget, Target } from "./target";
 import { openWatchCanary, type WatchCanary } from "./watchCanary";
+import { type HeldSessions, holdSessions } from "./webSocketSessions";
 import { followReadyServer, READY_CHECK_MS, serversToFollow } from "./readyServer";
 
 /** A run of the prober. */
@@ -49,7 +49,7 @@ const CREDENTIALS_EVERY = Duration.seconds(60);
  * @throws Error when the API cannot be probed at all, because its ConfigMaps cannot be made
  */
 export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">> {
-    const ingress = await askedBefore(run);
+    const ingress = await prepareIngress(run.inventory, run.plan, run.deadline.milliseconds, run.warn);
     const api = run.access === undefined ? undefined : await openApi(run.access, run);
     const stalls = watchStalls();
     const open = openLanes(run, ingress, api, { add: run.log.add, moment: stalls.moment });
@@ -65,6 +65,7 @@ export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">>
     try {
         const dispatch = await openLoop({ ...loop, lanes: open.lanes });
         const end = Math.min(loop.end, stopped() ?? Infinity, preciseNow());
+        await Promise.all(open.held.map(async (held) => dispatch.set(held.name, await held.finish())));
         if (open.watch !== undefined) dispatch.set("api-watch", await open.watch.finish());
         await readOnceMore(open.lanes, dispatch, run.deadline);
         return {
@@ -85,26 +86,13 @@ export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">>
         stalls.stop();
         open.lanes.forEach((lane) => lane.close());
         open.watch?.stream.close();
+        await Promise.all(open.held.map((held) => held.finish()));
         if (api !== undefined && !(await api.canary.remove())) {
             run.warn(
                 `ConfigMaps are left behind; run: kubectl -n ${run.namespace} delete configmap -l ${api.canary.selector}`,
             );
         }
     }
-}
-
-/** The application's targets, with addresses that stay the same, after a first look at what it answers. */
-async function askedBefore({ inventory, plan, deadline, warn }: ProbeRun): Promise<readonly HttpTarget[]> {
-    const targets = await Promise.all(
-        ingressTargets(inventory, plan).map(async (target) => {
-            return { ...target, question: { ...target.question, lookup: await fixedLookup(target.question.host) } };
-        }),
-    );
-    for (const target of targets.filter(({ counted, connection }) => counted && connection === "new")) {
-        const warning = await firstLook(target, deadline.milliseconds);
-        if (warning !== undefined) warn(warning);
-    }
-    return targets;
 }
 
 /** The last acknowledged writes must still be there when nobody writes any more. */
@@ -151,6 +139,7 @@ interface Opened {
     readonly targets: readonly Target[];
     readonly lanes: readonly OpenLane[];
     readonly watch: WatchCanary | undefined;
+    readonly held: readonly HeldSessions[];
 }
 
 function openLanes(
@@ -166,12 +155,14 @@ function openLanes(
         api === undefined || watched === undefined
             ? undefined
             : openWatchCanary(watched, api, deadline.milliseconds, recorder);
+    const webSockets = ingress.filter(({ protocol }) => protocol === "WebSocket");
+    const held = webSockets.map((target) => holdSessions(target, deadline.milliseconds, recorder));
     const lanes = [
-        ...ingress.map((target) => httpLane(target, recorder)),
+        ...ingress.filter((target) => !webSockets.includes(target)).map((target) => httpLane(target, recorder)),
         ...readiness.map((target) => httpLane(target, recorder, api?.session)),
         ...(api === undefined ? [] : onApi.flatMap((target) => apiLane(target, api, recorder, watch))),
     ];
-    return { targets: [...ingress, ...onApi, ...readiness], lanes, watch };
+    return { targets: [...ingress, ...onApi, ...readiness], lanes, watch, held };
 }
 
 function apiLane(target: Target, api: Api, recorder: Recorder, watch: WatchCanary | undefined): OpenLane[] {

@@ -75,6 +75,7 @@ function targetSummaries(
 function closedLoops(run: Measurement, byTarget: ReadonlyMap<string, Measurement["samples"]>) {
     return run.targets
         .filter(({ counted, connection, kind }) => counted && connection === "new" && kind !== "api-watch")
+        .filter(({ protocol }) => protocol !== "WebSocket")
         .map(({ name }) =>
             closedLoop(
                 name,

@@ -3,15 +3,22 @@ import { refuseNewerFormat, STORED_FORMATS } from "../../model/storedFormat";
 import { suspectSchema } from "./suspectPhases";
 import { sampleSchema } from "./sample";
 import { laneSpanSchema, phaseSpanSchema } from "./spans";
+import { PROTOCOLS } from "./target";
 
 /** Version of the shape of report.json; raised when a field changes its meaning or goes away. */
 export const PROBE_SCHEMA_VERSION = STORED_FORMATS.probeReport.version;
 
 const count = z.number().int().nonnegative();
 
+/** WebSocket sessions held at a time, and how many ended: with a close frame, without one, or by not answering a ping. */
+const sessionCounts = z.object({ held: count, closed: count, reset: count, silent: count });
+
 const targetReport = z.object({
     name: z.string(),
     kind: sampleSchema.shape.kind,
+    protocol: z.enum(PROTOCOLS).default("HTTP/1.1"),
+    /** Of an application, without its query. */
+    url: z.string().optional(),
     connection: sampleSchema.shape.connection,
     /** Whether failures count against the budget. */
     counted: z.boolean(),
@@ -26,7 +33,10 @@ const targetReport = z.object({
     notJudged: count,
     /** HTTP statuses, and what became of requests without one, of all that is judged. */
     answers: z.array(z.object({ answer: z.string(), count })),
+    /** HTTP/1.1: GETs whose keep-alive connection broke. HTTP/2: streams that the server refused. */
     retriedOnFreshConnection: count,
+    /** Only for WebSockets, whose requests are opening handshakes. */
+    sessions: sessionCounts.optional(),
     /** Longest span from a failure to the next success, in milliseconds. */
     longestOutage: z.number(),
     /** From the planned time, in milliseconds, failures included. */
@@ -113,6 +123,7 @@ export function parseProbeReport(text: string, path: string): ProbeReport {
 /** What a run of the prober found. */
 export type ProbeReport = z.output<typeof probeReportSchema>;
 export type TargetReport = z.output<typeof targetReport>;
+export type SessionCounts = z.output<typeof sessionCounts>;
 export type ReportedFailure = z.output<typeof failure>;
 export type TimelineSeries = z.output<typeof timelineSeries>;
 export type SuggestedApplication = z.output<typeof suggestedApplication>;

@@ -31,7 +31,7 @@ export interface Api {
 
 /** The same request every time. @param session trust for servers with the cluster's own certificates */
 export function httpLane(target: HttpTarget, recorder: Recorder, session?: ApiSession): OpenLane {
-    const ask: Ask = { method: "GET", ...target.question, secureContext: session?.secureContext };
+    const ask: Ask = { method: "GET", secureContext: session?.secureContext, ...target.question };
     return lane(target, recorder, ask.secure, async (call) => recorder.add((await call(ask)).sample));
 }
 

@@ -22,8 +22,10 @@ export const sampleSchema = z.object({
     detail: z.string(),
     /** What the request really went over: a reused target opens a new connection when its kept one is gone or busy. */
     connection: z.enum(["new", "reused"]),
-    /** A kept connection broke before any byte of the answer, and the request was sent once more on a fresh one. */
+    /** A kept connection broke before any byte of the answer, and the request was sent once more on a fresh one. HTTP/2: a refused stream. */
     retriedOnFreshConnection: z.boolean(),
+    /** An HTTP/2 target's request met a server that offers only HTTP/1.1, and used that. Missing otherwise. */
+    fellBack: z.literal(true).optional(),
     /** The pod that answered, when the answer names it. */
     pod: z.string().nullable(),
 });

@@ -9,21 +9,22 @@ import type { Target } from "./target";
 export function summarise(
     target: Target,
     samples: readonly Sample[],
-    { planned }: Dispatch,
+    { planned, sessions }: Dispatch,
     run: { readonly start: number; readonly end: number },
 ): TargetReport {
-    const { name, kind, connection, counted } = target;
+    const { name, kind, protocol = "HTTP/1.1", url, connection, counted } = target;
     const judged = samples.filter((sample) => sample.judged);
     const ok = judged.filter((sample) => sample.ok).length;
     const seconds = (run.end - run.start) / 1000;
     return {
-        ...{ name, kind, connection, counted, planned },
+        ...{ name, kind, protocol, ...(url !== undefined && { url }), connection, counted, planned },
         sent: samples.length,
         ok,
         failed: judged.length - ok,
         notJudged: Math.max(0, planned - judged.length),
         answers: answersOf(judged),
         retriedOnFreshConnection: samples.filter((sample) => sample.retriedOnFreshConnection).length,
+        ...(sessions && { sessions }),
         longestOutage: toTenth(longestOutage(judged, run.end)),
         latency: percentiles(judged.map(latencyOf)),
         achievedRate: seconds > 0 ? toTenth(samples.length / seconds) : 0,
@@ -33,8 +34,9 @@ export function summarise(
 /** How often each answer came, the most frequent first: a status, or what became of the request without one. */
 function answersOf(samples: readonly Sample[]): TargetReport["answers"] {
     const counts = new Map<string, number>();
-    for (const { error, status } of samples) {
-        const answer = error === null || error === "status" ? String(status ?? "seen") : error;
+    for (const { error, status, fellBack } of samples) {
+        const outcome = error === null || error === "status" ? String(status ?? "seen") : error;
+        const answer = fellBack ? `${outcome} over HTTP/1.1` : outcome;
         counts.set(answer, (counts.get(answer) ?? 0) + 1);
     }
     return [...counts]

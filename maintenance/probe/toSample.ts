@@ -34,6 +34,7 @@ export function toSample(target: Target, request: Planned, result: Call): Sample
         detail: ok ? "" : call.detail || redirection(call) || firstLine(call.body),
         connection: call.reused && !call.retriedOnFreshConnection ? "reused" : "new",
         retriedOnFreshConnection: call.retriedOnFreshConnection,
+        ...(call.fellBack === true && { fellBack: true }),
         pod: kind === "ingress" ? answeringPod(call.headers, call.body) : null,
     };
 }

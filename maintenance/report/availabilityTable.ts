@@ -1,5 +1,6 @@
 import type { ProbeReport, TargetReport } from "../probe/reportShape";
 import { answersInWords } from "./answersInWords";
+import { applicationLines, sessionsInWords } from "./applicationWords";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
 import { printable } from "../base/textWidth";
@@ -25,6 +26,7 @@ const DIRECT = "* One server, probed directly. It fails while it is out of rotat
 
 const COLUMNS = [
     "target",
+    "protocol",
     "planned",
     "sent",
     "failed",
@@ -42,8 +44,10 @@ function targetTable({ targets }: ProbeReport, paint: Paint): string {
     const rows = targets.map((target) => row(target, paint));
     return [
         `${paint.title("Requests")} ${paint.faint("(times in ms)")}`,
-        plainTable(COLUMNS, rows, paint, ["target", "status codes"]),
+        plainTable(COLUMNS, rows, paint, ["target", "protocol", "status codes"]),
         ...(targets.every(({ counted }) => counted) ? [] : [paint.faint(DIRECT)]),
+        ...applicationLines(targets).map(printable),
+        ...[sessionsInWords(targets) ?? []].flat(),
     ].join("\n");
 }
 
@@ -51,6 +55,7 @@ function row({ latency, ...target }: TargetReport, paint: Paint): string[] {
     const failed = target.failed === 0 ? paint.good : target.counted ? paint.bad : paint.warn;
     return [
         target.counted ? target.name : `${target.name} *`,
+        target.protocol,
         String(target.planned),
         String(target.sent),
         failed(String(target.failed)),

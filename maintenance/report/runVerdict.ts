@@ -1,6 +1,7 @@
 import { shellQuote } from "../../steps/shellQuote";
 import { printable } from "../base/textWidth";
 import type { ProbeReport, TargetReport } from "../probe/reportShape";
+import { protocolFigures, requestsInWords } from "./applicationWords";
 import { lengthInWords } from "./availability/words";
 import { totals } from "./totals";
 
@@ -9,7 +10,6 @@ export function runVerdict(report: ProbeReport): string {
     const counted = report.targets.filter((target) => target.counted);
     const application = counted.filter(({ kind }) => kind === "ingress");
     const api = counted.filter(({ kind }) => kind !== "ingress");
-    const methods = new Set(application.map(({ name }) => /\/(\w+)-/.exec(name)?.[1]?.toUpperCase() ?? "GET"));
     const [reason, ...others] = [...report.invalid, ...report.exceeded];
     const why =
         reason === undefined ? "" : ` (${reason}${others.length > 0 ? `; ${others.length} more in the report` : ""})`;
@@ -17,7 +17,7 @@ export function runVerdict(report: ProbeReport): string {
     return [
         isApiOnly(report)
             ? `Application: not measured; ${applicationAdvice(report, "--probe-ingress", "--probe-ingress-host")}`
-            : `Application: ${result(report, application, [...methods].join(", "))}`,
+            : `Application: ${result(report, application, requestsInWords(application))}`,
         `Kubernetes API: ${api.length === 0 ? "not measured" : result(report, api, "reads, writes, a watch")}`,
         `Measured ${isApiOnly(report) ? "only the API" : api.length === 0 ? "only the application" : "both"} for ${seconds} s: ${verdictInWords(report)}${why}`,
     ]
@@ -36,6 +36,7 @@ function result({ failures }: ProbeReport, targets: TargetReport[], requests: st
         ...(phase === undefined ? [] : [`the first ${phase.relation} ${phase.phase} on ${phase.host}`]),
         ...(outage === 0 ? [] : [`longest outage ${lengthInWords(outage)}`]),
         ...(notJudged === 0 ? [] : [`${notJudged} more inconclusive`]),
+        ...protocolFigures(targets),
     ].join("; ");
 }
 

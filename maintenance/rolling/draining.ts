@@ -19,6 +19,7 @@ import type { RunSettings } from "../phases/runSettings";
 import { healthFailures } from "../cluster/health";
 import { isSingleNode } from "../cluster/outages";
 import { summary } from "../phases/awaitNothingLeft";
+import { firstRoute, type Repeatable } from "../probe/applications";
 import { awaitWorkloads } from "./awaitWorkloads";
 import type { Tolerance } from "./outOfService";
 import type { ScheduledAction } from "./scheduler";
@@ -47,8 +48,8 @@ export interface DrainRequest
     readonly acceptFaults?: readonly string[];
     readonly ingressHost?: string;
     readonly ingressPath?: string;
-    readonly probeIngress?: string;
-    readonly probeIngressHost?: string;
+    readonly probeIngress?: Repeatable;
+    readonly probeIngressHost?: Repeatable;
     readonly sessionsTimeout: Duration;
     readonly drainTimeout: Duration;
     readonly volumesTimeout: Duration;
@@ -155,10 +156,9 @@ async function setTaints({ plan, ports }: PlanRun, hosts: readonly string[], isP
 }
 
 /** Without the URL's query, which may hold a secret: the journal stores the route. */
-function probedRoute({ probeIngress = "", probeIngressHost }: DrainRequest): RunSettings["route"] {
-    if (!URL.canParse(probeIngress)) return undefined;
-    const { hostname, pathname } = new URL(probeIngress);
-    return { hostHeader: probeIngressHost?.replace(/:\d+$/, "") ?? hostname, path: pathname, isOptional: true };
+function probedRoute({ probeIngress, probeIngressHost }: DrainRequest): RunSettings["route"] {
+    const route = firstRoute(probeIngress, probeIngressHost);
+    return route && { hostHeader: route.host, path: route.path, isOptional: true };
 }
 
 /** The settings that a request asks for. */

@@ -1,5 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { isIP } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
@@ -7,7 +8,7 @@ import { join } from "node:path";
 export interface TestAuthority {
     readonly pem: string;
     readonly key: string;
-    /** A serving certificate for one IP address. */
+    /** A serving certificate for one IP address or DNS name. */
     issue(address: string, notAfter: Date): { readonly cert: string; readonly key: string };
 }
 
@@ -69,7 +70,7 @@ x509_extensions = serving
 [any]
 commonName = supplied
 [serving]
-subjectAltName = IP:${address}
+subjectAltName = ${isIP(address) ? "IP" : "DNS"}:${address}
 `;
 }
 

@@ -13,6 +13,7 @@ import type { MaintenanceCluster } from "../../engine/session";
 import { settleBefore } from "../../rolling/settle";
 import { gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
 import { sharedHosts } from "../../facts/upAtWork";
+import { firstRoute, type Repeatable } from "../../probe/applications";
 import { type Drill, DRILLS } from "./drills";
 import { chooseHosts, type DrillContext, gatherDrillFacts, lifetimeOf, trialSequence } from "./phases";
 import { objections, targetTitle } from "./targets";
@@ -25,8 +26,8 @@ export interface DrillRequest extends Pick<Tolerance, "outOfService"> {
     readonly seed: number;
     readonly repeat: number;
     readonly recoverTimeout: Duration;
-    readonly probeIngress?: string;
-    readonly probeIngressHost?: string;
+    readonly probeIngress?: Repeatable;
+    readonly probeIngressHost?: Repeatable;
 }
 
 /** `quorate drill --dry-run -o json` */
@@ -116,9 +117,7 @@ function trialOf(drill: Drill, round: number, skipped: string | undefined): Tria
 }
 
 function routeOf({ probeIngress, probeIngressHost }: DrillRequest): DrillContext["settings"]["route"] {
-    if (probeIngress === undefined || !URL.canParse(probeIngress)) return undefined;
-    const { hostname, pathname } = new URL(probeIngress);
-    return { host: probeIngressHost?.replace(/:\d+$/, "") ?? hostname, path: pathname };
+    return firstRoute(probeIngress, probeIngressHost);
 }
 
 /** Why the cluster cannot have some drills. @throws RefusedError if it is unhealthy, or if the operator has named one of them */

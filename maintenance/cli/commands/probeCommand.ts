@@ -5,14 +5,16 @@ import { addClusterOptions, inGroup, type ClusterOptions } from "../options/comm
 import { examples } from "../options/examples";
 import type { Io } from "../../base/io";
 import { limitOption, numberOption, orUsageError, rateOption } from "../options/optionValues";
-import { PROBER_DEFAULTS, requestOptions } from "../options/requestOptions";
+import { applicationOptions, PROBER_DEFAULTS, requestOptions } from "../options/requestOptions";
+import type { Repeatable } from "../../probe/applications";
 import type { Method } from "../../probe/ingressRequests";
 import { type ServedStatuses, servedStatuses, SUCCESS } from "../../probe/servedStatuses";
 
 /** Options of `quorate probe`. Rates are requests a second. */
 export interface ProbeOptions extends ClusterOptions, BudgetOptions {
-    readonly ingressUrl?: string;
-    readonly ingressHostHeader?: string;
+    readonly ingressUrl?: Repeatable;
+    readonly ingressHostHeader?: Repeatable;
+    readonly caFile?: string;
     readonly method?: readonly Method[];
     readonly bodyFile?: string;
     readonly contentType?: string;
@@ -60,11 +62,7 @@ export function probeCommand(io: Io): Command {
 }
 
 const OPTIONS: readonly Option[] = [
-    new Option(
-        "--ingress-url <url>",
-        "URL of an application behind the ingress, at the endpoint, e.g. http://10.89.0.10/",
-    ),
-    new Option("--ingress-host-header <name>", "Host header to send, if it differs from the URL's host"),
+    ...applicationOptions("--ingress-url", "--ingress-host-header"),
     ...requestOptions("--"),
     new Option("--expect-status <list>", "HTTP status codes that count as success, e.g. 200,308")
         .argParser((text) => orUsageError(() => servedStatuses(text)))

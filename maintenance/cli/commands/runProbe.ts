@@ -7,6 +7,7 @@ import { outputsSource } from "../clusterSource";
 import { dataFormat } from "../options/commonOptions";
 import { messageOf } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
+import { readCaFile } from "../../probe/caFile";
 import { ingressTargets, type ProbePlan } from "../../probe/clusterTargets";
 import { type IngressRequests, readBody } from "../../probe/ingressRequests";
 import { BUDGET_QUERY, exceededSoFar } from "../../probe/interimBudget";
@@ -110,6 +111,7 @@ function planOf(options: ProbeOptions, { inventory }: StackOutputs): ProbePlan {
     const plan = {
         ingressUrl: options.ingressUrl,
         ingressHost: options.ingressHostHeader,
+        ingressCa: options.caFile === undefined ? undefined : readCaFile(options.caFile, "--ca-file"),
         ingressServed: options.expectStatus,
         ingressRequests: requestsOf(options),
         ingressRate: options.rate,

@@ -1,4 +1,6 @@
 import { Option } from "commander";
+import { type Repeatable, valuesOf } from "../../probe/applications";
+import { readCaFile } from "../../probe/caFile";
 import { METHODS, parseContentType, parseMethods, readBody } from "../../probe/ingressRequests";
 import { orUsageError } from "./optionValues";
 
@@ -7,7 +9,7 @@ export function requestOptions(prefix: "--" | "--probe-"): Option[] {
     return [
         new Option(
             `${prefix}method <list>`,
-            `HTTP methods that share the ingress rate, out of ${METHODS.join(",")}; only a GET is ever retried (default: GET)`,
+            `HTTP methods that share the ingress rate, out of ${METHODS.join(",")}; only a GET or a refused HTTP/2 stream is ever retried (default: GET)`,
         ).argParser((text) => orUsageError(() => parseMethods(text))),
         new Option(`${prefix}body-file <file>`, "request body for every method but GET, up to 1 MiB").argParser(
             (path) => {
@@ -19,7 +21,30 @@ export function requestOptions(prefix: "--" | "--probe-"): Option[] {
         new Option(`${prefix}content-type <type>`, "Content-Type of that body, e.g. application/json").argParser(
             (text) => orUsageError(() => parseContentType(text)),
         ),
+        new Option(
+            `${prefix}ca-file <file>`,
+            "certificates of the CAs to trust for an https or wss URL, as PEM or DER (default: the public CAs)",
+        ).argParser((path) => {
+            readCaFile(path, `${prefix}ca-file`);
+            return path;
+        }),
     ];
+}
+
+/** The applications to measure: a URL option and a host name option, which may both be repeated. */
+export function applicationOptions(urlFlag: string, hostFlag: string): Option[] {
+    return [
+        new Option(
+            `${urlFlag} <url>`,
+            "http, https, ws or wss URL of an application behind the ingress controller, e.g. http://10.89.0.10/ (repeatable)",
+        ),
+        new Option(
+            `${hostFlag} <name>`,
+            "Host header and TLS server name, if not the URL's host; one for all URLs, or one for each",
+        ),
+    ].map((option) =>
+        option.argParser((text, before: Repeatable) => (before === undefined ? text : [...valuesOf(before), text])),
+    );
 }
 
 /** Of `quorate probe`, and so of the prober that a run starts. */

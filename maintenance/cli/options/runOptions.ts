@@ -3,12 +3,13 @@ import { Duration } from "../../../model/duration";
 import { parseNewWindow } from "../../base/window";
 import type { Notifier } from "../../engine/notifier";
 import type { Supervisor } from "../../engine/unattended/supervisor";
+import type { Repeatable } from "../../probe/applications";
 import type { Method } from "../../probe/ingressRequests";
 import { servedStatuses, SUCCESS } from "../../probe/servedStatuses";
 import { type BudgetOptions, budgetOptions } from "./budgetOptions";
 import { type ClusterOptions, inGroup } from "./commonOptions";
 import { addNames, durationOption, limitOption, listOption, orUsageError, rateOption } from "./optionValues";
-import { PROBER_DEFAULTS, requestOptions } from "./requestOptions";
+import { applicationOptions, PROBER_DEFAULTS, requestOptions } from "./requestOptions";
 
 /** Options of every command that changes a cluster. */
 export interface ChangeOptions extends ClusterOptions {
@@ -32,8 +33,9 @@ export interface RunOptions extends ChangeOptions, Partial<BudgetOptions> {
     readonly supervisor?: Supervisor;
     readonly verbose?: boolean;
     readonly probe: boolean;
-    readonly probeIngress?: string;
-    readonly probeIngressHost?: string;
+    readonly probeIngress?: Repeatable;
+    readonly probeIngressHost?: Repeatable;
+    readonly probeCaFile?: string;
     readonly probeMethod?: readonly Method[];
     readonly probeBodyFile?: string;
     readonly probeContentType?: string;
@@ -85,11 +87,7 @@ export function addChangeOptions(command: Command, own: readonly Option[]): void
 /** The application that a run's prober measures. */
 export function ingressOptions(): Option[] {
     return [
-        new Option(
-            "--probe-ingress <url>",
-            "application behind the ingress controller to measure, e.g. http://10.89.0.10/",
-        ),
-        new Option("--probe-ingress-host <name>", "Host header for that application"),
+        ...applicationOptions("--probe-ingress", "--probe-ingress-host"),
         ...requestOptions("--probe-"),
         new Option(
             "--probe-expect-status <list>",

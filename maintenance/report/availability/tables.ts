@@ -1,5 +1,6 @@
 import type { ProbeReport, ReportedFailure } from "../../probe/reportShape";
 import { answersInWords } from "../answersInWords";
+import { applicationLines, sessionsInWords } from "../applicationWords";
 import { bursts, tally, type Burst } from "./bursts";
 import { markup, nothing, type Markup } from "./markup";
 import { clockTime, countInWords, elapsed, lengthInWords, plural } from "./words";
@@ -61,6 +62,7 @@ function informative({ targets }: ProbeReport): Markup {
 
 const HEADS = [
     "Target",
+    "Protocol",
     "Planned",
     "Sent",
     "Failed",
@@ -76,7 +78,7 @@ const HEADS = [
 /** Every target with its totals. */
 export function targetTable({ targets }: ProbeReport): Markup {
     const heads = HEADS.map((head, index) =>
-        index === 0 ? markup`<th scope="col">${head}</th>` : markup`<th scope="col" class="n">${head}</th>`,
+        index < 2 ? markup`<th scope="col">${head}</th>` : markup`<th scope="col" class="n">${head}</th>`,
     );
     const rows = targets.map(({ latency, ...target }) => {
         const cells = [
@@ -89,10 +91,11 @@ export function targetTable({ targets }: ProbeReport): Markup {
             countInWords(target.notJudged),
         ].map((cell) => markup`<td class="n">${cell}</td>`);
         const look = target.counted ? (target.failed > 0 ? "failing" : "") : "uncounted";
-        return markup`<tr class="${look}"><th scope="row">${target.name}</th>${cells}<td>${answersInWords(target)}</td></tr>`;
+        return markup`<tr class="${look}"><th scope="row">${target.name}</th><td>${target.protocol}</td>${cells}<td>${answersInWords(target)}</td></tr>`;
     });
+    const notes = [...applicationLines(targets), sessionsInWords(targets) ?? []].flat();
     return markup`<section aria-labelledby="requests"><h2 id="requests">Requests</h2><div class="scroll"><table><thead><tr>${heads}<th scope="col">Status codes</th></tr></thead><tbody>${rows}</tbody></table></div>
-<p class="faint">Latency counts from the planned time and includes failures. "Sent again": a keep-alive connection had been closed, and the request went over a fresh one, as every HTTP client does. "Inconclusive": the prober itself stalled. Targets in grey are servers probed directly and do not count.</p></section>`;
+${notes.map((note) => markup`<p>${note}</p>`)}<p class="faint">Latency counts from the planned time and includes failures. "Sent again": a keep-alive connection had been closed, or an HTTP/2 stream refused, and the request went over a fresh one, as every HTTP client does. "Inconclusive": the prober itself stalled. Targets in grey are servers probed directly and do not count.</p></section>`;
 }
 
 /** The bars of the chart as text. */

@@ -77,7 +77,7 @@ describe("the prober beside a run", function () {
         assert.match(first, /^Application: not measured; .*\nKubernetes API: 0 of \d+ .*\n.*only the API.*\n$/);
         const [, probeIngress, probeIngressHost] = /--probe-ingress (\S+) --probe-ingress-host (\S+)/.exec(first)!;
         const second = await verdictWith({ probeIngress, probeIngressHost, probeRate: 20 });
-        assert.match(second, /^Application: 0 of \d+ requests failed \(GET\)\n.*\n.*\n$/);
+        assert.match(second, /^Application: 0 of \d+ requests failed \(GET over HTTP\/1.1\)\n.*\n.*\n$/);
     });
 
     it("prints every target before the verdict with --verbose, and needs no permission to list routes", async () => {

@@ -158,7 +158,6 @@ describe("an ambiguous command line", () => {
     it("gets one warning, without the values, for an option that keeps only its last value", async () => {
         for (const [line, flag] of [
             ["reboot --hook-before a --hook-before=b --hook-before c", "--hook-before"],
-            ["upgrade --probe-ingress http://a.invalid/ --probe-ingress http://b.invalid/", "--probe-ingress"],
             ["resume --probe-method GET --probe-method GET,POST", "--probe-method"],
             ["snapshot list --timeout 1s --timeout 2s", "--timeout"],
             ["status -ojson --format yaml", "--format"],
@@ -175,6 +174,7 @@ describe("an ambiguous command line", () => {
             "reboot --host w1 w2 --role worker etcd",
             "reboot --timeout 1s --timeout 1s -y -y",
             "recover --gone cp1 cp2",
+            "upgrade --probe-ingress http://a.invalid/ --probe-ingress http://b.invalid/",
         ])
             assert.deepEqual(await warnings(line), [], line);
     });

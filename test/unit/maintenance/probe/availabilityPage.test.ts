@@ -106,7 +106,7 @@ describe("the availability page", () => {
 describe("the summary on the terminal", () => {
     it("has the targets, the failures with their phases, and the verdict last", () => {
         const text = availabilityTable(reportOf(failing, { events: reboot }), noColours);
-        assert.match(text, / {2}ingress\/new +100 +100 +3 +300 +2\.0 /);
+        assert.match(text, / {2}ingress\/new +HTTP\/1\.1 +100 +100 +3 +300 +2\.0 /);
         assert.match(text, / {2}4\.0 s {2}ingress\/new: status no server, during reboot on cp2\n/);
         assert.match(
             text,

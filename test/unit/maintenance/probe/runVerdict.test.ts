@@ -19,7 +19,7 @@ describe("the verdict of a run", () => {
     it("counts the application and the API apart, without servers that are probed directly", () => {
         const targets = [GET, { ...GET, name: "ingress/post-new" }, API, DIRECT];
         assert.deepEqual(runVerdict({ ...GOOD, targets }).split("\n"), [
-            "Application: 0 of 200 requests failed (GET, POST)",
+            "Application: 0 of 200 requests failed (GET, POST over HTTP/1.1)",
             "Kubernetes API: 0 of 7 requests failed (reads, writes, a watch)",
             "Measured both for 10 s: within budget",
         ]);

@@ -1,0 +1,63 @@
+import type { TLSSocket } from "node:tls";
+import { ConfigError } from "../../model/configError";
+import { errorLine } from "../base/errorLine";
+import { printable } from "../base/textWidth";
+import { awakeTimeout } from "./awakeTimeout";
+import { LOOKS } from "./firstLook";
+import { unwatched } from "./stallWatch";
+import type { Question } from "./target";
+import { connectTls } from "./tlsConnection";
+
+const CA_FILE = "--ca-file (during a run: --probe-ca-file)";
+const HOST = "--ingress-host-header (during a run: --probe-ingress-host)";
+
+/** The cause and the fix, by the code of Node.js or OpenSSL; the first that matches. */
+const CAUSES: readonly (readonly [RegExp, string, string])[] = [
+    [/ALTNAME/, "is for another name", `use one of its names in the URL, or in ${HOST}`],
+    [/EXPIRED/, "has expired, or its CA has", "renew it, or correct this machine's clock"],
+    [/NOT_YET_VALID/, "is not valid yet", "correct the clock of this machine or of the issuer"],
+    [
+        /DEPTH_ZERO/,
+        "is self-signed",
+        `pass it with ${CA_FILE}; if it is the ingress controller's default certificate, name the application with ${HOST}`,
+    ],
+    [
+        /SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|SIGNATURE_FAILURE/,
+        "is signed by an unknown CA",
+        `pass that CA's certificate, and any intermediate one that the server does not send, with ${CA_FILE}`,
+    ],
+    [/^/, "is not valid", "replace it on the server"],
+];
+
+/**
+ * Verifies the server's certificate before the measurement.
+ * @param timeout milliseconds
+ * @returns whether it offers HTTP/2; undefined if no handshake completes, which may be the outage that is to be measured
+ * @throws ConfigError if several handshakes in a row meet a bad certificate: every request would fail
+ */
+export async function firstHandshake(question: Question, timeout: number): Promise<boolean | undefined> {
+    for (let looks = 1; ; looks++) {
+        const socket = connectTls(question);
+        const error = await handshake(socket, timeout);
+        const { alpnProtocol, authorizationError } = socket;
+        socket.destroy();
+        if (error === undefined) return alpnProtocol === "h2";
+        if (!authorizationError) return undefined;
+        if (looks === LOOKS) throw refusal(question, error);
+    }
+}
+
+function handshake(socket: TLSSocket, timeout: number): Promise<Error | undefined> {
+    return new Promise((resolve) => {
+        const cancel = awakeTimeout(unwatched(), timeout, unwatched, () => resolve(new Error("timeout")));
+        socket.on("secureConnect", () => resolve(undefined));
+        socket.on("error", resolve).on("close", cancel);
+    });
+}
+
+function refusal({ host, port, servername = host }: Question, error: NodeJS.ErrnoException): ConfigError {
+    const [, cause, fix] = CAUSES.find(([pattern]) => pattern.test(error.code ?? "")) ?? [];
+    const server = `${host} port ${port}${servername === host ? "" : `, asked for ${servername},`}`;
+    const message = `the certificate of ${server} ${cause} (${printable(errorLine(error).trim())}); ${fix}`;
+    return new ConfigError("command line", [{ path: "--ingress-url", message }]);
+}

@@ -1,0 +1,43 @@
+import { createSecureContext } from "node:tls";
+import type { ClusterInventory } from "../../model/inventory";
+import { applicationsOf } from "./applications";
+import { ingressTargets, type ProbePlan, questionOf } from "./clusterTargets";
+import { firstHandshake } from "./firstHandshake";
+import { firstLook } from "./firstLook";
+import { fixedLookup } from "./fixedLookup";
+import type { HttpTarget, Question } from "./target";
+
+/**
+ * The applications' targets, with addresses that stay the same, after a first look at their certificates, protocols and responses.
+ * @param timeout milliseconds
+ * @throws ConfigError for an unknown name, a bad certificate, or responses with which a run could only fail
+ */
+export async function prepareIngress(
+    inventory: ClusterInventory,
+    plan: ProbePlan,
+    timeout: number,
+    warn: (line: string) => void,
+): Promise<HttpTarget[]> {
+    // As in Go, any certificate of the file is trusted, also one that is not a root.
+    const secureContext = createSecureContext(plan.ingressCa && { ca: plan.ingressCa, allowPartialTrustChain: true });
+    const prepared = async (question: Question): Promise<Question> => {
+        return { ...question, secureContext, lookup: await fixedLookup(question.host) };
+    };
+    const withHttp2 = new Set<string>();
+    for (const application of applicationsOf(plan.ingressUrl, plan.ingressHost)) {
+        const question = questionOf(application.url, application.host);
+        // A server that is down may offer HTTP/2 when it is back; if it does not, the client falls back.
+        if (question.secure && (await firstHandshake(await prepared(question), timeout)) !== false)
+            withHttp2.add(JSON.stringify(application));
+    }
+    const planned = ingressTargets(inventory, plan, (application) => withHttp2.has(JSON.stringify(application)));
+    const targets = await Promise.all(
+        planned.map(async (target) => ({ ...target, question: await prepared(target.question) })),
+    );
+    const fresh = targets.filter(({ counted, connection }) => counted && connection === "new");
+    for (const target of fresh) {
+        const warning = await firstLook(target, timeout);
+        if (warning !== undefined) warn(warning);
+    }
+    return targets;
+}
