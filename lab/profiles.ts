@@ -35,7 +35,10 @@ const compact = {
             ...endpoint,
             placement: "control-planes",
             port: 8443,
-            ingress: (endpoint.ingress ?? []).map((frontend) => ({ ...frontend, targetPort: 8080 })),
+            ingress: (endpoint.ingress ?? []).map((frontend) => ({
+                ...frontend,
+                targetPort: frontend.port === 80 ? 8080 : 9443,
+            })),
         },
     }),
 } as const satisfies Profile;

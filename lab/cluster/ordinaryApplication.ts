@@ -3,6 +3,7 @@ import { recipeHash } from "../settings";
 import { untilSucceeds } from "../wait";
 import { isApplied, recordApplied } from "./applied";
 import { applyObjects, kubectl } from "./kubectl";
+import { ensureCertificate, TLS_SECRET, tlsSecret } from "./tls";
 
 /** A Deployment that is served through the VIP. */
 export interface Application {
@@ -25,13 +26,15 @@ interface Variation {
     readonly replicas?: number;
     /** Replaces the Ingress. */
     readonly nodePort?: number | undefined;
+    /** Whether the Ingress names {@link TLS_SECRET}, which must then be in its namespace. */
+    readonly tls?: boolean;
     /** Fields that replace those of the container, which listens on port 8080. */
     readonly container?: object;
 }
 
 /** An application as most Helm charts install one: with a readiness probe, but no preStop hook, PDB or topology spread. */
 export function ordinaryObjects({ namespace, name, host }: Application, variation: Variation = {}): object[] {
-    const { replicas = 5, nodePort } = variation;
+    const { replicas = 5, nodePort, tls } = variation;
     const metadata = { name, namespace };
     const labels = { app: name };
     const container = {
@@ -50,7 +53,7 @@ export function ordinaryObjects({ namespace, name, host }: Application, variatio
         apiVersion: "networking.k8s.io/v1",
         kind: "Ingress",
         metadata,
-        spec: { rules: [{ host, http: { paths } }] },
+        spec: { rules: [{ host, http: { paths } }], ...(tls && { tls: [{ hosts: [host], secretName: TLS_SECRET }] }) },
     };
     return [
         { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } },
@@ -70,9 +73,13 @@ export function ordinaryObjects({ namespace, name, host }: Application, variatio
     ];
 }
 
-/** Installs {@link ORDINARY} and waits for its pods. Idempotent. */
+/** Installs {@link ORDINARY} and the certificates of the Ingresses, and waits for its pods. Idempotent. */
 export async function installOrdinary({ hasIngress }: { readonly hasIngress: boolean }): Promise<void> {
-    const objects = ordinaryObjects(ORDINARY, { nodePort: hasIngress ? undefined : ORDINARY_NODE_PORT });
+    const certificate = await ensureCertificate();
+    const secrets = [ORDINARY.namespace, "default"].map((namespace) => tlsSecret(namespace, certificate));
+    const objects = hasIngress
+        ? [...ordinaryObjects(ORDINARY, { tls: true }), ...secrets]
+        : ordinaryObjects(ORDINARY, { nodePort: ORDINARY_NODE_PORT });
     const hash = recipeHash(objects);
     if (await isApplied("ordinary", hash)) return;
     await applyObjects(objects);

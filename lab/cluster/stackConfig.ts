@@ -52,7 +52,10 @@ export function labClusterConfig(
             ),
         endpoint: {
             address: labNetwork.virtualAddress,
-            ingress: [{ name: "ingress-http", port: 80, protocol: "http", checkPath: "/kube-system/healthz" }],
+            ingress: [
+                { name: "ingress-http", port: 80, protocol: "http", checkPath: "/kube-system/healthz" },
+                { name: "ingress-https", port: 443, protocol: "tcp" },
+            ],
         },
         network: { hosts: labNetwork.cidr },
         artifacts,

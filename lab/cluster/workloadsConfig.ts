@@ -4,6 +4,7 @@ import { imageReference } from "../artifacts/imageCatalogue";
 import type { Profile } from "../profiles";
 import { labNetwork } from "../topology";
 import { stackName } from "./pulumi";
+import { TLS_SECRET } from "./tls";
 
 /** The name under which the lab's ingress serves the reference application. */
 export const applicationHost = "web.lab.test";
@@ -22,10 +23,14 @@ export function labWorkloadsConfig(
     { endpoint }: Pick<ClusterConfigInput, "endpoint">,
     { maxUnavailable }: Pick<Profile, "maxUnavailable"> = {},
 ): WorkloadsConfigInput {
-    const port = endpoint.ingress?.[0]?.targetPort;
+    const [http, https] = endpoint.ingress ?? [];
+    const ports = {
+        ...(http?.targetPort && { port: http.targetPort }),
+        ...(https?.targetPort && { tlsPort: https.targetPort }),
+    };
     return {
         cluster: stackName(),
-        ingress: { controller: "skipper", image: imageReference("skipper"), ...(port !== undefined && { port }) },
+        ingress: { controller: "skipper", image: imageReference("skipper"), ...ports },
         applications: [
             {
                 name: "web",
@@ -38,6 +43,7 @@ export function labWorkloadsConfig(
                 resources: { requests: { cpu: "20m", memory: "16Mi" }, limits: { memory: "128Mi" } },
                 user: 65534,
                 host: applicationHost,
+                ...(https && { tlsSecret: TLS_SECRET }),
             },
         ],
     };

@@ -1,6 +1,7 @@
 import { type ClusterConfig, type HostConfig, hostsWithRole, nodeHosts } from "../../model/clusterConfig";
 import { kubectl } from "../cluster/kubectl";
 import { ORDINARY, ORDINARY_NODE_PORT } from "../cluster/ordinaryApplication";
+import type { KeyPair } from "../cluster/tls";
 import { labNetwork } from "../topology";
 import { WEB_NODE_PORT } from "./application";
 import { aptInstall, putFile } from "./hostShell";
@@ -10,6 +11,8 @@ const SERVICES = [
     { namespace: "default", name: "web", nodePort: WEB_NODE_PORT, healthCheckNodePort: 30082 },
     { ...ORDINARY, nodePort: ORDINARY_NODE_PORT, healthCheckNodePort: 30083 },
 ];
+
+const CERTIFICATE = "/etc/haproxy/lab.pem";
 
 const DEFAULTS = `global
     log stdout format raw local0 notice
@@ -28,12 +31,13 @@ defaults
     timeout check 10s
 `;
 
-/** Sets up a load balancer with the choices of kubeadm's guide: no admin socket, and health checks of /healthz. */
-export function balancerScript(config: ClusterConfig, host: HostConfig): string {
+/** Sets up a load balancer with the choices of kubeadm's guide: no admin socket, and health checks of /healthz. It terminates TLS. */
+export function balancerScript(config: ClusterConfig, host: HostConfig, certificate: KeyPair): string {
     const isFirst = hostsWithRole(config, "load-balancer")[0]?.name === host.name;
     const sections = [DEFAULTS, ...(balancesApi(config) ? [renderApi(config)] : []), ...renderApplications(config)];
     return [
         aptInstall("haproxy"),
+        putFile(CERTIFICATE, Object.values(certificate).join(""), "0600"),
         putFile("/etc/haproxy/haproxy.cfg", sections.join("\n")),
         "systemctl enable haproxy",
         "systemctl restart haproxy",
@@ -77,6 +81,7 @@ ${servers(hostsWithRole(config, "control-plane"), 6443, "check verify none")}
 function renderApplications(config: ClusterConfig): string[] {
     const frontend = `frontend web
     bind *:80
+    bind *:443 ssl crt ${CERTIFICATE} alpn h2,http/1.1
     use_backend ordinary if { hdr(host) -i ${ORDINARY.host} }
     default_backend web
 `;

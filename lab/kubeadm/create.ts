@@ -10,6 +10,7 @@ import {
 import { isApplied, recordApplied } from "../cluster/applied";
 import { kubectl } from "../cluster/kubectl";
 import { installOrdinary } from "../cluster/ordinaryApplication";
+import { ensureCertificate } from "../cluster/tls";
 import { kubeconfigPath } from "../environment";
 import { LabError } from "../errors";
 import { resetHosts } from "../hosts";
@@ -50,8 +51,14 @@ export async function ensureKubeadmCluster(
     await writeFile(started, "");
     const release = await labReleaseName();
     const bundle = releaseOnHost(release);
+    const certificate = await ensureCertificate();
     const prepare = (host: HostConfig) =>
-        onHost(host, host.role === "load-balancer" ? balancerScript(config, host) : nodeScript(config.hosts, release));
+        onHost(
+            host,
+            host.role === "load-balancer"
+                ? balancerScript(config, host, certificate)
+                : nodeScript(config.hosts, release),
+        );
     await progress.during("packages and load balancers", () => Promise.all(config.hosts.map(prepare)));
     await initAndJoin({ config, bundle, progress }, VARIANTS[variant].parts);
     await progress.during("pod network and applications", () => startWorkloads(config));

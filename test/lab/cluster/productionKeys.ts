@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { imageReference } from "../../../lab/artifacts/imageCatalogue";
 import { applicationHost } from "../../../lab/cluster/workloadsConfig";
-import { run } from "../../../lab/process";
+import { labCaPath } from "../../../lab/cluster/tls";
 import { findHost, labNetwork } from "../../../lab/topology";
 import { until } from "../../../lab/wait";
 import { ingressTargets } from "../../../maintenance/adapters/proofs/ingressProof";
@@ -55,12 +55,15 @@ const object = (apiVersion, kind, name, fields = {}) => ({
     ...fields,
 });
 const withKeys =
-    ({ apiServer = {}, security = {}, ingress = [] }) =>
+    ({ apiServer = {}, security = {}, https = {} }) =>
     (cluster) => ({
         ...cluster,
         apiServer: { ...cluster.apiServer, ...apiServer },
         security: { ...cluster.security, ...security },
-        endpoint: { ...cluster.endpoint, ingress: [...cluster.endpoint.ingress, ...ingress] },
+        endpoint: {
+            ...cluster.endpoint,
+            ingress: cluster.endpoint.ingress.map((each) => (each.port === 443 ? { ...each, ...https } : each)),
+        },
     });
 
 /**
@@ -71,7 +74,6 @@ export function productionKeyCases(lab: ClusterLab): void {
     const kubectl = (...words) => succeeds(lab.kubectl("--namespace", NAMESPACE, ...words));
     const newToken = async () => (await kubectl("create", "token", "robot", "--duration=2h")).trim();
     const curl = (...words) => lab.program("curl", "--silent", "--show-error", "--max-time", "10", ...words);
-    const [cert, key] = ["proxied.crt", "proxied.key"].map((name) => () => path.join(lab.state, name));
 
     async function refusedPreview(keys): Promise<string> {
         let before;
@@ -85,7 +87,7 @@ export function productionKeyCases(lab: ClusterLab): void {
         const said = await refusedPreview({
             security: { privilegedNamespaces: ["rook-*"] },
             apiServer: { serviceAccountIssuer: "oidc.lab.test", acceptedIssuers: ["http://a"], apiAudiences: ["a,b"] },
-            ingress: [{ name: "ingress-https", port: 443, proxyProtocol: "v3" }],
+            https: { proxyProtocol: "v3" },
         });
         const keys = ["privilegedNamespaces[0]", "serviceAccountIssuer", "acceptedIssuers[0]", "apiAudiences[0]"];
         for (const name of [...keys, "proxyProtocol"]) assert.ok(said.includes(`.${name}: `), `${name} in ${said}`);
@@ -97,17 +99,10 @@ export function productionKeyCases(lab: ClusterLab): void {
     });
 
     it("has Skipper accept the PROXY protocol", async () => {
-        const subject = ["-subj", `/CN=${applicationHost}`, "-addext", `subjectAltName=DNS:${applicationHost}`];
-        const files = ["-keyout", key(), "-out", cert()];
-        await run("openssl", ["req", "-x509", "-days", "1", "-newkey", "rsa:2048", "-nodes", ...subject, ...files]);
-        const stringData = { "tls.crt": readFileSync(cert(), "utf8"), "tls.key": readFileSync(key(), "utf8") };
-        const secret = { apiVersion: "v1", kind: "Secret", type: "kubernetes.io/tls", metadata: { name: "web" } };
-        await applyObjects(lab, [{ ...secret, stringData }]);
         const proxyProtocolFrom = ["lb1", "lb2"].map((name) => `${findHost(name).address}/32`);
-        lab.configureWorkloads(({ ingress, applications: [web, ...others], ...workloads }) => ({
+        lab.configureWorkloads(({ ingress, ...workloads }) => ({
             ...workloads,
-            ingress: { ...ingress, tls: true, proxyProtocolFrom },
-            applications: [{ ...web, tlsSecret: "web" }, ...others],
+            ingress: { ...ingress, proxyProtocolFrom },
         }));
         await succeeds(lab.pulumiWorkloads("up", "--yes", "--skip-preview"));
     });
@@ -126,7 +121,7 @@ export function productionKeyCases(lab: ClusterLab): void {
                 withKeys({
                     security: { privilegedNamespaces: [PRIVILEGED] },
                     apiServer: { acceptedIssuers: [ISSUER], apiAudiences: [AUDIENCE] },
-                    ingress: [{ name: "ingress-https", port: 443, proxyProtocol: true }],
+                    https: { proxyProtocol: true },
                 }),
             );
             await applied(lab);
@@ -146,7 +141,7 @@ export function productionKeyCases(lab: ClusterLab): void {
     });
 
     it("shows an HTTPS backend the client's address", async () => {
-        const resolve = ["--cacert", cert(), "--resolve", `${applicationHost}:443:${VIP}`];
+        const resolve = ["--cacert", labCaPath(), "--resolve", `${applicationHost}:443:${VIP}`];
         const ask = () => curl(...resolve, `https://${applicationHost}/header?key=X-Forwarded-For`);
         assert.equal((await untilPrinted("the application to respond over TLS", 60_000, ask, /\d/)).stdout, CLIENT);
     });

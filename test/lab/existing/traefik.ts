@@ -55,25 +55,39 @@ export async function ensureTraefikImage(): Promise<string> {
     return ensureImageArchive(IMAGE, layers);
 }
 
-/** In place of the ordinary application: nginx, behind two pods of Traefik on its NodePort. Neither has a preStop hook or a PDB. */
+// Without a request, they get almost no CPU time while other pods start, and time out whatever the drain does.
+const CONTAINER = {
+    image: IMAGE.reference,
+    securityContext: { runAsUser: 65534 },
+    resources: { requests: { cpu: "100m" } },
+};
+
+/** In place of the ordinary application: nginx, behind Traefik on its NodePort. Neither has a preStop hook or a PDB. */
 export function nginxBehindTraefik(): object[] {
-    const { namespace } = ORDINARY;
-    // Without a request, they get almost no CPU time while other pods start, and time out whatever the drain does.
-    const resources = { requests: { cpu: "100m" } };
-    const common = { image: IMAGE.reference, securityContext: { runAsUser: 65534 }, resources };
-    const nginx = { ...common, args: ["/usr/sbin/nginx", "-e", "stderr"] };
+    const nginx = { ...CONTAINER, args: ["/usr/sbin/nginx", "-e", "stderr"] };
+    return [
+        // For any host, because HAProxy's health check sends none.
+        ...ordinaryObjects({ ...ORDINARY, host: "" }, { container: nginx }),
+        ...traefikObjects(ORDINARY.namespace, ORDINARY_NODE_PORT),
+    ];
+}
+
+/** Two pods of Traefik with the entry point `web`, behind a NodePort with `externalTrafficPolicy: Local`. */
+export function traefikObjects(namespace: string, nodePort: number, flags: readonly string[] = []): object[] {
     const args = [
         "/traefik",
         "--entryPoints.web.address=:8080",
-        "--ping.entryPoint=web",
+        "--entryPoints.ping.address=:8081",
+        "--ping.entryPoint=ping",
         "--providers.kubernetesIngress",
         "--global.checkNewVersion=false",
         "--global.sendAnonymousUsage=false",
+        ...flags,
     ];
-    const readinessProbe = { httpGet: { path: "/ping", port: "http" }, initialDelaySeconds: 2, timeoutSeconds: 5 };
+    const readinessProbe = { httpGet: { path: "/ping", port: 8081 }, initialDelaySeconds: 2, timeoutSeconds: 5 };
     const [, deployment, service] = ordinaryObjects(
-        { ...ORDINARY, name: "traefik" },
-        { replicas: 2, nodePort: ORDINARY_NODE_PORT, container: { ...common, args, readinessProbe } },
+        { namespace, name: "traefik", host: "" },
+        { replicas: 2, nodePort, container: { ...CONTAINER, args, readinessProbe } },
     );
     service.spec.externalTrafficPolicy = "Local";
     const rbac = { apiVersion: "rbac.authorization.k8s.io/v1", metadata: { name: "traefik" } };
@@ -83,8 +97,6 @@ export function nginxBehindTraefik(): object[] {
         verbs: ["get", "list", "watch"],
     };
     return [
-        // For any host, because HAProxy's health check sends none.
-        ...ordinaryObjects({ ...ORDINARY, host: "" }, { container: nginx }),
         { ...rbac, kind: "ClusterRole", rules: [rule] },
         {
             ...rbac,

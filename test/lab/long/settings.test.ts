@@ -1,11 +1,9 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import path from "node:path";
 import { parseWorkload } from "../../../components/workload/workloadArgs";
 import { workloadObjects } from "../../../components/workload/workloadObjects";
 import { imageReference } from "../../../lab/artifacts/imageCatalogue";
 import { applicationHost } from "../../../lab/cluster/workloadsConfig";
-import { run } from "../../../lab/process";
+import { labCaPath, TLS_SECRET } from "../../../lab/cluster/tls";
 import { labNetwork } from "../../../lab/topology";
 import { until } from "../../../lab/wait";
 import { memberNames } from "../cluster/changed";
@@ -191,46 +189,20 @@ describe("a cluster with extra settings", function () {
     });
 
     it("serves an Ingress with its Secret's certificate, and replaces a client's X-Forwarded-For", async () => {
-        const [cert, key] = ["tls.crt", "tls.key"].map((name) => path.join(lab.state, name));
-        const subject = ["-subj", `/CN=${applicationHost}`, "-addext", `subjectAltName=DNS:${applicationHost}`];
-        await run("openssl", [
-            "req",
-            "-x509",
-            "-days",
-            "1",
-            "-newkey",
-            "rsa:2048",
-            "-nodes",
-            ...subject,
-            "-keyout",
-            key,
-            "-out",
-            cert,
-        ]);
-        const stringData = { "tls.crt": readFileSync(cert, "utf8"), "tls.key": readFileSync(key, "utf8") };
-        await applyObjects(lab, [
-            {
-                apiVersion: "v1",
-                kind: "Secret",
-                type: "kubernetes.io/tls",
-                metadata: { name: "web" },
-                stringData,
-            },
-        ]);
-        const ingress = (cluster) => [cluster.endpoint.ingress[0], { name: "ingress-https", port: 443 }];
-        lab.configure((cluster) => ({ ...cluster, endpoint: { ...cluster.endpoint, ingress: ingress(cluster) } }));
-        await applied(lab);
-        await succeeds(lab.pulumiWorkloads("up", "--yes", "--skip-preview"));
-        // The ingress controller listens on the new port, but no Ingress has a certificate yet, so every handshake fails.
-        const reboot = await lab.quorate("reboot", "--host", "cp1", "--no-probe");
+        const useSecret = async (tlsSecret) => {
+            lab.configureWorkloads((workloads) => ({
+                ...workloads,
+                applications: [{ ...workloads.applications![0], tlsSecret }],
+            }));
+            await succeeds(lab.pulumiWorkloads("up", "--yes", "--skip-preview"));
+        };
+        await useSecret(undefined);
+        // The ingress controller listens on the port, but has no certificate for the name, so every handshake fails.
+        const reboot = await lab.quorate("reboot", "--host", "cp1", "--no-probe", ...ROUTE);
         assert.equal(reboot.status, 0, reboot.stderr);
         assert.match(reboot.stderr, /warning: the check ingress-proof fails for cp1: https:.*:443 returns 000/);
-        lab.configureWorkloads((workloads) => ({
-            ...workloads,
-            applications: [{ ...workloads.applications![0], tlsSecret: "web" }],
-        }));
-        await succeeds(lab.pulumiWorkloads("up", "--yes", "--skip-preview"));
-        const resolve = ["--cacert", cert, "--resolve", `${applicationHost}:443:${VIP}`];
+        await useSecret(TLS_SECRET);
+        const resolve = ["--cacert", labCaPath(), "--resolve", `${applicationHost}:443:${VIP}`];
         const secure = () => curl(...resolve, `https://${applicationHost}/header?key=X-Forwarded-Proto`);
         await untilPrinted("the application to respond over TLS", 60_000, secure, /^https$/);
         const headers = ["--header", `Host: ${applicationHost}`, "--header", "X-Forwarded-For: 192.0.2.1"];

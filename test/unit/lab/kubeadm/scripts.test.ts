@@ -14,11 +14,13 @@ import { hostsWithRole, parseClusterConfig } from "../../../../model/clusterConf
 import { HOST_KEY } from "../../model/sampleConfig";
 import { temporaryLab } from "../support";
 
+const CERTIFICATE = { "tls.crt": "certificate\n", "tls.key": "key\n" };
+
 describe("lab: a cluster that quorate has not created", () => {
     temporaryLab();
     const hosts = labHosts.map((host) => ({ ...host, hostKey: HOST_KEY }));
     const config = parseClusterConfig(labClusterConfig(hosts, "b".repeat(64), true, profiles.kubeadm));
-    const balancers = hostsWithRole(config, "load-balancer").map((host) => balancerScript(config, host));
+    const balancers = hostsWithRole(config, "load-balancer").map((host) => balancerScript(config, host, CERTIFICATE));
 
     it("is set up by valid scripts that install nothing of quorate's", () => {
         for (const input of [...balancers, nodeScript(config.hosts, "older"), cniScript("10.244.1.0/24")]) {
@@ -37,7 +39,7 @@ describe("lab: a cluster that quorate has not created", () => {
         it(`names the load balancers of the profile ${name} to discovery only if they forward the API`, () => {
             const own = variantConfig(labClusterConfig(hosts, "b".repeat(64), true, profile), profile.variant);
             const forwarding = hostsWithRole(own, "load-balancer").filter((host) =>
-                balancerScript(own, host).includes(":6443"),
+                balancerScript(own, host, CERTIFICATE).includes(":6443"),
             );
             assert.deepEqual(
                 apiBalancers(profile.variant, profile.hosts),
