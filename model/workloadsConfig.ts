@@ -1,6 +1,7 @@
 import { isIPv4 } from "node:net";
 import { z } from "zod";
 import { cidrSchema } from "./address";
+import { CONNECTION_AGE_SECONDS } from "./connectionAge";
 import { positiveDurationWithDefault } from "./duration";
 import { argumentSchema, httpPathSchema, isDomain, nameSchema, portSchema, servedNameSchema } from "./fields";
 import { imageSchema } from "./image";
@@ -30,6 +31,14 @@ const skipperSchema = z.strictObject({
                 "default if the cluster has the `hardened` preset and forwards a `tcp` port to `tlsPort`.",
         }),
     tlsPort: portSchema.default(443).meta({ description: "Like `port`, for TLS." }),
+    limitConnectionAge: z
+        .boolean()
+        .default(true)
+        .meta({
+            description:
+                `With TLS, closes a connection with its first response after ${CONNECTION_AGE_SECONDS} seconds. Without ` +
+                "this, HTTPS requests can fail when the VIP moves or an ingress host reboots.",
+        }),
     proxyProtocolFrom: z
         .array(balancerNetworkSchema)
         .optional()

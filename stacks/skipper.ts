@@ -1,4 +1,5 @@
 import type { HaIngressArgs } from "../components/workload/haIngress";
+import { CONNECTION_AGE_SECONDS } from "../model/connectionAge";
 import type { Duration } from "../model/duration";
 import type { ClusterInventory } from "../model/inventory";
 import type { SkipperConfig } from "../model/workloadsConfig";
@@ -25,7 +26,7 @@ export function skipperArgs(
     inventory: ClusterInventory,
     balancerNotices: Duration | undefined,
 ): HaIngressArgs {
-    const { image, port, tlsPort, drain, proxyProtocolFrom = [] } = config;
+    const { image, port, tlsPort, drain, limitConnectionAge, proxyProtocolFrom = [] } = config;
     const { network } = inventory;
     const hasTls = terminatesTls(config, inventory);
     const hasProxyProtocol = proxyProtocolFrom.length > 0;
@@ -42,6 +43,7 @@ export function skipperArgs(
             "-kubernetes-https-redirect=false",
             "-proxy-preserve-host",
             ...(hasTls ? TLS_ARGS : [`-address=:${LISTEN_PORT}`]),
+            ...(hasTls && limitConnectionAge ? [`-keepalive-server=${CONNECTION_AGE_SECONDS}s`] : []),
             ...(forwarded.length > 0 ? [`-forwarded-headers=${forwarded.join(",")}`] : []),
             ...(hasProxyProtocol
                 ? ["-enable-proxy-protocol", `-proxy-allow-cidrs=${proxyProtocolFrom.join(",")}`]

@@ -84,6 +84,8 @@ export interface BalancerChanges {
     setApi(host: string, state: "ready" | "drain", options?: { readonly isLost?: boolean }): Promise<void>;
     /** Ends each API connection to the host at a moment when nothing is under way on it. @returns how many are left */
     endApiConnections(host: string): Promise<number>;
+    /** Closes those ingress connections to the host that are between two requests, where the load balancer can. */
+    endIngressConnections(host: string): Promise<void>;
 }
 
 /** The balancers' admin sockets, or the hook of the user's own balancer. */

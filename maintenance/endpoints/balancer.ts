@@ -19,6 +19,7 @@ export interface Balancer {
     /** Reads the state back. @param inFallback also where they are used while no server is ready */
     set(wanted: Servers, state: ServerAdminState, inFallback?: boolean): Promise<void>;
     endApiConnections(host: string): Promise<number>;
+    endIngressConnections?(host: string): Promise<unknown>;
 }
 
 /** Whether a server is among them. */
@@ -52,5 +53,6 @@ export function controlAll(balancers: readonly Balancer[]): Omit<BalancerControl
         setApi: (host, state, options) => set({ purpose: "api", host }, state, options?.isLost || state === "ready"),
         endApiConnections: async (host) =>
             (await onAll((each) => each.endApiConnections(host))).reduce((sum, count) => sum + count, 0),
+        endIngressConnections: async (host) => void (await onAll(async (each) => each.endIngressConnections?.(host))),
     };
 }

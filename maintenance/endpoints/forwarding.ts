@@ -14,6 +14,7 @@ import { runDetached } from "../adapters/ssh/detachedStep";
 import { inventoryHost } from "../adapters/ssh/inventoryHost";
 import { unlessUnreachable } from "../adapters/ssh/remote";
 import type { Report } from "../cluster/report";
+import { AGE_LIMIT_ADVICE } from "./connectionAge";
 import { type EndpointContext, runOn } from "./context";
 import { addressesOf, possibleOwners, vipOwners } from "./owners";
 import type { Vip } from "./vip";
@@ -27,7 +28,7 @@ export const LAST_REQUESTS_SECONDS = 30;
 export const API_SECONDS = 15;
 /** A restart of HAProxy on a busy host. */
 const RESTART_MARGIN_SECONDS = 30;
-const END_DEADLINE = Duration.seconds(API_SECONDS + LAST_REQUESTS_SECONDS + RESTART_MARGIN_SECONDS);
+const END_DEADLINE = Duration.seconds(API_SECONDS + 2 * LAST_REQUESTS_SECONDS + RESTART_MARGIN_SECONDS);
 const CLOSING = { unit: "quorate-end-connections", what: "draining its connections", deadline: END_DEADLINE };
 
 /** For a move and what comes before and after: who has the address, and the end of the old owner's connections. */
@@ -123,7 +124,8 @@ class VipMove {
         if (host !== owner && (await this.isStillServing(host))) {
             const step = { ...CLOSING, script: await this.vip.closingScript(host) };
             const cut = (await runDetached(remote, this.host(host), step, { clock, report: this.report })).trim();
-            if (cut !== "0") warn?.(`${host}: ${cut} connections did not end in time, and were closed`);
+            if (cut !== "0")
+                warn?.(`${host}: ${cut} connections did not end in time, and were closed; ${AGE_LIMIT_ADVICE}`);
         }
         await this.stopForwarding(host, [owner]);
         if (host !== owner) await this.vip.rejoin(owner);

@@ -17,8 +17,8 @@ export function atPorts(ports: readonly number[]): string {
     return `( ${ports.map((port) => `sport = :${port}`).join(" or ")} )`;
 }
 
-/** A way through a balancer to a server of the API. */
-export interface ApiRoute {
+/** A path through a load balancer to a server. */
+export interface ServerRoute {
     readonly backend: string;
     readonly server: string;
     /** Of the frontends that lead there. */
@@ -26,12 +26,19 @@ export interface ApiRoute {
 }
 
 /**
- * Ends API connections that pass through a balancer, and prints for each route how many are left.
+ * Closes the connections to a server at quiet moments, and prints for each route how many are left.
  * @param seconds for each route at most
+ * @param purpose an API connection that only waits is a watch, and is closed; an ingress connection is left alone
  */
-export function endApiConnectionsScript(adminSocket: string, routes: readonly ApiRoute[], seconds: number): string {
+export function endServerConnectionsScript(
+    adminSocket: string,
+    routes: readonly ServerRoute[],
+    seconds: number,
+    purpose: "api" | "ingress" = "api",
+): string {
     const settings = {
         admin_socket: adminSocket,
+        ingress: Number(purpose === "ingress"),
         seconds,
         sockets: routes.map(({ ports }) => atPorts(ports)),
         sessions: routes.map(({ backend, server }) => `be=${backend}(-unchecked)? srv=${server} `),
@@ -44,4 +51,10 @@ export function endApiConnectionsScript(adminSocket: string, routes: readonly Ap
         END_QUIETLY,
         loadScript(__dirname, "endApiConnections.sh"),
     );
+}
+
+/** Counts, for each of these ports, the connections that are in use and older than so many seconds. */
+export function busyConnectionsScript(adminSocket: string, ports: readonly number[], seconds: number): string {
+    const settings = { admin_socket: adminSocket, sockets: atPorts(ports), seconds };
+    return maintenanceScript("busy-connections", settings, ADMIN, loadScript(__dirname, "busyConnections.sh"));
 }

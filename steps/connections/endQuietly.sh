@@ -10,7 +10,7 @@ BEGIN {
     acknowledged = 50
     # Between these times after an answer, a client that asks regularly will not ask again so soon. The connection closes some
     # time after `ss` has seen it, so the first stage leaves a margin.
-    soon = 30; late = stage == 1 ? 250 : 500
+    soon = is_ingress ? 100 : 30; late = stage == 1 ? 250 : 500
     # Whoever has neither asked nor heard anything for so long is about to do so no more than at any other time. Longer than the
     # two seconds after which the leaders of the controllers of Kubernetes renew their leases.
     long = 2500
@@ -37,7 +37,10 @@ $4 in session {
     if (stage < 3) fresh = fresh && sent <= received && (received <= late || received >= long)
     idle = answered && sent >= long && received >= long
     waiting = sent >= very_long && received >= very_long
-    if (!young[$4] && (fresh || idle || waiting)) commands = commands "shutdown session " session[$4] ";"
+    # An application has no watches: these are a download and a slow request.
+    if (is_ingress) { fresh = fresh && received < long; waiting = 0 }
+    # HAProxy rejects a line that exceeds its buffer.
+    if (!young[$4] && (fresh || idle || waiting) && length(commands) < 8000) commands = commands "shutdown session " session[$4] ";"
 }
 END { print left + 0; print commands }'
 
@@ -82,7 +85,7 @@ end_quiet_ones() {
     left=0
     for worker in $1; do
         lines=$(ask_worker "$worker" "show sess" | grep -E -- " $3") || continue
-        plan=$({ printf '%s\n' "$lines"; echo clients; ss -HtinO state established "$2"; } | awk -v stage="$4" "$quiet_ones")
+        plan=$({ printf '%s\n' "$lines"; echo clients; ss -HtinO state established "$2"; } | awk -v stage="$4" -v is_ingress="${is_ingress:-0}" "$quiet_ones")
         [ "${plan%%[!0-9]*}" != 0 ] || continue
         left=$((left + ${plan%%[!0-9]*}))
         ! ask_worker "$worker" "${plan#*[!0-9]}" >/dev/null || is_done=false
@@ -99,3 +102,7 @@ end_quietly() {
     find_old_workers
     end_quietly_in "current $old_workers" "$@"
 }
+
+# drain_ingress WAIT SECONDS SOCKETS: gives the program that terminates TLS WAIT seconds to close the busy connections, which have no
+# safe moment, and then closes the others between requests.
+drain_ingress() { retry "$1" 0.2 has_ended "$3" || [ -z "$admin_socket" ] || is_ingress=1 end_quietly "$2" "$3" ""; }

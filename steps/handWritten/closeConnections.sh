@@ -2,7 +2,8 @@
 # Programs of this host still connect to itself until it releases the VIP: their connections do not count.
 
 # First: without a master socket, a reload puts these connections out of reach.
-[[ -z $admin_socket || -z $tcp_sockets ]] || end_quietly "$tcp_seconds" "$tcp_sockets" ""
+[[ -z $admin_socket || -z $api_sockets ]] || end_quietly "$tcp_seconds" "$api_sockets" ""
+drain_ingress $((http_seconds - SECONDS)) "$tcp_seconds" "$tcp_sockets"
 
 # After a reload, the old worker closes each HTTP connection: with its next response if `option idle-close-on-response` is set. It
 # keeps serving if the configuration does not load.

@@ -82,24 +82,28 @@ export interface ClosingHaproxy {
     readonly adminSocket: string | undefined;
     /** The process that reloads it; undefined without master-worker mode. */
     readonly master: number | undefined;
+    /** Where it forwards to the API servers in `tcp` mode. */
+    readonly apiPorts: readonly number[];
+    /** Its other ports in `tcp` mode. */
     readonly tcpPorts: readonly number[];
     readonly httpPorts: readonly number[];
 }
 
 /** Closes its clients' connections between requests. Prints how many were cut instead. */
 export function closeConnectionsScript(haproxy: ClosingHaproxy, tcpSeconds: number, httpSeconds: number): string {
-    const { address, adminSocket, master, tcpPorts, httpPorts } = haproxy;
+    const { address, adminSocket, master, apiPorts, tcpPorts, httpPorts } = haproxy;
     const from = (ports: readonly number[]) =>
         ports.length === 0 ? "" : `src ${address} and ! dst ${address} and ${atPorts(ports)}`;
     const settings = {
         admin_socket: adminSocket ?? "",
         master: master ?? "",
         tcp_seconds: tcpSeconds,
+        api_sockets: from(apiPorts),
         tcp_sockets: from(tcpPorts),
         http_seconds: httpSeconds,
         http_sockets: from(httpPorts),
         // An empty filter would match every connection of the host.
-        all_sockets: from([...tcpPorts, ...httpPorts]) || "sport = :0",
+        all_sockets: from([...apiPorts, ...tcpPorts, ...httpPorts]) || "sport = :0",
     };
     return maintenanceScript("close-connections", settings, RETRY, ADMIN, END_QUIETLY, load("closeConnections.sh"));
 }

@@ -30,6 +30,8 @@ export interface MovingAddress {
     readonly adminSocket: string;
     /** Ports of HTTP frontends, whose connections end by themselves. */
     readonly ingressPorts: readonly number[];
+    /** Ports of ingress frontends in `tcp` mode, whose clients HAProxy cannot ask to leave. */
+    readonly tcpPorts?: readonly number[];
     /** Pound has the API's connections, so HAProxy does not know their clients. */
     readonly behindPound?: boolean;
 }
@@ -99,7 +101,7 @@ export function stopServingScript({ address }: Address, self: string, withTimer 
 
 /** On the old owner, when new connections go to the new one. Prints how many connections were cut when the time was over. */
 export function endConnectionsScript(moving: MovingAddress, apiSeconds: number, ingressSeconds: number): string {
-    const { address, apiPort, adminSocket, ingressPorts } = moving;
+    const { address, apiPort, adminSocket, ingressPorts, tcpPorts = [] } = moving;
     const from = (ports: readonly number[]) =>
         ports.length === 0 ? "" : `src ${address} and ! dst ${address} and ${atPorts(ports)}`;
     const settings = {
@@ -111,6 +113,7 @@ export function endConnectionsScript(moving: MovingAddress, apiSeconds: number, 
         ingress_seconds: ingressSeconds,
         ingress_sockets: from(ingressPorts),
         reload_deferred: RELOAD_DEFERRED,
+        tcp_sockets: from(tcpPorts),
     };
     return maintenanceScript(
         "end-connections",

@@ -5,6 +5,7 @@ set -e
 # The API passes through as bytes, so HAProxy cannot tell its clients to leave. They open their connections anew, at the new owner.
 # First: without a master socket, a reload puts them out of reach.
 [ -n "$behind_pound" ] || end_quietly "$api_seconds" "$api_sockets" ""
+drain_ingress $((ingress_seconds - SECONDS)) "$api_seconds" "$tcp_sockets"
 
 # This process would close idle connections at a reload (loadBalancer.sh). A frontend that is shut down keeps them until their next
 # response or their idle timeout of 10 s, and keeps its listening socket for the reload.

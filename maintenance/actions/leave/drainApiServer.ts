@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import type { DrainApiRequest, LeavingHost } from "../../../model/leaveRequest";
 import { drainScript, restartPendingScript } from "../../../steps/apiDrain/apiDrainScripts";
-import { endApiConnectionsScript } from "../../../steps/connections/connectionScripts";
+import { endServerConnectionsScript } from "../../../steps/connections/connectionScripts";
 import { ADMIN_SOCKET } from "../../../steps/loadBalancer/haproxyConfig";
 import { execOk, type Remote } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
@@ -25,7 +25,7 @@ export async function drainApiServer(request: DrainApiRequest, remote: Remote, p
         );
     const drainOn = async (balancer: LeavingHost): Promise<void> => {
         await run(balancer, "the drain", drainScript(ADMIN_SOCKET, backend, host.name));
-        const script = endApiConnectionsScript(
+        const script = endServerConnectionsScript(
             ADMIN_SOCKET,
             [{ backend, server: host.name, ports: [port] }],
             IDLE_SECONDS,

@@ -13,6 +13,7 @@ import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import type { Remote } from "../../adapters/ssh/remote";
 import { distributionOf } from "../../distributions/distribution";
 import { balancerGaps, type BalancerSetup, noticeSeconds, unlistedServers, withoutReadyz } from "./balancerGaps";
+import { busyConnectionGaps } from "./busyConnections";
 import { describedBy } from "../../adapters/host/described";
 import { readHaproxy, type Resolver, resolverOn } from "../haproxy/haproxySetup";
 import { readKeepalived } from "../keepalived/keepalivedSetup";
@@ -85,6 +86,11 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
     const unlisted = await Promise.all(
         balancers.map((setup) => unlistedServers(setup, inventoryNodes(inventory), findNodes)),
     );
+    const readingBusy = balancers.map(({ balancer, haproxy }) => {
+        const host = inventoryHost(inventory, balancer.host);
+        return inspect(host, () => busyConnectionGaps(remote, host, balancer, haproxy));
+    });
+    const busy = (await Promise.all(readingBusy)).flat(2);
     const notice = Math.max(0, ...balancers.map(noticeSeconds));
     const route = await readApiRoute(remote, inventory);
     const names = controlPlanes.map(({ name }) => name);
@@ -100,6 +106,7 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
         ...keepalivedGaps(inventory, keepalived),
         ...balancerGaps(balancers),
         ...unlisted.flat(),
+        ...busy,
         ...nodes.flatMap(({ host, node }) => shutdownGaps(host.name, node, notice, remedies)),
         ...unknown,
     ]);

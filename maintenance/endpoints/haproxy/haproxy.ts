@@ -5,18 +5,18 @@ import { nodeServers, openHandWrittenServers } from "./handWrittenServers";
 import { haproxyServers, SOCKET_TIMEOUT } from "./runtimeSocket";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { serverViews } from "../serverViews";
-import { type ApiRoute, endApiConnectionsScript } from "../../../steps/connections/connectionScripts";
+import { type ServerRoute, endServerConnectionsScript } from "../../../steps/connections/connectionScripts";
 import { uncheckedNames } from "../../../steps/loadBalancer/haproxyConfig";
 import { execOk, RemoteError } from "../../adapters/ssh/remote";
 import { type Balancer, isOneOf, type Servers } from "../balancer";
 import type { EndpointContext } from "../context";
 
-/** For API connections to have a moment without a request under way. */
+/** For connections to have a moment without a request under way. */
 const QUIET_SECONDS = 15;
 /** Until those of one backend have ended, or are counted. */
-export const END_API_CONNECTIONS_DEADLINE = Duration.seconds(QUIET_SECONDS).plus(SOCKET_TIMEOUT);
+export const END_CONNECTIONS_DEADLINE = Duration.seconds(QUIET_SECONDS).plus(SOCKET_TIMEOUT);
 
-type Route = Pick<ApiRoute, "backend" | "server">;
+type Route = Pick<ServerRoute, "backend" | "server">;
 
 /** A HAProxy's socket, and what it calls the servers of the inventory. */
 interface Control {
@@ -39,6 +39,20 @@ export function openHaproxy(
         isHandWritten ? list(on, balancer) : { adminSocket: balancer.adminSocket, servers: declaredServers(balancer) };
     const send = (adminSocket: string, commands?: readonly string[]) =>
         haproxyServers(remote, { host: on, adminSocket }, commands);
+    const endConnections = async (wanted: Servers): Promise<number> => {
+        const found = await control();
+        if (found === undefined) return 0;
+        // Old workers keep connections to a server that the configuration no longer has.
+        const servers = isHandWritten
+            ? found.servers
+            : balancer.backends.map(({ name }) => ({ backend: name, name: wanted.host }));
+        const routes = routesTo(wanted, balancer, { ...found, servers }).filter(({ ports }) => ports.length > 0);
+        const script = endServerConnectionsScript(found.adminSocket, routes, QUIET_SECONDS, wanted.purpose);
+        const what = `closing the ${wanted.purpose === "api" ? "API" : "ingress"} connections to ${wanted.host}`;
+        const timeout = END_CONNECTIONS_DEADLINE.times(Math.max(1, routes.length));
+        const counts = await execOk(remote, on, script, { timeout, what });
+        return counts.split("\n").reduce((sum, count) => sum + Number(count), 0);
+    };
     return {
         declared: balancer,
         servers: async () => (isHandWritten ? ((await list(on, balancer))?.servers ?? []) : send(balancer.adminSocket)),
@@ -54,22 +68,8 @@ export function openHaproxy(
             const fallback = inFallback && !isHandWritten ? fallbackRoutes(routes, after, state) : [];
             if (fallback.length > 0) await send(found.adminSocket, fallback.map(command));
         },
-        async endApiConnections(host) {
-            const found = await control();
-            if (found === undefined) return 0;
-            // Old workers keep connections to a server that the configuration no longer has.
-            const servers = isHandWritten
-                ? found.servers
-                : balancer.backends.map(({ name }) => ({ backend: name, name: host }));
-            const routes = routesTo({ purpose: "api", host }, balancer, { ...found, servers }).filter(
-                ({ ports }) => ports.length > 0,
-            );
-            const script = endApiConnectionsScript(found.adminSocket, routes, QUIET_SECONDS);
-            const what = `closing the API connections to ${host}`;
-            const timeout = END_API_CONNECTIONS_DEADLINE.times(Math.max(1, routes.length));
-            const counts = await execOk(remote, on, script, { timeout, what });
-            return counts.split("\n").reduce((sum, count) => sum + Number(count), 0);
-        },
+        endApiConnections: (host) => endConnections({ purpose: "api", host }),
+        endIngressConnections: (host) => endConnections({ purpose: "ingress", host }),
     };
 }
 
@@ -78,7 +78,7 @@ function declaredServers({ backends }: InventoryLoadBalancer): Control["servers"
 }
 
 /** The wanted servers as HAProxy addresses them. */
-function routesTo({ purpose, host }: Servers, balancer: InventoryLoadBalancer, { servers }: Control): ApiRoute[] {
+function routesTo({ purpose, host }: Servers, balancer: InventoryLoadBalancer, { servers }: Control): ServerRoute[] {
     const { frontends, backends } = balancer;
     const isWanted = (backend: string) => backends.some((each) => each.name === backend && each.purpose === purpose);
     return servers

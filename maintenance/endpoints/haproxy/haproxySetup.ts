@@ -169,6 +169,22 @@ export function bindsOf({ own, listeners }: Section): { readonly port: number }[
     return sockets.flatMap(({ port }) => (port === undefined ? [] : [{ port }]));
 }
 
+/** The ports of all frontends: in `http` mode, in `tcp` mode to the API servers, and in `tcp` mode to anything else. */
+export function portsByUse(
+    haproxy: HaproxySetup,
+    { frontends, backends }: Pick<InventoryHandWritten, "frontends" | "backends">,
+): Readonly<Record<"httpPorts" | "apiPorts" | "tcpPorts", readonly number[]>> {
+    const ports = (isHttp: boolean): number[] =>
+        frontendsOf(haproxy)
+            .filter((frontend) => readsHttp(frontend) === isHttp)
+            .flatMap(bindsOf)
+            .map(({ port }) => port);
+    const api = backends.filter(({ purpose }) => purpose === "api").map(({ name }) => name);
+    const isApi = (port: number): boolean => frontends.some((each) => each.port === port && api.includes(each.backend));
+    const tcp = ports(false);
+    return { httpPorts: ports(true), apiPorts: tcp.filter(isApi), tcpPorts: tcp.filter((port) => !isApi(port)) };
+}
+
 /** A `server` or `server-template` line. */
 export interface ConfiguredServer extends Socket {
     /** For a template, the prefix of its servers' names. */

@@ -9,7 +9,7 @@ import { unservedScript, closeSocketsScript } from "../../../steps/virtualAddres
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { type EndpointContext, runOn } from "../context";
 import { API_SECONDS, LAST_REQUESTS_SECONDS } from "../forwarding";
-import { bindsOf, frontendsOf, readsHttp, runningHaproxy } from "../haproxy/haproxySetup";
+import { portsByUse, runningHaproxy } from "../haproxy/haproxySetup";
 import type { Vip } from "../vip";
 import { readKeepalived, takesVipBack } from "./keepalivedSetup";
 import { findSuccessor, type Fitness } from "./successor";
@@ -80,12 +80,7 @@ export function openExistingKeepalived(context: EndpointContext): Vip {
         async closingScript(host) {
             const haproxy = await haproxyOn(host);
             if (haproxy === undefined) return closeSocketsScript(address, LAST_REQUESTS_SECONDS);
-            const ports = (isHttp: boolean) =>
-                frontendsOf(haproxy)
-                    .filter((frontend) => readsHttp(frontend) === isHttp)
-                    .flatMap(bindsOf)
-                    .map(({ port }) => port);
-            const closing = { ...haproxy, address, tcpPorts: ports(false), httpPorts: ports(true) };
+            const closing = { ...haproxy, address, ...portsByUse(haproxy, declared(host)) };
             return closeConnectionsScript(closing, API_SECONDS, LAST_REQUESTS_SECONDS);
         },
     };

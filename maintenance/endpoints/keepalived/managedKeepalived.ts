@@ -51,16 +51,17 @@ async function forgetPeer({ remote, inventory }: EndpointContext, host: string, 
 
 function movingAddress({ endpoint, loadBalancers }: ClusterInventory): MovingAddress {
     const [first] = loadBalancers;
-    const ports = loadBalancers.flatMap(({ frontends, backends }) =>
-        frontends
-            .filter(({ backend }) => backends.some(({ name, purpose }) => name === backend && purpose === "ingress"))
-            .map(({ port }) => port),
-    );
+    const ingress = (first?.backends ?? []).filter(({ purpose }) => purpose === "ingress");
+    const ports = (wanted: "http" | "tcp"): number[] =>
+        (first?.frontends ?? [])
+            .filter(({ backend }) => ingress.some(({ name, protocol }) => name === backend && protocol === wanted))
+            .map(({ port }) => port);
     return {
         address: endpoint.address,
         apiPort: endpoint.port,
         adminSocket: first !== undefined && "adminSocket" in first ? first.adminSocket : "",
-        ingressPorts: [...new Set(ports)],
+        ingressPorts: ports("http"),
+        tcpPorts: ports("tcp"),
         behindPound: endpoint.kind === "pound",
     };
 }

@@ -1,5 +1,5 @@
 import type { HostScope, RollingContext } from "../hostScope";
-import { END_API_CONNECTIONS_DEADLINE } from "../../endpoints/haproxy/haproxy";
+import { END_CONNECTIONS_DEADLINE } from "../../endpoints/haproxy/haproxy";
 import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";
 import { apiBehindBalancers } from "./behindBalancers";
@@ -11,7 +11,7 @@ const WITHDRAWAL: Omit<Phase<Scope>, "run"> = {
     purpose: "traffic",
     title: ({ host }) => `take ${host.name} out of API rotation`,
     shouldRun: apiBehindBalancers,
-    deadline: () => END_API_CONNECTIONS_DEADLINE,
+    deadline: () => END_CONNECTIONS_DEADLINE,
 };
 
 /**

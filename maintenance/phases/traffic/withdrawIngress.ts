@@ -1,5 +1,8 @@
 import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
+import { errorLine } from "../../base/errorLine";
+import { AGE_LIMIT_ADVICE } from "../../endpoints/connectionAge";
+import { END_CONNECTIONS_DEADLINE } from "../../endpoints/haproxy/haproxy";
 import { DeadlineError } from "../../base/until";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 import { awaitLocalIngress } from "./awaitLocalIngress";
@@ -29,7 +32,7 @@ export const ingressRotation: EntryPoint = {
     },
 
     async withdraw(scope) {
-        const { host, ports, settings, progress, action } = scope;
+        const { host, ports, settings } = scope;
         await ports.balancers.setIngress(host.name, "maint");
         try {
             await awaitNothingLeft(scope, {
@@ -39,14 +42,14 @@ export const ingressRotation: EntryPoint = {
             });
         } catch (error) {
             if (!(error instanceof DeadlineError)) throw error;
-            progress.warn(`${error.message}; the ${action.noun} will close them`);
+            await closeBetweenRequests(scope);
         }
     },
 };
 
 /**
- * Takes the host out of the balancers' ingress backends, on every balancer, and waits for the requests it still answers. What
- * lives longer than the deadline ends with the reboot (TRAPS 21). Without a reboot users come back when the ingress answers:
+ * Takes the host out of the balancers' ingress backends, on every balancer, and waits for its connections to close. After the
+ * deadline, idle ones are closed, and the others end with the reboot (TRAPS 21). Without a reboot users come back when the ingress answers:
  * its pods may have been ended together with the API server, and balancers count a server that leaves maint as up (TRAPS 63).
  * A host that has all pods of the ingress controller stays in rotation until the drain has moved one.
  */
@@ -55,7 +58,7 @@ export const withdrawIngress: Phase<HostScope> = {
     purpose: "traffic",
     title: ({ host }) => `take ${host.name} out of ingress rotation`,
     shouldRun: leavesIngressRotation,
-    deadline: ({ settings }) => settings.deadlines.sessions,
+    deadline: ({ settings }) => settings.deadlines.sessions.plus(END_CONNECTIONS_DEADLINE),
 
     run: (scope) => withdrawOrDefer(scope, ingressRotation),
 
@@ -71,6 +74,18 @@ export const withdrawIngress: Phase<HostScope> = {
         await ports.balancers.setIngress(host.name, "ready");
     },
 };
+
+/** Only after the wait: a busy connection has no safe moment, so its ingress controller must close it. */
+async function closeBetweenRequests(scope: HostScope): Promise<void> {
+    const { host, ports, progress, action } = scope;
+    progress.report("closing idle ingress connections");
+    const warn = (error: unknown): void => progress.warn(`idle connections stay open: ${errorLine(error)}`);
+    await ports.balancers.endIngressConnections(host.name).catch(warn);
+    const left = await sessions(scope).catch((error: unknown) => [errorLine(error)]);
+    if (left.length === 0) return;
+    const open = `${host.name} still has ${left.join(", ")}`;
+    progress.warn(`${open}; the ${action.noun} will close them; ${AGE_LIMIT_ADVICE}`);
+}
 
 async function sessions({ host, ports }: HostScope): Promise<string[]> {
     const servers = await ports.balancers.ingressServers(host.name);

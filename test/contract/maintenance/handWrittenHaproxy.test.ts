@@ -315,7 +315,7 @@ describe("a hand-written HAProxy", function () {
         const haproxy = await runningHaproxy(remote, lb1!, inventory.loadBalancers[0] as InventoryHandWritten);
         assert.equal(haproxy.master, master.pid);
         const script = closeConnectionsScript(
-            { ...haproxy, address: VIP, tcpPorts: [], httpPorts: [WEB_PORT] },
+            { ...haproxy, address: VIP, apiPorts: [], tcpPorts: [], httpPorts: [WEB_PORT] },
             15,
             30,
         );

@@ -11,7 +11,7 @@ import { promisify } from "node:util";
 import { until } from "../../../lab/wait";
 import { NaiveClient } from "../../../maintenance/probe/naiveClient";
 import { unwatched } from "../../../maintenance/probe/stallWatch";
-import { ADMIN, endApiConnectionsScript } from "../../../steps/connections/connectionScripts";
+import { ADMIN, endServerConnectionsScript } from "../../../steps/connections/connectionScripts";
 import { END_SESSIONS, endSessionsFile } from "../../../steps/loadBalancer/endSessions";
 import { ADMIN_SOCKET, CHROOT, RELOAD_DEFERRED, renderHaproxyConfig } from "../../../steps/loadBalancer/haproxyConfig";
 import { RELOAD_HAPROXY } from "../../../steps/loadBalancer/reloadHaproxy";
@@ -237,7 +237,7 @@ describe("POSTs on keep-alive connections through HAProxy", function () {
                 await load(config);
                 const only = `type() { [ "$2" = ${program} ]; }\n`;
                 const route = { backend: "k8s-api", server: "cp2", ports: [6443] };
-                const { stdout } = await run(only + endApiConnectionsScript(ADMIN_SOCKET, [route], 15));
+                const { stdout } = await run(only + endServerConnectionsScript(ADMIN_SOCKET, [route], 15));
                 assert.deepEqual([stdout, await open()], ["0\n", "4\n"]);
                 const answers = await Promise.all(clients.map(send));
                 const kept = answers.filter(({ status, reused }) => status === 200 && reused).map(({ body }) => body);

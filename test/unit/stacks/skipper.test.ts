@@ -39,6 +39,12 @@ describe("Skipper", () => {
         );
     });
 
+    it("limits the age of connections if it terminates TLS, unless that is turned off", () => {
+        const limits = (config) => args(config).args.includes("-keepalive-server=10s");
+        const configs = [{}, { tls: true }, { tls: true, limitConnectionAge: false }];
+        assert.deepEqual(configs.map(limits), [false, true, false]);
+    });
+
     it("keeps the filters that it uses itself", () => {
         for (const name of ["status", "inlineContent", "setRequestHeader", "redirectTo", "disableAccessLog"])
             assert.ok(HARMLESS_FILTERS.includes(name) && !DISABLED_FILTERS.includes(name), name);

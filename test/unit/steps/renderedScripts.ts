@@ -18,7 +18,11 @@ import { renderInventoryRecord } from "../../../steps/cluster/inventoryRecord";
 import { renderNodes } from "../../../steps/cluster/nodesScript";
 import { renderVerify, renderVerifyNode } from "../../../steps/cluster/verifyScript";
 import { drainScript, restartPendingScript } from "../../../steps/apiDrain/apiDrainScripts";
-import { adminScript, endApiConnectionsScript } from "../../../steps/connections/connectionScripts";
+import {
+    adminScript,
+    busyConnectionsScript,
+    endServerConnectionsScript,
+} from "../../../steps/connections/connectionScripts";
 import * as kubeVip from "../../../steps/kubeVip/kubeVipScripts";
 import * as handWritten from "../../../steps/handWritten/handWrittenScripts";
 import { renderRegistries } from "../../../steps/containerRuntime/registries";
@@ -330,7 +334,8 @@ export const SENT: readonly string[] = [
     teardown.STOP_KEEPALIVED,
     restartPendingScript("0a"),
     drainScript("/run/haproxy/admin.sock", "k8s-api", "cp1"),
-    endApiConnectionsScript("/run/haproxy/admin.sock", [{ backend: "k8s-api", server: "cp1", ports: [6443] }], 15),
+    endServerConnectionsScript("/run/haproxy/admin.sock", [{ backend: "k8s-api", server: "cp1", ports: [6443] }], 15),
+    busyConnectionsScript("/run/haproxy/admin.sock", [443], 30),
     adminScript("/run/haproxy/admin.sock"),
     handWritten.showHaproxyScript(6443),
     handWritten.SHOW_KEEPALIVED,
@@ -341,7 +346,11 @@ export const SENT: readonly string[] = [
     handWritten.POSTPONE_KEEPALIVED,
     handWritten.showListenerScript(moving.address, 6443),
     handWritten.startKeepalivedScript("keepalived"),
-    handWritten.closeConnectionsScript({ ...moving, master: 7, tcpPorts: [6443], httpPorts: [80] }, 15, 30),
+    handWritten.closeConnectionsScript(
+        { ...moving, master: 7, apiPorts: [6443], tcpPorts: [443], httpPorts: [80] },
+        15,
+        30,
+    ),
     address.CAN_TAKE_ADDRESS,
     address.unservedScript(moving),
     address.passOnScript(moving, "10.89.0.12", "10.89.0.11"),

@@ -156,6 +156,7 @@ export class RebootingHost {
                     this.done.push(`end API connections ${host}`);
                     return Promise.resolve(this.apiConnections);
                 },
+                endIngressConnections: (host: string) => this.act(`end ingress connections ${host}`),
                 ingressServers: () => Promise.resolve([server(next(this.sessions) ?? 0)]),
                 observe: () => Promise.resolve([]),
             },

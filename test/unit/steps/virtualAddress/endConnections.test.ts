@@ -3,7 +3,9 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { openManagedKeepalived } from "../../../../maintenance/endpoints/keepalived/managedKeepalived";
 import { endConnectionsScript } from "../../../../steps/virtualAddress/addressScripts";
+import { sampleInventory } from "../../../fakes/sampleCluster";
 import { bashHost } from "../bashHost";
 
 const CLIENTS = [
@@ -120,5 +122,17 @@ describe("a balancer with Pound that has given the VIP away", () => {
         const { code, stderr } = host().run(endConnectionsScript({ ...moving, behindPound: true }, 15, 30));
         assert.deepEqual([code, host().calls().includes("systemctl restart haproxy")], [1, false]);
         assert.match(stderr, /HAProxy did not load .*cannot bind socket/);
+    });
+});
+
+describe("the script for the previous owner of quorate's VIP", () => {
+    it("tells ingress ports in tcp mode from those in http mode", async () => {
+        const inventory = structuredClone(sampleInventory());
+        const [{ frontends, backends }] = inventory.loadBalancers;
+        frontends.push({ name: "tls", port: 443, backend: "tls" });
+        backends.push({ name: "tls", purpose: "ingress", protocol: "tcp", servers: [] });
+        const script = await openManagedKeepalived({ inventory }).closingScript("lb1");
+        const ports = (name) => new RegExp(`^${name}=.*`, "m").exec(script)[0].match(/(?<=sport = :)\d+/g);
+        assert.deepEqual([ports("tcp_sockets"), ports("ingress_sockets")], [["443"], ["80"]]);
     });
 });

@@ -141,6 +141,17 @@ describe("the load balancers of a cluster file", () => {
 });
 
 describe("availability gaps", () => {
+    it("name a tcp port with busy connections that a run would cut, the hosts behind it, and what to set", async () => {
+        const { files, gaps } = cluster({ lb1: "listens\t6 *:5432\nbusy\t5432 3" });
+        const found = async () => (await gaps()).filter(({ id }) => id === "connection-age");
+        assert.deepEqual(await found(), []);
+        files[HAPROXY] += "global\n    stats socket /run/haproxy.sock level admin\n";
+        const [{ hosts, affects, problem, next }, ...others] = await found();
+        assert.deepEqual([hosts, affects, others], [["lb1"], ["lb1", WORKER.name], []]);
+        assert.match(problem, /^port 5432 has 3 busy connections older than 30s/);
+        assert.match(next, /Traefik: `\S+keepAliveMaxTime=10s`/);
+    });
+
     it("are closed by their printed lines, without a change of the cluster file", async () => {
         const { files, discover, gaps } = cluster();
         const balancers = await discover();

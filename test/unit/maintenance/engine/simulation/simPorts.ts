@@ -230,6 +230,7 @@ function balancers(world: World, request: Request): ClusterPorts["balancers"] {
             else world.apiDrained.delete(name);
         }),
         endApiConnections: request(() => 0),
+        endIngressConnections: request(() => undefined),
     };
 }
 

@@ -32,7 +32,24 @@ describe("leaving ingress", () => {
         const host = new RebootingHost("cp1");
         host.sessions = [2];
         await withdrawIngress.run(host.scope);
-        assert.match(host.warnings[0] ?? "", /2 sessions in ingress-http on lb1; the reboot/);
+        assert.match(
+            host.warnings[0] ?? "",
+            /2 sessions in ingress-http on lb1; the reboot will close them; .*limit the age/,
+        );
+    });
+
+    it("closes idle connections only after the deadline, and warns of none if that leaves none", async () => {
+        const host = new RebootingHost("cp1");
+        host.sessions = [2];
+        const { scope } = host;
+        const started = host.clock.now();
+        let waited;
+        scope.ports.balancers.endIngressConnections = async () => {
+            [waited, host.sessions] = [host.clock.now() - started, [0]];
+        };
+        await withdrawIngress.run(scope);
+        assert.ok(waited >= scope.settings.deadlines.sessions.milliseconds, `after ${waited} ms`);
+        assert.deepEqual(host.warnings, []);
     });
 });
 
