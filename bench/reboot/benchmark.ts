@@ -12,7 +12,7 @@ import { withLabCluster } from "./labCluster";
 import { measureWay } from "./measureWay";
 import type { Figures } from "./figures";
 import { quorate } from "./quorateProgram";
-import type { WayName } from "./ways";
+import { orderIn, type WayName } from "./ways";
 
 export interface BenchOptions {
     readonly rounds: number;
@@ -36,7 +36,7 @@ export async function measure({ rounds, ways, hosts, pause, stop, measured }: Be
     await whileLocked(() =>
         withLabCluster(async (cluster) => {
             for (let round = 0; round < rounds; round++) {
-                for (const name of ways) {
+                for (const name of orderIn(round, ways)) {
                     stop.throwIfAborted();
                     const into = path.join(folder, `round-${round + 1}-${name}`);
                     const found = await progress.during(`round ${round + 1} of ${rounds}, (${name})`, (detail) =>

@@ -4,10 +4,10 @@ import { CoreV1Api } from "@kubernetes/client-node";
 import { outputsPath } from "../../lab/cluster/cluster";
 import { type Application, ORDINARY } from "../../lab/cluster/ordinaryApplication";
 import { PROBE_BODY_FILE } from "../../lab/cluster/quorate";
-import { applicationHost } from "../../lab/cluster/workloadsConfig";
+import { labCaPath } from "../../lab/cluster/tls";
+import { applicationHost, applicationUrl } from "../../lab/cluster/workloadsConfig";
 import type { Detail } from "../../lab/progress";
 import { STATEFUL_RATE, underWrites } from "../../lab/stateful/measure";
-import { labNetwork } from "../../lab/topology";
 import type { Prober } from "../../maintenance/engine/prober";
 import type { RunOptions } from "../../maintenance/cli/options/runOptions";
 import { startProber } from "../../maintenance/cli/proberProcess";
@@ -30,11 +30,13 @@ import { WAYS, type WayName, handHosts, withDatabase } from "./ways";
 import { awaitApplication, awaitHealthy, awaitNodes } from "./whole";
 
 const INGRESS_RATE = 100;
+/** To each application. Half of the requests need a TLS handshake. */
+const HTTPS_RATE = 32;
 const PROBE_TIMEOUT = Duration.seconds(5);
 
 const WEB: Application = { namespace: "default", name: "web", host: applicationHost };
 const WEB_PODS = { namespace: WEB.namespace, labelSelector: "quorate.dev/workload=web" };
-const PROBED_URL = `http://${labNetwork.virtualAddress}/hostname`;
+const PROBED_URL = applicationUrl("https");
 
 export interface WayRun {
     readonly name: WayName;
@@ -79,9 +81,9 @@ async function underLoad(run: WayRun): Promise<Figures> {
     const census = await startCensus(() => podsOf(cluster), workers, systemClock);
     let prober: Prober | undefined;
     const finished = new AbortController();
-    const probeRate = (run.stateful ? STATEFUL_RATE : INGRESS_RATE) / 2;
+    const probeRate = run.stateful ? STATEFUL_RATE / 2 : HTTPS_RATE;
     try {
-        const options = { ...proberOptions(WEB.host), probeRate };
+        const options = { ...proberOptions(WEB.host), probeIngress: PROBED_URL, probeCaFile: labCaPath(), probeRate };
         prober = await startProber(folder, options, (line) => detail(line.trim()));
         const { exited } = await probeOrdinary(path.join(folder, "ordinary"), probeRate, finished.signal);
         const window = await work(run);
@@ -106,7 +108,15 @@ async function underLoad(run: WayRun): Promise<Figures> {
 
 /** Starts a second prober, which leaves the API to the first. Returns once it sends requests. */
 function probeOrdinary(out: string, rate: number, stop: AbortSignal): Promise<{ readonly exited: Promise<unknown> }> {
-    const target = ["--ingress-url", PROBED_URL, "--ingress-host-header", ORDINARY.host, "--no-api"];
+    const target = [
+        "--ingress-url",
+        PROBED_URL,
+        "--ingress-host-header",
+        ORDINARY.host,
+        "--ca-file",
+        labCaPath(),
+        "--no-api",
+    ];
     const load = ["--rate", `${rate}`, "--method", "GET,POST", "--body-file", PROBE_BODY_FILE];
     return new Promise((resolve, reject) => {
         const onStderrLine = (line: string): void => void (line.includes("probing ") && resolve({ exited }));
@@ -157,7 +167,7 @@ export function proberOptions(host: string): RunOptions {
         json: false,
         timeout: PROBE_TIMEOUT,
         probe: true,
-        probeIngress: PROBED_URL,
+        probeIngress: applicationUrl("http"),
         probeIngressHost: host,
         probeRate: INGRESS_RATE,
         probeMethod: ["GET", "POST"],

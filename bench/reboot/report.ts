@@ -57,8 +57,15 @@ function renderNotes({ pause, hosts }: Settings, ways: readonly WayName[]): stri
                   ["a", "b", "c"],
                   "(a) to (c) reboot the 6 Kubernetes nodes and leave the load balancers alone; (d) reboots all 8 hosts.",
               ],
-        [["a", "b"], `(a), (b): ${pause} of pause between hosts, the article's is ${ARTICLE_PAUSE_SECONDS}s.`],
-        [ways, "web has a PDB and a preStop hook; ordinary has neither. Both are measured in the same run."],
+        [
+            ["a", "b"],
+            `(a), (b): 30s after each reboot, and ${pause} of pause between hosts, the article's is ${ARTICLE_PAUSE_SECONDS}s.`,
+        ],
+        [["c", "d"], "(c), (d): no fixed pause."],
+        [
+            ways,
+            "web has a PDB and a preStop hook; ordinary has neither. Both are measured in the same run, over HTTPS.",
+        ],
     ];
     const shown = notes.filter(([about]) => about.some((way) => ways.includes(way))).map(([, text]) => text);
     return [...shown, "Requests are counted until the cluster is whole again; wall time ends with the work."].join(

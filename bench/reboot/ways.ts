@@ -1,7 +1,7 @@
 import type { ClusterInventory } from "../../model/inventory";
 import { inventoryHosts } from "../../model/inventory";
 
-/** The ways of rebooting, in the order in which each round goes them. */
+/** The ways of rebooting. */
 export const wayNames = ["a", "b", "c", "d"] as const;
 export type WayName = (typeof wayNames)[number];
 
@@ -48,6 +48,12 @@ export const WAYS: Readonly<Record<WayName, Way>> = {
     },
     d: { title: "quorate reboot", steps: undefined },
 };
+
+/** Each round starts with the next way, so that none always gets a new cluster, or always follows the same way. */
+export function orderIn(round: number, ways: readonly WayName[]): WayName[] {
+    const first = round % ways.length;
+    return [...ways.slice(first), ...ways.slice(0, first)];
+}
 
 /** The steps of a loop that also waits for the database after each uncordon. */
 export function withDatabase(steps: readonly HandStep[]): HandStep[] {

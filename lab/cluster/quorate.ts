@@ -61,7 +61,7 @@ export async function awaitHealthy(deadlineMs: number): Promise<Finished> {
 }
 
 /**
- * `quorate reboot` of the lab's hosts under GETs and POSTs to the ordinary application, beside reads, writes
+ * `quorate reboot` of the lab's hosts under GETs and POSTs over HTTPS to the ordinary application, beside reads, writes
  * and a watch of the API. @param options more of its options @returns its exit code
  */
 export async function rebootCluster(options: readonly string[]): Promise<number> {
@@ -88,7 +88,7 @@ export function withSnapshotOption(options: readonly string[], outputs: string):
 async function underLoad(command: string, options: readonly string[]): Promise<number> {
     const route = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
     const methods = options.some((option) => option.startsWith("--probe-method")) ? [] : GETS_AND_POSTS;
-    const probe = options.includes("--no-probe") ? [] : [...probeOptions(100, ORDINARY.host), ...methods];
+    const probe = options.includes("--no-probe") ? [] : [...probeOptions(100, ORDINARY.host, "https"), ...methods];
     return quorate(command, "--yes", ...withDefaults([...route, ...probe], options));
 }
 

@@ -4,15 +4,31 @@ import { imageReference } from "../artifacts/imageCatalogue";
 import type { Profile } from "../profiles";
 import { labNetwork } from "../topology";
 import { stackName } from "./pulumi";
-import { TLS_SECRET } from "./tls";
+import { labCaPath, TLS_SECRET } from "./tls";
 
 /** The name under which the lab's ingress serves the reference application. */
 export const applicationHost = "web.lab.test";
 
+/** How a client reaches the applications. */
+export type Scheme = "http" | "https";
+
+/** Returns the name of a pod of the application that the Host header selects. */
+export function applicationUrl(scheme: Scheme): string {
+    return `${scheme}://${labNetwork.virtualAddress}/hostname`;
+}
+
 /** The options with which a run of `quorate` measures an application, at `rate` requests a second. */
-export function probeOptions(rate: number, host: string = applicationHost): string[] {
-    const url = `http://${labNetwork.virtualAddress}/hostname`;
-    return ["--probe-ingress", url, "--probe-ingress-host", host, "--probe-rate", String(rate)];
+export function probeOptions(rate: number, host: string = applicationHost, scheme: Scheme = "http"): string[] {
+    const trust = scheme === "https" ? ["--probe-ca-file", labCaPath()] : [];
+    return [
+        "--probe-ingress",
+        applicationUrl(scheme),
+        "--probe-ingress-host",
+        host,
+        "--probe-rate",
+        String(rate),
+        ...trust,
+    ];
 }
 
 /**

@@ -3,7 +3,7 @@ import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { GETS_AND_POSTS } from "../../lab/cluster/quorate";
-import { applicationHost, probeOptions } from "../../lab/cluster/workloadsConfig";
+import { applicationHost, probeOptions, type Scheme } from "../../lab/cluster/workloadsConfig";
 import { labNetwork } from "../../lab/topology";
 import { type ProbeReport, probeReportSchema } from "../../maintenance/probe/reportShape";
 import { newestRun } from "./cluster/runFolders";
@@ -28,8 +28,8 @@ export const RATE = { light: 20, full: 100 } as const;
 export const ROUTE: readonly string[] = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
 
 /** Options of a run whose prober sends the application so many requests a second, half of them POSTs, and probes the API. */
-export function underLoad(rate: number, host = applicationHost): string[] {
-    return [...probeOptions(rate, host), ...GETS_AND_POSTS, ...PATIENT_RUN];
+export function underLoad(rate: number, host = applicationHost, scheme?: Scheme): string[] {
+    return [...probeOptions(rate, host, scheme), ...GETS_AND_POSTS, ...PATIENT_RUN];
 }
 
 /** 50 requests a second to the application, on new and kept connections, and the API. */

@@ -27,9 +27,13 @@ export function rebooted(lab: ClusterLab, rate: number): void {
     });
     after(() => Promise.all([operators.stop(), kubectlOk(lab, "delete", "namespace", NAMESPACE, "--timeout=120s")]));
 
-    it(`fails no request, of ${rate} a second to an application without preStop or PDB and those to the API, while every host reboots`, async () => {
+    it(`fails no request, of ${rate} a second over HTTPS to an application without preStop or PDB and those to the API, while every host reboots`, async () => {
         const before = await bootIds(lab);
-        const { status, stdout, stderr } = await lab.quorate("reboot", ...ROUTE, ...underLoad(rate, ORDINARY.host));
+        const { status, stdout, stderr } = await lab.quorate(
+            "reboot",
+            ...ROUTE,
+            ...underLoad(rate, ORDINARY.host, "https"),
+        );
         console.log(`      ${countedText(lab)}`);
         assert.equal(status, 0, stderr + stdout);
         for (const warning of [/pinned-w2/, /instance-manager-w1/, /crash-loop/, /never-ready/])

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { ORDINARY } from "../../../lab/cluster/ordinaryApplication";
+import { probeOptions } from "../../../lab/cluster/workloadsConfig";
 import { Beside } from "../cluster/beside";
 import { applyObjects, kubectlOk } from "../cluster/pods";
 import { nothingLeft } from "../cluster/traces";
@@ -12,6 +13,8 @@ import { applied } from "../preparedCluster";
 import { countedInRun, countedText, PATIENT_RUN, RATE, ROUTE } from "../probing";
 
 const IN_NAMESPACE = ["--namespace", ORDINARY.namespace];
+/** The long test `https` has the rest. */
+const PLAIN_HTTP = probeOptions(RATE.full, ORDINARY.host);
 
 describe("an application without preStop or PDB, on quorate's cluster", function () {
     this.timeout(20 * 60_000);
@@ -85,7 +88,7 @@ describe("an application without preStop or PDB, on a kubeadm cluster", function
 });
 
 async function reboot(lab: ClusterLab, owner: Pick<ClusterLab, "runs">, ...options: readonly string[]) {
-    const result = await lab.program(...LAB, "reboot", "--probe-rate", String(RATE.full), ...PATIENT_RUN, ...options);
+    const result = await lab.program(...LAB, "reboot", ...PLAIN_HTTP, ...PATIENT_RUN, ...options);
     assert.match(result.stderr + result.stdout, /all hosts of the plan are rebooted/);
     console.log(`      ${countedText(owner)}`);
     return result;

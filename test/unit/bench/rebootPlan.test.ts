@@ -1,11 +1,16 @@
 import assert from "node:assert/strict";
-import { WAYS, handHosts, handPlan } from "../../../bench/reboot/ways";
+import { WAYS, handHosts, handPlan, orderIn } from "../../../bench/reboot/ways";
 import { ORDINARY, ordinaryObjects } from "../../../lab/cluster/ordinaryApplication";
 import { sampleInventory } from "../../fakes/sampleCluster";
 
 describe("the ways of the reboot bench", () => {
     it("by hand take workers, then control planes, and no balancer", () => {
         assert.deepEqual(handHosts(sampleInventory()), ["w1", "w2", "w3", "cp1", "cp2", "cp3"]);
+    });
+
+    it("rotate from round to round", () => {
+        const orders = [0, 1, 2, 3].map((round) => orderIn(round, ["a", "c", "d"]).join(""));
+        assert.deepEqual(orders, ["acd", "cda", "dac", "acd"]);
     });
 
     it("pause between hosts and not after the last one", () => {
