@@ -4,9 +4,11 @@ import { onlyOwner, type AddressControl, type VipObstacle } from "../cluster/add
 import { errorLine } from "../base/errorLine";
 import { until } from "../base/until";
 import {
+    CHECK_FORWARDING,
     keepServingScript,
     passOnScript,
     reconnectScript,
+    resetConnectionsScript,
     STOP_PASSING_ON,
     stopServingScript,
 } from "../../steps/virtualAddress/addressScripts";
@@ -70,7 +72,7 @@ class VipMove {
     async handOver(from: string): Promise<void> {
         const owner = await this.awaitOwner();
         if (owner === from) await this.move(from, await this.vip.successors(from, [from], this.report));
-        else await this.finish(from, owner);
+        else await this.complete(from, owner);
     }
 
     async release(host: string, now: boolean): Promise<void> {
@@ -109,26 +111,39 @@ class VipMove {
             await this.stopForwarding(from, successors);
             throw error;
         }
-        await this.vip.moved?.(from);
-        await this.finish(from, next);
-        // Last: backups of equal priority may both announce the VIP, and clients then send to the loser for some seconds.
-        for (const name of successors) if (name !== next) await this.removeRule(name);
+        await this.complete(from, next);
         return next;
+    }
+
+    /** The rest of a move, once the VIP has its new owner. An interrupted attempt may have prepared any candidate. */
+    private async complete(from: string, owner: string): Promise<void> {
+        await this.vip.moved?.(from);
+        await this.finish(from, owner);
+        // Last: if a candidate has announced the VIP and then lost the election, clients send to it for some seconds.
+        for (const name of possibleOwners(this.context.inventory))
+            if (name !== from && name !== owner) await this.removeRule(name).catch(unlessUnreachable);
     }
 
     /** Closes the connections that a previous owner still serves, and stops forwarding them. */
     private async finish(host: string, owner: string): Promise<void> {
         if (this.vip.cannotForward) return;
-        const { remote, clock, warn } = this.context;
         if (host !== owner) await this.run(owner, reconnectScript(this.endpoint), "reconnecting its local clients");
-        if (host !== owner && (await this.isStillServing(host))) {
-            const step = { ...CLOSING, script: await this.vip.closingScript(host) };
-            const cut = (await runDetached(remote, this.host(host), step, { clock, report: this.report })).trim();
-            if (cut !== "0")
-                warn?.(`${host}: ${cut} connections did not end in time, and were closed; ${AGE_LIMIT_ADVICE}`);
-        }
+        if (host !== owner && (await this.isStillServing(host))) await this.closeConnections(host, owner);
         await this.stopForwarding(host, [owner]);
         if (host !== owner) await this.vip.rejoin(owner);
+    }
+
+    /** Between requests if the owner forwards them, and otherwise at once. */
+    private async closeConnections(host: string, owner: string): Promise<void> {
+        const { remote, clock, warn } = this.context;
+        if ((await this.run(owner, CHECK_FORWARDING, "checking the forwarding rule")).trim() === "missing") {
+            await this.run(host, resetConnectionsScript(this.endpoint), "closing its connections");
+            return;
+        }
+        const step = { ...CLOSING, script: await this.vip.closingScript(host) };
+        const cut = (await runDetached(remote, this.host(host), step, { clock, report: this.report })).trim();
+        if (cut !== "0")
+            warn?.(`${host}: ${cut} connections did not end in time, and were closed; ${AGE_LIMIT_ADVICE}`);
     }
 
     /** Removes what interrupted moves have left on any candidate. Skips unreachable ones, except `host`. */
@@ -147,25 +162,24 @@ class VipMove {
         }
     }
 
-    /** If a host cannot forward, the VIP still moves, and its connections are reset. */
+    /** If a host cannot forward, the VIP still moves. */
     private async startForwarding(from: string, successors: readonly string[]): Promise<void> {
-        if (this.vip.cannotForward) return;
-        const { endpoint, context } = this;
+        const { vip, endpoint, context } = this;
+        if (vip.cannotForward) return;
         const previous = this.host(from).address;
-        try {
-            for (const name of successors) {
-                const script = passOnScript(endpoint, this.host(name).address, previous);
-                await this.run(name, script, "preparing to forward connections");
-            }
-            await this.run(
-                from,
-                keepServingScript(endpoint, previous, !this.vip.choosesOwner),
-                "preparing to keep serving",
-            );
-        } catch (error) {
-            context.warn?.(`connections to ${endpoint.address} will be reset when it moves: ${errorLine(error)}`);
-            await this.stopForwarding(from, successors);
+        const warnOf = (effect: string) => (error: unknown) => context.warn?.(`${effect}: ${errorLine(error)}`);
+        for (const name of successors) {
+            const script = passOnScript(endpoint, this.host(name).address, previous);
+            const effect = `if ${name} gets the VIP, open connections cannot be forwarded: they are closed, and clients must reconnect`;
+            await this.run(name, script, "preparing to forward connections").catch(warnOf(effect));
         }
+        if (successors.length > 1)
+            await vip.narrowElection?.(successors).catch(warnOf("several hosts may take the VIP for a moment"));
+        // Also without forwarding: only a host that has the address can close its connections.
+        const script = keepServingScript(endpoint, previous, !vip.choosesOwner);
+        await this.run(from, script, "preparing to keep serving").catch(
+            warnOf(`open connections to ${endpoint.address} will be lost when it moves`),
+        );
     }
 
     private async stopForwarding(from: string, successors: readonly string[]): Promise<void> {

@@ -14,9 +14,11 @@ export interface Vip {
     successors(owner: string, leaving: readonly string[], report: Report): Promise<readonly string[]>;
     /** What `successors` would refuse now, unless other checks report that. */
     obstacles?(owner: string): Promise<readonly VipObstacle[]>;
+    /** Keeps several successors from taking the VIP at once. The removal of their forwarding rules undoes it. */
+    narrowElection?(successors: readonly string[]): Promise<void>;
     /** Makes a host give up the VIP. The VIP must find an owner even if the quorate process dies. */
     resign(host: string, successors: readonly string[], report: Report): Promise<void>;
-    /** Runs once a successor holds the VIP. */
+    /** Runs once a successor holds the VIP. Idempotent. */
     moved?(from: string): Promise<void>;
     /** Undoes `resign` without moving the VIP back. Idempotent, and harmless on any candidate. */
     rejoin(host: string): Promise<void>;

@@ -56,6 +56,24 @@ export function passOnScript({ address }: Address, self: string, oldOwner: strin
     return maintenanceScript("pass-on", settings, INTERFACE, load("passOn.sh"));
 }
 
+/** After {@link passOnScript}, on each keepalived backup except the chosen successor. Does nothing where that script has failed. */
+export function standByScript(routerId: number): string {
+    return maintenanceScript("stand-by", { table: PASSING_ON.table, router_id: routerId }, load("standBy.sh"));
+}
+
+/** Prints `missing` unless {@link passOnScript} is in effect. */
+export const CHECK_FORWARDING = maintenanceScript(
+    "check-forwarding",
+    { table: PASSING_ON.table },
+    'timeout 10 nft list table ip "$table" >/dev/null 2>&1 || echo missing',
+);
+
+/** On the previous owner, if its connections are not forwarded: resets them, because a client that only listens would not notice. */
+export function resetConnectionsScript({ address }: Address): string {
+    const reset = 'timeout 10 ss -HtnK state established "src $address and ! dst $address" >/dev/null 2>&1 || true';
+    return maintenanceScript("reset-connections", { address }, reset);
+}
+
 /**
  * On the new owner, when it has the address: what its own programs have sent to the old one comes to itself from then on, and answers of
  * the old one are refused, as they come from an address of its own. Programs that only listen, such as kube-proxy, would notice after

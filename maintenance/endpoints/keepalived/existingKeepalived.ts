@@ -11,6 +11,7 @@ import { type EndpointContext, runOn } from "../context";
 import { API_SECONDS, LAST_REQUESTS_SECONDS } from "../forwarding";
 import { portsByUse, runningHaproxy } from "../haproxy/haproxySetup";
 import type { Vip } from "../vip";
+import { narrowElection } from "./election";
 import { readKeepalived, takesVipBack } from "./keepalivedSetup";
 import { findSuccessor, type Fitness } from "./successor";
 import { IPVS, whyNotServing } from "./withoutHaproxy";
@@ -64,6 +65,7 @@ export function openExistingKeepalived(context: EndpointContext): Vip {
             warn?.(`the VIP stays on ${owner} until it reboots: its keepalived cannot be kept from taking it back`);
             return [];
         },
+        narrowElection: (successors) => narrowElection(context, successors),
         async resign(host) {
             const balancer = declared(host);
             const isAlone = balancer.kind === "keepalived" && balancer.proxy === undefined;

@@ -22,6 +22,10 @@ export interface KeepalivedSetup {
     readonly instance: Block;
     readonly state: string;
     readonly priority: number;
+    /** With the weights of its checks; 0 in the FAULT state. */
+    readonly effectivePriority: number;
+    /** Undefined if keepalived gives no report, and its file has no plain number. */
+    readonly routerId: number | undefined;
     /** Whether `nopreempt` is set and has an effect. */
     readonly nopreempt: boolean;
     readonly advertIntervalMs: number;
@@ -72,7 +76,10 @@ export function parseKeepalived(described: Described, address: string): Keepaliv
     };
 }
 
-type Instance = Pick<KeepalivedSetup, "instance" | "state" | "priority" | "nopreempt" | "advertIntervalMs"> & {
+type Instance = Pick<
+    KeepalivedSetup,
+    "instance" | "state" | "priority" | "effectivePriority" | "routerId" | "nopreempt" | "advertIntervalMs"
+> & {
     readonly addresses: readonly string[];
 };
 
@@ -99,6 +106,10 @@ function instancesOf(described: Described): Instance[] {
             // The report lacks the initial state, so any line that could yield MASTER counts.
             state: settingLines(instance, "state").every(({ words }) => words.includes("BACKUP")) ? "BACKUP" : "MASTER",
             priority: Number(value("Priority")),
+            effectivePriority: value("State").startsWith("FAULT")
+                ? 0
+                : Number(value("Effective priority") || value("Priority")),
+            routerId: Number(value("Virtual Router ID")) || undefined,
             nopreempt: value("Preempt") === "disabled" && !preemptsAtNextStart,
             advertIntervalMs:
                 parseFloat(value("Advert interval")) * (value("Advert interval").includes("milli") ? 1 : 1000) || 1000,
@@ -118,6 +129,8 @@ function configuredInstance(instance: Block): Instance {
         instance,
         state,
         priority,
+        effectivePriority: priority,
+        routerId: Number(value("virtual_router_id")) || undefined,
         nopreempt: lastSetting === "nopreempt" && state !== "MASTER" && priority !== OWNER_PRIORITY,
         advertIntervalMs: Number(value("advert_int")) * 1000 || 1000,
         addresses: addressesOf(instance),

@@ -31,7 +31,11 @@ export function openManagedKeepalived(context: EndpointContext): Vip {
     return {
         choosesOwner: true,
         successors: async (owner, leaving, report) => [await findSuccessor(context, fitness, owner, leaving, report)],
-        resign: async (host, next) => void (await Promise.all([prefer(host, -1), ...next.map((to) => prefer(to, 1))])),
+        async resign(host, successors) {
+            // The successor first: every other backup preempts an owner that has lowered its priority.
+            for (const next of successors) await prefer(next, 1);
+            await prefer(host, -1);
+        },
         rejoin: (host) => prefer(host, 0),
         closingScript: () => Promise.resolve(endConnectionsScript(moving, API_SECONDS, LAST_REQUESTS_SECONDS)),
         async forget(gone) {

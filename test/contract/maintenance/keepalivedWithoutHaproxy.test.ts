@@ -29,6 +29,12 @@ Promise.all(JSON.parse(process.argv[2]).map(client)).then((all) => console.log(J
 const RECONNECTING = { keepAlive: false, interval: 200 };
 const KEEP_ALIVE = [1500, 2000].map((interval) => ({ keepAlive: true, interval }));
 
+/** Holds an idle connection, like a watch. Prints how it ended, or `silent` if it outlives /run/stop by two seconds. */
+const WATCHER = `const fs = require("fs"), end = (how) => (console.log(how), process.exit());
+require("tls").connect({ host: "${VIP}", port: 6443, rejectUnauthorized: false }, () => fs.writeFileSync("/run/started", ""))
+    .on("error", ({ code }) => end(code)).on("close", () => end("closed")).resume();
+setInterval(() => fs.existsSync("/run/stop") && setTimeout(end, 2000, "silent"), 100);`;
+
 describe("real keepalived without HAProxy", function () {
     this.timeout(240_000);
     let hosts: KeepalivedHosts;
@@ -40,13 +46,13 @@ describe("real keepalived without HAProxy", function () {
     });
     after(() => hosts?.close());
 
-    async function open(port: number, proxy?: string, remote: Remote = hosts) {
+    async function open(port: number, proxy?: string, remote: Remote = hosts, warn: (line) => void = assert.fail) {
         const inventory = keepalivedInventory({ proxy });
         inventory.hosts = inventory.hosts
             .filter(({ name }) => name in ADDRESSES)
             .map((host) => ({ ...host, address: ADDRESSES[host.name] }));
         Object.assign(inventory.endpoint, { address: VIP, port });
-        const vip = openVirtualAddress(new DetachedHost(remote), inventory, systemClock, assert.fail);
+        const vip = openVirtualAddress(new DetachedHost(remote), inventory, systemClock, warn);
         await until({
             what: "one owner",
             deadlineMs: 60_000,
@@ -57,25 +63,29 @@ describe("real keepalived without HAProxy", function () {
         return { inventory, vip, owner: (await vip.owners())[0]! };
     }
 
-    async function assertMoves(vip, owner: string, port: number, clients: object[]) {
+    /** @returns what the client prints */
+    async function moveUnder(vip, owner: string, ...client: string[]): Promise<string> {
         await hosts.on("client", "rm -f /run/stop /run/started");
-        const responses = hosts.on(
-            "client",
-            `${process.execPath} -e ${shellQuote(CLIENTS)} ${port} ${shellQuote(JSON.stringify(clients))}`,
-        );
+        const output = hosts.on("client", `${process.execPath} -e ${client.map(shellQuote).join(" ")}`);
         await hosts.on("client", "until [ -e /run/started ]; do sleep 0.2; done");
         await vip.handOver(owner);
         await hosts.on("client", "touch /run/stop");
-        assert.deepEqual(JSON.parse(await responses), Array(clients.length).fill([owner, ...(await vip.owners())]));
+        await output;
         await vip.release(owner, { now: false });
         for (const name of Object.keys(ADDRESSES))
             assert.equal(
                 await hosts.on(
                     name,
-                    `nft list tables; ip -o address show dev lo to ${VIP}; find /run -name 'quorate*'`,
+                    `nft list tables ip; ip -o address show dev lo to ${VIP}; find /run -name 'quorate*'`,
                 ),
                 "",
             );
+        return output;
+    }
+
+    async function assertMoves(vip, owner: string, port: number, clients: object[]) {
+        const responses = await moveUnder(vip, owner, CLIENTS, String(port), JSON.stringify(clients));
+        assert.deepEqual(JSON.parse(responses), Array(clients.length).fill([owner, ...(await vip.owners())]));
     }
 
     for (const [port, proxy] of [
@@ -109,5 +119,36 @@ describe("real keepalived without HAProxy", function () {
         });
         await assertMoves(vip, owner, 6443, KEEP_ALIVE);
         assert.ok(isMisled);
+    });
+
+    it("moves the VIP to one backup, even if backups of equal priority do not hear each other at once", async () => {
+        const { vip, owner } = await open(6443);
+        const backups = Object.keys(ADDRESSES).filter((name) => name !== owner);
+        // Each misses the other's first advertisement, as if the two had crossed on the network.
+        const loseOne = `table inet late { chain input { type filter hook input priority 0;
+            ip protocol 112 ip saddr != ${ADDRESSES[owner]} quota until 50 bytes drop; }; }`;
+        for (const name of backups)
+            await hosts.on(name, `nft ${shellQuote(loseOne)}; ip -o monitor address dev e0 &>/run/addresses &`);
+        try {
+            await assertMoves(vip, owner, 6443, [{ ...RECONNECTING, interval: 20 }, ...KEEP_ALIVE]);
+            const logs = await Promise.all(backups.map((name) => hosts.on(name, "cat /run/addresses")));
+            assert.deepEqual(
+                backups.filter((_, index) => logs[index]!.includes(VIP)),
+                await vip.owners(),
+            );
+        } finally {
+            for (const name of backups) await hosts.on(name, "nft delete table inet late");
+        }
+    });
+
+    it("resets an idle connection at once where nft is missing, and warns", async () => {
+        const warnings: string[] = [];
+        const withoutNft: Remote = {
+            exec: (host, command) => hosts.exec(host, command.replaceAll(/\bnft\b/g, "missing-nft")),
+            close() {},
+        };
+        const { vip, owner } = await open(6443, undefined, withoutNft, (line) => warnings.push(line));
+        assert.equal(await moveUnder(vip, owner, WATCHER), "ECONNRESET");
+        assert.match(warnings.join("\n"), /cannot be forwarded.*clients must reconnect.*missing-nft/);
     });
 });

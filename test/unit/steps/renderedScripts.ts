@@ -354,6 +354,7 @@ export const SENT: readonly string[] = [
     address.CAN_TAKE_ADDRESS,
     address.unservedScript(moving),
     address.passOnScript(moving, "10.89.0.12", "10.89.0.11"),
+    address.standByScript(51),
     address.reconnectScript(moving),
     address.closeSocketsScript(moving.address, 30),
     address.STOP_PASSING_ON,

@@ -36,7 +36,7 @@ function cluster(changes: Record<string, string> = {}) {
         const owner = sent.has("stop-keepalived") ? "cp2" : "cp1";
         if (script === undefined)
             return JSON.stringify([{ ifname: host === owner ? "eth0" : "lo", addr_info: [{ local: VIP }] }]);
-        sent.set(script, command);
+        sent.set(script, command).set(`${host} ${script}`, command);
         if (script === "show-keepalived" && !host.startsWith("cp")) return "";
         return outputs[`${host} ${script}`] ?? outputs[script] ?? "";
     };
@@ -107,6 +107,35 @@ describe("keepalived without HAProxy", () => {
             assert.ok(!sent.has("stop-keepalived"));
             const { remote } = cluster({ ...fault, "cp3 show-keepalived": "" });
             await openVirtualAddress(remote, keepalivedInventory(), fakeClock()).handOver("cp1");
+        });
+
+    for (const [state, priority, standing] of [
+        ["BACKUP", 101, "cp2"],
+        ["BACKUP", 98, "cp3"],
+        ["FAULT", 101, "cp3"],
+    ] as const)
+        it(`keeps ${standing} a backup if cp3 is in ${state} state with the effective priority ${priority}`, async () => {
+            const running = (state: string, priority: number) =>
+                [
+                    `${KEEPALIVED}\nrunning\t VRRP Instance = a`,
+                    ...[
+                        `State = ${state}`,
+                        "Virtual Router ID = 7",
+                        "Priority = 100",
+                        `Effective priority = ${priority}`,
+                    ],
+                    ...["Virtual IP (1):", `  ${VIP} dev eth0`],
+                ].join("\nrunning\t   ");
+            const { vip, sent } = cluster({
+                "show-keepalived": running("BACKUP", 100),
+                "cp3 show-keepalived": running(state, priority),
+            });
+            await (await vip()).handOver("cp1");
+            assert.deepEqual(
+                [...sent.keys()].filter((name) => name.endsWith(" stand-by")),
+                [`${standing} stand-by`],
+            );
+            assert.match(sent.get("stand-by")!, /^router_id=7$/m);
         });
 
     it("leaves the VIP on the loopback interface of IPVS servers", async () => {

@@ -167,6 +167,18 @@ describe("the virtual address", () => {
         ]);
     });
 
+    it("raises the successor's priority before it lowers the owner's, which any third load balancer would preempt", async () => {
+        const pair = new FakePair();
+        const exec = pair.exec.bind(pair);
+        pair.exec = async (host, command) => {
+            if (command.startsWith("echo 1 ")) await new Promise(setImmediate);
+            if (command.startsWith("echo -1 ")) assert.equal(pair.preference.get("lb2"), 1);
+            return exec(host, command);
+        };
+        await open(pair).handOver("lb1");
+        assert.equal(pair.owner, "lb2");
+    });
+
     it("moves all the same where connections cannot be passed on, and says what that means", async () => {
         const pair = new FakePair();
         pair.canPassOn = false;
@@ -175,7 +187,7 @@ describe("the virtual address", () => {
         assert.equal(pair.owner, "lb2");
         assert.match(
             warnings[0] ?? "",
-            /connections to 10\.89\.0\.10 will be reset when it moves: lb2: .*nft: command not found/,
+            /if lb2 gets the VIP, open connections cannot be forwarded: they are closed.*: lb2: .*nft: command not found/,
         );
         assertTidy(pair);
     });

@@ -140,6 +140,7 @@ describe("the VIP of a hand-written keepalived", () => {
                         .open()
                         .handOver("cp1")
                         .catch(() => undefined);
+                    assert.ok(isFaulty || life < 44 || trio.life > 0, "the last kill must come after the move");
                     trio.life = Infinity;
                     if (next !== "abort") trio.fire("early");
                     if (next === "wait") {
@@ -149,7 +150,8 @@ describe("the VIP of a hand-written keepalived", () => {
                     }
                     trio.isFaulty = false;
                     if (next === "resume") await trio.open().handOver("cp1");
-                    if (next === "resume") assert.equal(trio.owner, "cp3");
+                    if (next === "resume")
+                        assert.deepEqual([trio.owner, ...trio.forwarding, ...trio.serving], ["cp3"], `after ${life}`);
                     await trio.open().release("cp1", { now: false });
                     assertAsBefore(trio);
                 }

@@ -9,6 +9,7 @@ describe("a drain that is killed @simulation", () => {
     eachSeed("resumes, and its host can still be turned off a day later", RUNS, async (seed) => {
         const { world, name } = await drainedRepair(seed);
         assert.deepEqual(Object.keys(world.drains!), [name]);
+        assert.ok(!world.isForwarding, "forwarding rule");
         world.now += DAY;
         await powerOff(world, name);
         assertNothingBroken(world);

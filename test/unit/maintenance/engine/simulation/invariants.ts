@@ -24,6 +24,7 @@ export function assertNothingLeft(world: World): void {
     );
     assert.deepEqual(names(hosts.filter(({ host }) => isKeepalivedStopped(world, host.name))), [], "keepalived");
     assert.deepEqual([...world.apiDrained], [], "API server drained");
+    assert.ok(!world.isForwarding, "forwarding rule");
     assert.equal(world.mirror, undefined, "mirror");
 }
 

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { CERTS } from "../../../../../maintenance/actions/certs/certs";
+import { DRAIN_HOST } from "../../../../../maintenance/actions/drain/drain";
 import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
 import { keepalivedInventory } from "../../../../fakes/endpoint";
@@ -7,7 +8,7 @@ import { driveToTheEnd, eachSeed } from "./drive";
 import { assertNothingBroken, assertNothingLeft } from "./invariants";
 import { random } from "./random";
 import { stage } from "./simReleases";
-import { planAll } from "./simSession";
+import { openSession, planAll } from "./simSession";
 import { upgradeOf } from "./simUpgrade";
 import { quietWorld, type World } from "./world";
 import { OLD_RELEASE } from "../../../../fakes/sampleReleases";
@@ -44,6 +45,27 @@ describe("keepalived alone on the control planes @simulation", () => {
                 assert.equal(world.handWritten!.stoppedAt.size, 0);
             },
         );
+
+    for (const next of ["resume", "abort"])
+        it(`${next} leaves no forwarding rule after a kill in any VIP move of a drain`, async () => {
+            const plan = { steps: [{ role: "control-plane", hosts: ["cp1"] }], skipped: [] };
+            let interruptedMoves = 0;
+            for (let killedAfterChange = 0; killedAfterChange < 40; killedAfterChange++) {
+                const [dice, world, entries] = [random(1), keepalivedWorld(), []];
+                // The VIP returns during the drain, and is moved a second time.
+                const onEntry = (entry: JournalEntry): void => {
+                    if (entry.kind === "phase" && entry.phase === "hold" && !world.drains) world.addressOwner = "cp1";
+                };
+                const open = (pid, fate?) => openSession(world, dice, entries, { pid, action: DRAIN_HOST, fate });
+                const first = await open(1, { killedAfterChange, onEntry });
+                await first.run(plan).catch(() => undefined);
+                if (!world.isForwarding) continue;
+                interruptedMoves++;
+                await (await open(2))[next === "resume" ? "run" : "abort"](plan);
+                assert.ok(!world.isForwarding, `after change ${killedAfterChange}`);
+            }
+            assert.equal(interruptedMoves, 2);
+        });
 
     it("a package upgrade starts keepalived only after the API server is back", async () => {
         const world = keepalivedWorld();

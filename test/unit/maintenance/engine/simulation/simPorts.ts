@@ -51,6 +51,14 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             if (random.chance(world.apiErrors)) return Promise.reject(new Error("connection refused"));
             return Promise.resolve(work(...args));
         };
+    /** The process can be killed between a VIP move and the removal of its forwarding rules. */
+    const thenStopForwarding =
+        <Args extends unknown[]>(move: (...args: Args) => void) =>
+        async (...args: Args): Promise<void> => {
+            await request(move)(...args);
+            alive();
+            world.isForwarding = false;
+        };
     const ports: Omit<ClusterPorts, "releases"> = {
         balancers: {
             ...balancers(world, request),
@@ -59,23 +67,23 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
         },
         virtualAddress: {
             owners: request(() => [world.addressOwner]),
-            handOver: request((from: string) => {
+            handOver: thenStopForwarding((from: string) => {
                 const others = world.inventory.loadBalancers.filter(
                     (other) =>
                         other.host !== from && isUp(world, host(other.host)) && !isKeepalivedStopped(world, other.host),
                 );
                 if (world.addressOwner !== from) return;
-                world.addressOwner = others[0]!.host;
+                Object.assign(world, { addressOwner: others[0]!.host, isForwarding: true });
                 world.handWritten?.stoppedAt.set(from, world.now);
                 // HAProxy there begins anew, and forgets what servers were set to (TRAPS 20).
                 for (const server of world.ingress.keys())
                     if (server.startsWith(`${from}/`)) world.ingress.set(server, "ready");
             }),
-            release: request((name: string, { now }: { readonly now: boolean }) => {
+            release: thenStopForwarding((name: string, { now }: { readonly now: boolean }) => {
                 // Only a keepalived whose timer is active starts.
                 if (world.handWritten)
                     world.handWritten.stoppedAt.forEach((at, key, all) => at < Infinity && all.delete(key));
-                else if (now) world.addressOwner = name;
+                else if (now) Object.assign(world, { addressOwner: name, isForwarding: true });
             }),
             retire: request(() => undefined),
             forget: request(() => undefined),

@@ -102,6 +102,8 @@ export interface World {
     now: number;
     leader: string;
     addressOwner: string;
+    /** Whether a VIP move has left forwarding rules. */
+    isForwarding?: boolean;
     /** Whose scheduler and controller manager lead. */
     controllers: string;
     lease: LeaseRecord | undefined;
