@@ -1,8 +1,10 @@
 import { writeFile } from "node:fs/promises";
 import { Command } from "commander";
+import { buildScript } from "../../tools/singleFile/script";
 import { circumstances } from "../circumstances";
 import { roundCount, runComparison } from "../command";
 import { startApiChild, type ApiChild } from "./apiChild";
+import { DOCTOR_TARGET, doctorCost } from "./doctor";
 import { firstPlanCost } from "./firstPlan";
 import { drainCost, labKubectl } from "./kubectlDrain";
 import { costOf, type Cost } from "./measure";
@@ -19,7 +21,7 @@ interface Options {
 }
 
 const DESCRIPTION =
-    "Measures what quorate reboot costs this machine in a cluster of 300 nodes, 9,000 pods and 6,000 ReplicaSets, whose API is recorded " +
+    "Measures what quorate reboot and quorate doctor cost this machine in a cluster of 300 nodes, 9,000 pods and 6,000 ReplicaSets, whose API is recorded " +
     "and served on loopback by a process of its own. Hosts, etcd and balancers are not asked.";
 const KUBECTL = "kubectl drain --dry-run=server of one node";
 
@@ -40,6 +42,7 @@ async function bench({ rounds, json, kubectl }: Options): Promise<void> {
 async function measure(api: ApiChild, rounds: number, kubectl: string | undefined): Promise<Measured[]> {
     const ports = recordedPorts(recordedCaller(api.kubeconfig));
     const inventory = recordedInventory();
+    const script = await buildScript();
     const rows = [
         ...works(ports, inventory).map(({ title, target, run }) => ({
             title,
@@ -47,6 +50,7 @@ async function measure(api: ApiChild, rounds: number, kubectl: string | undefine
             measure: () => costOf(api, run),
         })),
         { title: `plan of ${inventory.hosts.length} hosts`, target: PLAN_TARGET, measure: () => firstPlanCost(api) },
+        { title: "doctor with only a kubeconfig", target: DOCTOR_TARGET, measure: () => doctorCost(api, script) },
         ...(kubectl === undefined
             ? []
             : [{ title: KUBECTL, target: undefined, measure: () => drainCost(api, kubectl) }]),

@@ -10,7 +10,10 @@ export interface Time {
 }
 
 /** The same, and what it has read. */
-export type Cost = Time & Traffic;
+export interface Cost extends Time, Traffic {
+    /** The peak resident set in MiB; only for work that is a whole process. */
+    readonly memory?: number;
+}
 
 /** Does it once, in this process. */
 export async function costOf(api: ApiChild, work: () => Promise<unknown>): Promise<Cost> {

@@ -15,13 +15,13 @@ const whole = (value: number): string => value.toFixed(0);
 /** The results for people. @param without a sentence on what was left out */
 export function renderReport(rows: readonly Measured[], without = ""): string {
     const table = new Table({
-        head: ["", "requests", "MB read", "processor, ms", "min", "max", "wall, ms", "target"],
-        colAligns: ["left", ...Array<"right">(7).fill("right")],
+        head: ["", "requests", "MB read", "processor, ms", "min", "max", "wall, ms", "peak MiB", "target"],
+        colAligns: ["left", ...Array<"right">(8).fill("right")],
         style: { head: [], border: [], compact: true },
     });
     for (const { title, target, costs } of rows) {
         const processor = summarise(costs.map((cost) => cost.processor));
-        const of = (part: keyof Cost) => median(costs.map((cost) => cost[part]));
+        const of = (part: keyof Cost) => median(costs.map((cost) => cost[part] ?? 0));
         const verdict = target === undefined ? "" : `${target}: ${processor.median <= target ? "met" : "missed"}`;
         const spread = [processor.median, processor.min, processor.max].map(whole);
         table.push([
@@ -30,6 +30,7 @@ export function renderReport(rows: readonly Measured[], without = ""): string {
             (of("bytes") / 1e6).toFixed(1),
             ...spread,
             whole(of("wall")),
+            of("memory") === 0 ? "" : whole(of("memory")),
             verdict,
         ]);
     }

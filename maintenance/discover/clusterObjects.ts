@@ -6,6 +6,7 @@ import { INVENTORY_RECORD } from "../../model/inventory";
 import { type ApiCaller, orUndefined } from "../adapters/kubernetes/apiCaller";
 import { readJson } from "../adapters/kubernetes/apiRead";
 import { listPages } from "../adapters/kubernetes/listPages";
+import { nodeManagerOf, NOT_KUBEADM } from "../adapters/kubernetes/nodeManagers";
 import { RefusedError } from "../base/refusedError";
 
 /** A Node, in the terms of a cluster file. */
@@ -43,23 +44,6 @@ export interface ClusterObjects extends ClusterIdentity {
 }
 
 const SYSTEM = "/api/v1/namespaces/kube-system";
-const NOT_KUBEADM = "quorate maintains only clusters of kubeadm and Kubespray";
-const REPLACED = "such nodes may be replaced in the middle of a reboot, so maintain them with that tool";
-
-/** Tools that own nodes, by what they leave in the kubelet's version, the OS image, labels or annotations. */
-const OTHER_TOOLS: readonly (readonly [name: string, mark: RegExp, next: string])[] = [
-    ["k3s", /^version .*\+k3s/m, `${NOT_KUBEADM}; use system-upgrade-controller`],
-    ["RKE2", /^version .*\+rke2/m, `${NOT_KUBEADM}; use system-upgrade-controller`],
-    ["k0s", /^version .*\+k0s/m, `${NOT_KUBEADM}; use k0sctl`],
-    ["Talos", /^image Talos/m, `${NOT_KUBEADM}; use talosctl`],
-    ["Cluster API", /^key cluster\.(x-)?k8s\.io\/machine$/m, REPLACED],
-    ["OpenShift", /^key machine(configuration)?\.openshift\.io\//m, REPLACED],
-    ["EKS", /^version .*-eks-|^key eks\.amazonaws\.com\//m, REPLACED],
-    ["GKE", /^version .*-gke\./m, REPLACED],
-    ["AKS", /^key kubernetes\.azure\.com\/cluster$/m, REPLACED],
-    ["kOps", /^key kops\.k8s\.io\/instancegroup$/m, REPLACED],
-    ["Karpenter", /^key karpenter\.sh\/nodepool$/m, REPLACED],
-];
 
 /** The refusal for a cluster that quorate has created. */
 export function ownClusterError(): RefusedError {
@@ -119,11 +103,9 @@ function listed({ metadata, status }: V1Node): ListedNode {
 }
 
 function refuseOtherTools(nodes: readonly V1Node[]): void {
-    for (const { metadata, status } of nodes) {
-        const keys = Object.keys({ ...metadata?.labels, ...metadata?.annotations }).map((key) => `key ${key}`);
-        const marks = [`version ${status?.nodeInfo?.kubeletVersion}`, `image ${status?.nodeInfo?.osImage}`, ...keys];
-        const tool = OTHER_TOOLS.find(([, mark]) => mark.test(marks.join("\n")));
+    for (const node of nodes) {
+        const tool = nodeManagerOf(node);
         if (tool !== undefined)
-            throw new RefusedError("discover", [`${tool[0]} manages node ${metadata?.name}`], tool[2]);
+            throw new RefusedError("discover", [`${tool.name} manages node ${node.metadata?.name}`], tool.next);
     }
 }

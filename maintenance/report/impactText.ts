@@ -30,16 +30,22 @@ export function impactText(impact: readonly Impact[], title: string, jsonOptions
     }
     const lines = sections.flatMap(({ rule, all, shown }) => [
         `  ${rule.heading}${shown < all.length ? ` (${shown} of ${all.length})` : ""}. Fix: ${rule.fix}.`,
-        ...all.slice(0, shown).map((each) => row(each, isSummary)),
+        ...all
+            .slice(0, shown)
+            .map((each) => impactRow(each, isSummary && each.effect !== "not-replaced" ? "summary" : "wrapped")),
     ]);
     return [title, ...lines, ...(isSummary ? [`  ${jsonOptions} lists all ${impact.length} findings.`] : [])].join(
         "\n",
     );
 }
 
-function row({ namespace, workload, pods, detail, effect }: Impact, isSummary: boolean): string {
+/** One workload under its heading. */
+export function impactRow(
+    { namespace, workload, pods, detail }: Omit<Impact, "effect">,
+    width: keyof typeof COLUMNS,
+): string {
     const nodes = [...new Set(pods.map(({ node }) => node))].sort();
-    const where = nodes.length > 3 ? `${nodes.length} nodes` : nodes.join(", ");
-    const text = printable(`${ownerLabel({ namespace, owner: workload })} on ${where}: ${detail}`.replace(/\s+/g, " "));
-    return cutTo(`    ${text}`, COLUMNS[isSummary && effect !== "not-replaced" ? "summary" : "wrapped"]);
+    const where = nodes.length === 0 ? "" : ` on ${nodes.length > 3 ? `${nodes.length} nodes` : nodes.join(", ")}`;
+    const label = namespace === "" ? workload.replace("/", " ") : ownerLabel({ namespace, owner: workload });
+    return cutTo(`    ${printable(`${label}${where}: ${detail}`.replace(/\s+/g, " "))}`, COLUMNS[width]);
 }

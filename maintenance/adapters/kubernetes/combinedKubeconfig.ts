@@ -28,10 +28,13 @@ export function combinedKubeconfig(sources: readonly KubeconfigSource[]): Kubeco
 }
 
 function anchored(settings: KubeconfigEntry["settings"], directory: string): KubeconfigEntry["settings"] {
-    return Object.fromEntries(
-        Object.entries(settings).map(([key, value]) => [
-            key,
-            FILE_KEYS.includes(key) && typeof value === "string" && value !== "" ? resolve(directory, value) : value,
-        ]),
-    );
+    const anchor = (key: string, value: unknown): unknown => {
+        if (key === "exec" && value instanceof Object) return anchored({ ...value }, directory);
+        if (typeof value !== "string" || value === "") return value;
+        // A command without a slash is looked up in PATH.
+        return FILE_KEYS.includes(key) || (key === "command" && value.includes("/"))
+            ? resolve(directory, value)
+            : value;
+    };
+    return Object.fromEntries(Object.entries(settings).map(([key, value]) => [key, anchor(key, value)]));
 }

@@ -1,6 +1,6 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { Agent } from "node:https";
-import { isAbsolute, join } from "node:path";
+import { isAbsolute, join, resolve } from "node:path";
 import type { Cluster, Context, KubeConfig, SecurityAuthentication, User } from "@kubernetes/client-node";
 import { newClusters, newContexts, newUsers } from "@kubernetes/client-node/dist/config_types.js";
 import { ConfigError } from "../../../model/configError";
@@ -21,12 +21,16 @@ export interface KubeconfigSource {
     readonly context?: string | undefined;
     /** How to get another; by default, from the stack. */
     readonly remedies?: Remedies | undefined;
+    /** Accepts a cluster without a CA, as kubectl does, and trusts these CAs for it. Not for commands that identify a cluster by its CA. */
+    readonly defaultAuthorities?: Pick<Cluster, "caFile" | "caData">;
 }
 
 /** Credentials and trust of one cluster, usable against any of its API servers. */
 export interface ClusterAccess extends Pick<KubeconfigSource, "remedies"> {
     /** Address clients are meant to dial, for example `https://10.89.0.10:6443`. */
     readonly server: string;
+    /** The namespace of the context. */
+    readonly namespace?: string | undefined;
     /** The cluster's CA in PEM. */
     readonly certificateAuthority: string;
     /** The certificate that they are, in PEM; undefined for a token and the like. */
@@ -96,6 +100,7 @@ export function readKubeconfig(source: KubeconfigSource): ClusterAccess {
     };
     return {
         server: cluster.server,
+        namespace: context.namespace,
         remedies: source.remedies,
         certificateAuthority,
         clientCertificate,
@@ -144,7 +149,8 @@ function embeddedAuthentication(ca: string, servername: string | undefined, user
     };
 }
 
-function load({ subject, text, directory, context, remedies = QUORATE_REMEDIES }: KubeconfigSource): Selection {
+function load(source: KubeconfigSource): Selection {
+    const { subject, text, directory, context, remedies = QUORATE_REMEDIES } = source;
     const data = parseKubeconfig({ subject, text, remedies });
     if (Object.keys(data).length === 0)
         throw invalid(subject, "(whole)", `is empty, so it is no kubeconfig; ${remedies.getKubeconfig}`);
@@ -176,14 +182,30 @@ function load({ subject, text, directory, context, remedies = QUORATE_REMEDIES }
             `${name ? `there is no context "${name}"` : "is not set"}; ${next}`,
         );
     }
+    const cluster = clusters.find((one) => one.name === selected.cluster);
+    const user = users.find((one) => one.name === selected.user);
     return {
         context: selected,
         pluginConfig: named(named(data["clusters"], selected.cluster)?.["cluster"]?.["extensions"], EXEC_EXTENSION)?.[
             "extension"
         ],
-        cluster: clusters.find((one) => one.name === selected.cluster),
-        user: users.find((one) => one.name === selected.user),
+        cluster: cluster && withDefaultTrust(cluster, source),
+        user: user && withTokenFile(user, named(data["users"], selected.user)?.["user"]?.["tokenFile"], source),
     };
+}
+
+function withDefaultTrust(cluster: Cluster, { defaultAuthorities }: KubeconfigSource): Cluster {
+    if (defaultAuthorities === undefined || cluster.caData || cluster.caFile) return cluster;
+    // The client allows plain HTTP, as `kubectl proxy` serves it, only together with this setting.
+    const skipTLSVerify = cluster.skipTLSVerify || cluster.server.startsWith("http:");
+    return { ...cluster, ...defaultAuthorities, skipTLSVerify };
+}
+
+/** The Kubernetes client does not know kubectl's key `tokenFile`. */
+function withTokenFile(user: User, file: unknown, { subject, directory = "" }: KubeconfigSource): User {
+    if (user.token || typeof file !== "string" || file === "") return user;
+    const token = readTextFile(resolve(directory, file), { source: `${subject}: tokenFile`, maxMiB: 1, lenient: true });
+    return { ...user, token: token.trim() };
 }
 
 function named(list: unknown, name: string): Record<string, Record<string, unknown>> | undefined {

@@ -102,7 +102,8 @@ async function budgets(reads: ClusterReads, within?: string): Promise<BudgetView
     );
     return items.map(({ metadata, spec, status }) => {
         const namespace = metadata?.namespace ?? "";
-        const isSelected = labelTest(spec?.selector ?? {});
+        // An empty selector selects every pod, and a missing one none.
+        const isSelected = spec?.selector ? labelTest(spec.selector) : () => false;
         const selected = (podsOf.get(namespace) ?? []).filter((pod) => isSelected(pod.metadata?.labels ?? {}));
         const unready = selected
             .filter(isUnready)

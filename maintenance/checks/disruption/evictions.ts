@@ -33,13 +33,20 @@ export const podsCanMove: Check<PodFacts> = {
             (each) => blockedRemedy(each, view),
         ),
         ...oncePerReason(
-            view.obstacles.filter((each) => !stays(view, each.node) && isDecisive(each, view)),
+            decisiveObstacles(view),
             ({ pod }) => pod,
             (each, pod) => hindered({ ...each, pod }),
         ),
-        ...(view.baseline === undefined || view.forGood ? [] : view.going.flatMap((node) => tooManyBound(node, view))),
     ],
 };
+
+/** The obstacles for which a drain of these nodes would wait in vain. */
+export function decisiveObstacles(view: PodFacts & Going): PodObstacle[] {
+    return [
+        ...view.obstacles.filter((each) => !stays(view, each.node) && isDecisive(each, view)),
+        ...(view.baseline === undefined || view.forGood ? [] : view.going.flatMap((node) => tooManyBound(node, view))),
+    ];
+}
 
 /**
  * Operators react to the cordon, so a dry run before it says nothing about their pods. A Deployment's pods are
@@ -57,7 +64,8 @@ function unfinishedEviction(budget: string, { budgets }: PodFacts): string | und
     return `the PDB counts an unfinished eviction of ${shortList(disrupted.pods)}, which expires within 2 minutes`;
 }
 
-function mayBeOperated(pod: EvictablePod, { budgets }: PodFacts): boolean {
+/** Whether an operator may release the pod from its PDB once the node is cordoned. */
+export function mayBeOperated(pod: EvictablePod, { budgets }: PodFacts): boolean {
     return !isStateless(pod) || budgets.some(({ isManaged, pods }) => isManaged && pods.includes(pod.uid));
 }
 
@@ -67,7 +75,7 @@ export function isStateless({ owner }: EvictablePod): boolean {
 }
 
 /** Each of these evictions passes its dry run, but none is replaced before the uncordon. */
-function tooManyBound(node: string, { obstacles, pods, budgets }: PodFacts): Finding[] {
+function tooManyBound(node: string, { obstacles, pods, budgets }: PodFacts): PodObstacle[] {
     const bound = obstacles.filter((each) => each.isBound && each.node === node);
     if (bound.length < 2) return [];
     const pairs = pods
@@ -81,7 +89,7 @@ function tooManyBound(node: string, { obstacles, pods, budgets }: PodFacts): Fin
         const allowed = settledDisruptions(budget);
         if (others.length < allowed) return [];
         const limit = `PodDisruptionBudget ${budget.namespace}/${budget.name} allows ${allowed} of ${others.length + 1} such pods to wait for ${node}`;
-        return first ? [hindered({ ...first.each, why: `${first.each.why}, and ${limit}` })] : [];
+        return first ? [{ ...first.each, why: `${first.each.why}, and ${limit}` }] : [];
     });
 }
 
@@ -169,7 +177,8 @@ function blockedRemedy({ pod, budget, reason }: BlockedPod, view: PodFacts): str
         : budgetRemedy(pod, view);
 }
 
-function budgetRemedy({ namespace, uid, serves }: EvictablePod, { budgets, nodes }: PodFacts): string {
+/** The fix for a pod whose PDB allows no disruption. */
+export function budgetRemedy({ namespace, uid, serves }: EvictablePod, { budgets, nodes }: PodFacts): string {
     if (!serves) return "the pod is not ready: fix it, or set `unhealthyPodEvictionPolicy: AlwaysAllow` in the PDB";
     const unready = budgets.flatMap((budget) => (budget.pods.includes(uid) ? (budget.unready ?? []) : []));
     if (unready.length === 0) return "run more replicas, or let the PDB allow one disruption";

@@ -26,9 +26,13 @@ interface Subject {
 /** `quorate doctor`: from a symptom to its cause. */
 export function doctorCommand(io: Io): Command {
     const command = new Command("doctor")
-        .summary("find the cause of a problem")
+        .summary("show what a drain would break, or find the cause of a problem")
         .description(
-            "Inspects pods, Services, nodes, events and the hosts themselves, and reports causes before their symptoms, each with its evidence and the next command. Changes nothing.\nExits with 0 if it finds nothing, and 4 otherwise.",
+            [
+                "With only a kubeconfig, on any cluster: lists the workloads that would fail requests, be down, lose data or block a drain, each with its fix. It only reads, and needs no SSH.",
+                "With a cluster file or a stack: inspects pods, Services, nodes, events and the hosts themselves, and reports causes before their symptoms, each with its evidence and the next command. Changes nothing.",
+                "Exits with 0 if it finds nothing, and 4 otherwise. With only a kubeconfig, a missing permission is 4, too.",
+            ].join("\n"),
         )
         .addArgument(
             new Argument(
@@ -41,20 +45,30 @@ export function doctorCommand(io: Io): Command {
         .argument("[name]", "its name, or NAMESPACE/NAME");
     addClusterOptions(command, { meaning: "timeout of each query", value: "10s" });
     [
-        new Option("-n, --namespace <name>", "namespace of the pod or Service (default: the only one that has it)"),
+        new Option(
+            "-n, --namespace <name>",
+            "namespace of the pod or Service, or of the workloads to check (default: the only one that has it, or all)",
+        ),
         ...inGroup("Output:", [new Option("--bundle <file>", "also write a support archive, as .tar.gz")]),
     ].forEach((option) => command.addOption(option));
     command.addHelpText(
         "after",
         examples(command, [
-            ["--stack prod", "the whole cluster"],
-            ["service shop/web --stack prod", "why a Service refuses connections"],
+            ["--context prod", "what a drain would do to the workloads; needs only a kubeconfig"],
+            ["--stack prod", "the whole cluster, with its hosts"],
+            ["service shop/web --cluster cluster.yaml", "why a Service refuses connections"],
             ["--stack prod --bundle support.tar.gz", "collect data for a bug report"],
         ]),
     );
     return command.action(async (subject: Subject | undefined, name: string | undefined, options: DoctorOptions) => {
         if (subject?.name !== undefined && name !== undefined)
             command.error("error: too many arguments for 'doctor'; write KIND NAME or KIND/NAME");
+        if ((subject ?? options.bundle ?? options.cluster ?? options.outputs ?? options.stack) === undefined) {
+            if (options.namespace !== undefined && !/^[a-z0-9-]+$/.test(options.namespace))
+                command.error("error: option '-n, --namespace <name>' expects the name of a namespace");
+            const { runWorkloadDoctor } = require("./runWorkloadDoctor") as typeof import("./runWorkloadDoctor");
+            return io.exit(await runWorkloadDoctor(options, io));
+        }
         const { runDoctor } = require("./runDoctor") as typeof import("./runDoctor");
         io.exit(await runDoctor(subject?.kind, subject?.name ?? name, options, io));
     });

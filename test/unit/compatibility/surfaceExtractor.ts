@@ -16,6 +16,7 @@ const JSON_OUTPUTS: Readonly<Record<string, Location>> = {
     "certs renew --dry-run, expired": "RunPlan",
     diff: ["runDiff.ts", "dataText"],
     doctor: ["runDoctor.ts", "dataText"],
+    "doctor, kubeconfig only": "WorkloadReport",
     drill: "DrillReport",
     "drill --dry-run": "DrillPlan",
     "drill --list": ["runDrill.ts", "dataText", 2],

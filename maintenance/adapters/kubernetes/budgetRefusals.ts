@@ -1,0 +1,48 @@
+import type { V1PodDisruptionBudget } from "@kubernetes/client-node";
+import { groupBy } from "../../../model/groupBy";
+import { type BudgetView, type EvictablePod, settledDisruptions } from "../../cluster/pods";
+import type { ClusterReads } from "./clusterReads";
+
+/** An eviction that a PodDisruptionBudget would refuse. */
+export interface BudgetRefusal {
+    readonly pod: EvictablePod;
+    /** `namespace/name`, or several joined by "and". */
+    readonly budget: string;
+    readonly reason: string;
+}
+
+/**
+ * Predicts from the PDBs' status which evictions the API server would refuse, for credentials that may not ask it in a dry run
+ * (kubernetes.io/docs/concepts/scheduling-eviction/api-eviction).
+ */
+export async function budgetRefusals(
+    reads: ClusterReads,
+    pods: readonly EvictablePod[],
+    budgets: readonly BudgetView[],
+): Promise<BudgetRefusal[]> {
+    const [objects, all] = await Promise.all([reads.list("policy/v1/poddisruptionbudgets"), reads.list("v1/pods")]);
+    const lenient = new Set(objects.filter(evictsUnready).map(({ metadata }) => nameOf(metadata ?? {})));
+    const pending = new Set(all.filter(({ status }) => status?.phase === "Pending").map((pod) => pod.metadata?.uid));
+    const selections = budgets.flatMap((budget) => budget.pods.map((uid) => ({ uid, budget })));
+    const selectionsOf = groupBy(selections, ({ uid }) => uid);
+    return pods.flatMap((pod) => {
+        const selecting = (selectionsOf.get(pod.uid) ?? []).map(({ budget }) => budget);
+        const [first, second] = selecting;
+        if (first === undefined || pod.ending || pending.has(pod.uid)) return [];
+        const budget = selecting.map(nameOf).join(" and ");
+        if (second !== undefined) return { pod, budget, reason: `PDBs ${budget} select the same pod` };
+        if (settledDisruptions(first) > 0 || (!pod.serves && lenient.has(budget))) return [];
+        return { pod, budget, reason: `PDB ${budget} allows no disruption` };
+    });
+}
+
+function evictsUnready({ spec, status }: V1PodDisruptionBudget): boolean {
+    const { currentHealthy = 0, desiredHealthy = 0 } = status ?? {};
+    return (
+        spec?.unhealthyPodEvictionPolicy === "AlwaysAllow" || (desiredHealthy > 0 && currentHealthy >= desiredHealthy)
+    );
+}
+
+function nameOf({ namespace, name }: { readonly namespace?: string; readonly name?: string }): string {
+    return `${namespace}/${name}`;
+}

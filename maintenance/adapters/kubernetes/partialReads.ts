@@ -1,0 +1,45 @@
+import { errorLine } from "../../base/errorLine";
+import { ApiError } from "./apiCaller";
+import type { ClusterReads, Resources, Where } from "./clusterReads";
+
+const FORBIDDEN = 403;
+const CLUSTER_SCOPED: readonly (keyof Resources)[] = [
+    "v1/namespaces",
+    "v1/nodes",
+    "v1/persistentvolumes",
+    "storage.k8s.io/v1/volumeattachments",
+];
+
+/** Whether the credentials lack the permission for a request. */
+export function isForbidden(error: unknown): boolean {
+    return error instanceof ApiError && error.code === FORBIDDEN;
+}
+
+/** Reads that continue without the resources that cannot be read. */
+export interface PartialReads extends ClusterReads {
+    /** Why each of those resources could not be read. The caller must not take their empty lists for facts. */
+    readonly failures: ReadonlyMap<keyof Resources, string>;
+}
+
+/** Treats a resource that cannot be read as empty, and records it. @param namespace limits all lists to this namespace */
+export function partialReads(reads: ClusterReads, namespace?: string): PartialReads {
+    const failures = new Map<keyof Resources, string>();
+    const scoped = (resource: keyof Resources, where: Where = {}): Where =>
+        CLUSTER_SCOPED.includes(resource) ? where : { ...where, namespace: where.namespace ?? namespace };
+    const attempt = <T>(resource: keyof Resources, verb: string, read: Promise<T>, empty: T): Promise<T> =>
+        read.catch((error: unknown) => {
+            const name = resource.split("/").at(-1);
+            const reason = isForbidden(error)
+                ? `no permission to ${verb} ${name}`
+                : `cannot ${verb} ${name}: ${errorLine(error)}`;
+            if (!failures.has(resource)) failures.set(resource, reason);
+            return empty;
+        });
+    return {
+        failures,
+        list: (resource, where) => attempt(resource, "list", reads.list(resource, scoped(resource, where)), []),
+        listMetadata: (resource, where) =>
+            attempt(resource, "list", reads.listMetadata(resource, scoped(resource, where)), []),
+        read: (resource, name, within) => attempt(resource, "get", reads.read(resource, name, within), undefined),
+    };
+}

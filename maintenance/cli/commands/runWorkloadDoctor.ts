@@ -1,0 +1,35 @@
+import { shellQuote } from "../../../steps/shellQuote";
+import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
+import { readKubeconfig } from "../../adapters/kubernetes/kubeconfig";
+import { systemAuthorities } from "../../adapters/kubernetes/systemAuthorities";
+import { EXIT } from "../../base/exitCodes";
+import type { Io } from "../../base/io";
+import { gatherWorkloadFacts, mayListAllPods } from "../../doctor/workloadFacts";
+import { workloadReport } from "../../doctor/workloadReport";
+import { workloadText } from "../../doctor/workloadText";
+import { dataText } from "../../report/dataText";
+import { paintFor } from "../../report/paint";
+import { userKubeconfig } from "../clusterSource";
+import { dataFormat } from "../options/commonOptions";
+import type { DoctorOptions } from "./doctorCommand";
+
+/** `quorate doctor` with only a kubeconfig: prints the report, and returns the exit status. @throws ConfigError, ApiError, NoAnswerError */
+export async function runWorkloadDoctor(options: DoctorOptions, io: Io): Promise<number> {
+    const source = userKubeconfig(options, io.environment);
+    const access = readKubeconfig({ ...source, defaultAuthorities: systemAuthorities(io.environment) });
+    const api = openApiCaller(access, [access.server], options.timeout);
+    const isConfined = !(await mayListAllPods(api)) && options.namespace === undefined;
+    const facts = await gatherWorkloadFacts(api, isConfined ? (access.namespace ?? "default") : options.namespace);
+    const report = workloadReport(facts, { context: source.context ?? "", isConfined, options: selection(options) });
+    const format = dataFormat(options);
+    io.stdout.write(
+        format ? dataText(report, format) : `${workloadText(report, paintFor(io.stdout, io.environment))}\n`,
+    );
+    return report.complete && report.impact.length === 0 ? EXIT.ok : EXIT.unhealthy;
+}
+
+function selection({ kubeconfig, context }: DoctorOptions): string {
+    return Object.entries({ kubeconfig, context })
+        .map(([name, value]) => (value === undefined ? "" : ` --${name} ${shellQuote(value)}`))
+        .join("");
+}

@@ -1,0 +1,140 @@
+import { groupBy } from "../../model/groupBy";
+import { shortList } from "../base/shortList";
+import { capacity } from "../checks/disruption/capacity";
+import { budgetRemedy, decisiveObstacles, mayBeOperated } from "../checks/disruption/evictions";
+import { impactOf } from "../checks/disruption/impact";
+import { IMPACT_RULES } from "../checks/disruption/impactRules";
+import type { Impact } from "../cluster/impact";
+import type { EvictablePod } from "../cluster/pods";
+import type { WorkloadFacts } from "./workloadFacts";
+
+/** One effect of a drain on one workload, as `-o json` prints it. For a lack of capacity, `workload` is `Node/name`. */
+export interface WorkloadFinding extends Omit<Impact, "effect"> {
+    readonly effect: Impact["effect"] | "blocks-drain";
+}
+
+/** The heading of each check, in the order of the report. */
+export const HEADINGS: ReadonlyMap<string, string> = new Map([
+    ["blocking-budget", "Blocks a drain"],
+    ["pods-can-move", "Blocks a drain"],
+    ["capacity", "Blocks a drain"],
+    ...IMPACT_RULES.map(({ name, heading }) => [name, heading] as const),
+    ["early-sigterm", "Can fail requests when it is evicted"],
+    ["no-cpu-request", "Can fail requests during a drain"],
+]);
+
+/** What a drain of each node in turn would do to the workloads. Pure. */
+export function workloadFindings(gathered: WorkloadFacts): WorkloadFinding[] {
+    const facts = applicable(gathered);
+    const nodes = [...new Set(facts.pods.map(({ node }) => node))];
+    return [
+        ...blockingBudgets(facts),
+        ...immovablePods(facts, nodes),
+        ...lackOfCapacity(facts),
+        ...impactOf(facts, nodes),
+        ...earlySigterm(facts),
+        ...missingCpuRequests(facts),
+    ];
+}
+
+/** Removes what would mislead on this cluster. */
+function applicable(facts: WorkloadFacts): WorkloadFacts {
+    // If the nodes are unknown, every pod seems to have no other node.
+    const obstacles = facts.obstacles
+        .filter(({ isBound }) => !(isBound && facts.failures.has("v1/nodes")))
+        .map((each) => (each.isBound && facts.nodes.length === 1 ? { ...each, why: "there is no other node" } : each));
+    // Only quorate's drain has --surge.
+    return { ...facts, obstacles, singles: facts.manager === undefined ? facts.singles : [] };
+}
+
+/** A finding about one pod. */
+interface PodFinding extends Pick<WorkloadFinding, "detail" | "fix"> {
+    readonly pod: Pick<EvictablePod, "namespace" | "name" | "node" | "owner">;
+}
+
+function byWorkload(check: string, effect: WorkloadFinding["effect"], found: readonly PodFinding[]): WorkloadFinding[] {
+    const workloadOf = (pod: PodFinding["pod"]) => pod.owner || `Pod/${pod.name}`;
+    return [...groupBy(found, ({ pod, fix }) => `${pod.namespace}/${workloadOf(pod)} ${fix}`).values()].flatMap((own) =>
+        own.slice(0, 1).map(({ pod, fix }) => ({
+            check,
+            effect,
+            namespace: pod.namespace,
+            workload: workloadOf(pod),
+            pods: [...new Set(own.map((each) => each.pod))].map(({ name, node }) => ({ name, node })),
+            detail: [...new Set(own.map(({ detail }) => detail))].join("; "),
+            fix,
+        })),
+    );
+}
+
+function blockingBudgets(facts: WorkloadFacts): WorkloadFinding[] {
+    const budgetsIn = groupBy(facts.budgets, ({ namespace }) => namespace);
+    const found = facts.blocked.map(({ pod, reason }) => {
+        const budgets = (budgetsIn.get(pod.namespace) ?? []).filter(({ pods }) => pods.includes(pod.uid));
+        if (budgets.length > 1) return { pod, detail: reason, fix: "select each pod with only one PDB" };
+        const view = { ...facts, budgets };
+        const detail = mayBeOperated(pod, view) ? `${reason}, unless an operator reacts to the cordon` : reason;
+        const isManaged = budgets.some((budget) => budget.isManaged);
+        return { pod, detail, fix: isManaged ? "check that the PDB's operator does that" : budgetRemedy(pod, view) };
+    });
+    return byWorkload("blocking-budget", "blocks-drain", found);
+}
+
+function immovablePods(facts: WorkloadFacts, going: readonly string[]): WorkloadFinding[] {
+    const pods = new Map(facts.pods.map((pod) => [`${pod.namespace}/${pod.name}`, pod]));
+    const found = decisiveObstacles({ ...facts, going, runId: "" }).map(({ pod: key, node, why, next }) => {
+        const [namespace = "", name = ""] = key.split("/");
+        // A finished pod that a finalizer holds is not among the pods to evict.
+        return { pod: pods.get(key) ?? { namespace, name, node, owner: "" }, detail: why, fix: next };
+    });
+    return byWorkload("pods-can-move", "blocks-drain", found);
+}
+
+/** Needs the requests of all pods. A single node has nowhere to drain to, which the other findings say. */
+function lackOfCapacity(facts: WorkloadFacts): WorkloadFinding[] {
+    if (facts.namespace !== undefined || facts.nodes.length < 2) return [];
+    return facts.nodes.flatMap(({ name }) =>
+        capacity.findings({ ...facts, going: [name], runId: "" }).map(({ found, next }) => ({
+            check: capacity.name,
+            effect: "blocks-drain" as const,
+            namespace: "",
+            workload: `Node/${name}`,
+            pods: [],
+            detail: found,
+            fix: next,
+        })),
+    );
+}
+
+/** Endpoints that get SIGTERM while proxies still route to them, because no drain of quorate can delay it. */
+function earlySigterm({ pods, risks, endpoints, manager }: WorkloadFacts): WorkloadFinding[] {
+    const fix = "add a preStop hook that sleeps for 5 s";
+    const found = pods.flatMap((pod) => {
+        if (!pod.serves || pod.hasPreStop || !endpoints.has(pod.uid)) return [];
+        if (manager !== undefined) return { pod, detail: "gets SIGTERM while requests still arrive", fix };
+        const blockers = risks?.[pod.uid]?.pauseBlockers;
+        if (blockers === undefined) return [];
+        return {
+            pod,
+            detail: `livenessProbe.failureThreshold: 1 in ${shortList(blockers)} prevents the SIGTERM delay`,
+            fix,
+        };
+    });
+    return byWorkload("early-sigterm", "fails-requests", found);
+}
+
+function missingCpuRequests({ warnings }: WorkloadFacts): WorkloadFinding[] {
+    return warnings.map(({ rule, subject, cause, evidence, next }) => {
+        const [kind, namespace = "", name] = subject.split(/[ /]/);
+        const detail = [...evidence, cause].join("; ");
+        return {
+            check: rule,
+            effect: "fails-requests",
+            namespace,
+            workload: `${kind}/${name}`,
+            pods: [],
+            detail,
+            fix: next,
+        };
+    });
+}

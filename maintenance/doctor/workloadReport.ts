@@ -1,0 +1,98 @@
+import { groupBy } from "../../model/groupBy";
+import type { Resources } from "../adapters/kubernetes/clusterReads";
+import { ownerKey } from "../cluster/ownerTurns";
+import type { WorkloadFacts } from "./workloadFacts";
+import { type WorkloadFinding, workloadFindings } from "./workloadFindings";
+
+/** Something that the report says nothing about. */
+export interface NotChecked {
+    readonly what: string;
+    readonly why: string;
+}
+
+/** The result of `quorate doctor` with only a kubeconfig, as `-o json` prints it. */
+export interface WorkloadReport {
+    readonly schemaVersion: number;
+    readonly context: string;
+    /** Only if no other namespace was checked. */
+    readonly namespace?: string | undefined;
+    /** Missing if they cannot be listed. */
+    readonly nodes?: number | undefined;
+    readonly workloads?: number | undefined;
+    /** Whether everything that the checks need could be read. */
+    readonly complete: boolean;
+    readonly impact: readonly WorkloadFinding[];
+    readonly notChecked: readonly NotChecked[];
+    readonly next: string;
+}
+
+/** How the cluster was selected. */
+export interface WorkloadRequest {
+    readonly context: string;
+    /** The namespace is the context's, because the pods of all namespaces may not be listed. */
+    readonly isConfined: boolean;
+    /** The options that select the same cluster in the next command, each with a space before it. */
+    readonly options: string;
+}
+
+/** What cannot be checked without each resource. */
+const NEEDED_FOR: Partial<Record<keyof Resources, string>> = {
+    "v1/pods": "any workload",
+    "v1/nodes": "capacity, and pods that can run on only one node",
+    "v1/persistentvolumes": "volumes that tie a pod to its node",
+    "v1/persistentvolumeclaims": "volumes that rule out --surge",
+    "v1/resourcequotas": "quotas that would reject new pods",
+    "v1/services": "readiness probes of pods that declare no port",
+    "v1/namespaces": "pods of namespaces that are being deleted",
+    "batch/v1/jobs": "Jobs that fail at an eviction",
+    "discovery.k8s.io/v1/endpointslices": "preStop hooks",
+    "policy/v1/poddisruptionbudgets": "PodDisruptionBudgets",
+};
+/** The other resources are owners of pods. */
+const REPLICAS = "the number of replicas that a workload should have";
+
+const ALWAYS: readonly NotChecked[] = [
+    { what: "webhooks and policies that reject evictions or new pods", why: "needs a server-side dry run" },
+    { what: "hosts, etcd, load balancers, and pods that are failing now", why: "needs SSH" },
+];
+
+/** Pure. */
+export function workloadReport(facts: WorkloadFacts, request: WorkloadRequest): WorkloadReport {
+    const { namespace, failures, pods, nodes } = facts;
+    const workloads = new Set(pods.map((pod) => (pod.owner === "" ? pod.uid : ownerKey(pod))));
+    const hasPods = !failures.has("v1/pods");
+    return {
+        schemaVersion: 1,
+        context: request.context,
+        namespace,
+        nodes: failures.has("v1/nodes") ? undefined : nodes.length,
+        workloads: hasPods ? workloads.size : undefined,
+        complete: failures.size === 0 && !request.isConfined,
+        impact: workloadFindings(facts),
+        notChecked: [...otherNamespaces(facts, request), ...unread(facts), ...ALWAYS],
+        next: nextStep(facts, request),
+    };
+}
+
+function otherNamespaces({ namespace }: WorkloadFacts, { isConfined }: WorkloadRequest): NotChecked[] {
+    const why = isConfined ? "no permission to list the pods of all namespaces" : "--namespace";
+    return namespace === undefined ? [] : [{ what: "other namespaces, and capacity", why }];
+}
+
+function unread({ failures }: WorkloadFacts): NotChecked[] {
+    // Without pods, nothing else matters.
+    const relevant = [...failures].filter(([resource]) => resource === "v1/pods" || !failures.has("v1/pods")).sort();
+    return [...groupBy(relevant, ([resource]) => NEEDED_FOR[resource] ?? REPLICAS)].map(([what, same]) => ({
+        what,
+        why: same.map(([, reason]) => reason).join("; "),
+    }));
+}
+
+function nextStep({ failures, manager, isOwnCluster }: WorkloadFacts, { options }: WorkloadRequest): string {
+    const again = `quorate doctor${options}`;
+    if (failures.has("v1/pods")) return `name a namespace whose pods you may list: \`${again} --namespace NAME\``;
+    if (manager !== undefined)
+        return `run \`${again}\` again before maintenance; quorate does not reboot ${manager} nodes`;
+    if (isOwnCluster) return "run `quorate doctor --stack NAME`, which also checks the hosts";
+    return `with an admin kubeconfig and SSH to the hosts, run \`quorate discover${options} --save cluster.yaml\``;
+}

@@ -1,0 +1,107 @@
+import { patchBody, writeJson } from "../../maintenance/adapters/kubernetes/apiRead";
+
+const HOSTNAME = "kubernetes.io/hostname";
+const READY = { conditions: [{ type: "Ready", status: "True" }] };
+export const PROBED = { readinessProbe: { tcpSocket: { port: 80 } }, ports: [{ containerPort: 80 }] };
+
+/** Writes what controllers and kubelets would, on an API server that has neither. */
+export function planter(api) {
+    const create = (path, object) => writeJson(api, "POST", { path, object });
+    const patch = (path, object) => patchBody(api, "merge", { path, query: {}, object });
+    const ownedBy = ({ apiVersion, kind, metadata: { name, uid } }) => [
+        { apiVersion, kind, name, uid, controller: true },
+    ];
+
+    async function node(name) {
+        await create("/api/v1/nodes", { metadata: { name, labels: { [HOSTNAME]: name } } });
+        await patch(`/api/v1/nodes/${name}`, { spec: { taints: null } });
+        const allocatable = { cpu: "4", memory: "8Gi", pods: "110" };
+        await patch(`/api/v1/nodes/${name}/status`, { status: { ...READY, allocatable } });
+    }
+
+    /** One pod on each of the nodes. @param statuses by pod, where it is not running and ready */
+    async function workload(kind, key, nodes, { container = {}, spec = {}, statuses = [] } = {}) {
+        const [namespace, name] = key.split("/");
+        const labels = { app: name };
+        const podSpec = { containers: [{ name: "app", image: "app:1", ...container }], ...spec };
+        const template = { metadata: { labels }, spec: podSpec };
+        const replicated = { selector: { matchLabels: labels }, template, replicas: nodes.length };
+        const make = (resource, metadata, spec) =>
+            create(`/apis/${resource === "jobs" ? "batch" : "apps"}/v1/namespaces/${namespace}/${resource}`, {
+                metadata,
+                spec,
+            });
+        let owner = await make(`${kind.toLowerCase()}s`, { name }, kind === "Job" ? { template } : replicated);
+        if (kind === "Deployment")
+            owner = await make("replicasets", { name: `${name}-1`, ownerReferences: ownedBy(owner) }, replicated);
+        const pods = [];
+        for (const [index, nodeName] of nodes.entries()) {
+            const metadata = { name: `${name}-${index}`, labels, ownerReferences: ownedBy(owner) };
+            const path = `/api/v1/namespaces/${namespace}/pods`;
+            pods.push(await create(path, { metadata, spec: { ...podSpec, nodeName } }));
+            const status = { phase: "Running", startTime: "2026-01-01T00:00:00Z", ...READY, ...statuses[index] };
+            await patch(`${path}/${metadata.name}/status`, { status });
+        }
+        return pods;
+    }
+
+    async function budget(key, spec, currentHealthy) {
+        const [namespace, name] = key.split("/");
+        const path = `/apis/policy/v1/namespaces/${namespace}/poddisruptionbudgets`;
+        await create(path, { metadata: { name }, spec: { selector: { matchLabels: { app: name } }, ...spec } });
+        const desiredHealthy = spec.minAvailable;
+        const disruptionsAllowed = Math.max(0, currentHealthy - desiredHealthy);
+        const status = { observedGeneration: 1, currentHealthy, desiredHealthy, disruptionsAllowed };
+        await patch(`${path}/${name}/status`, { status });
+    }
+
+    function endpoints(pods) {
+        const { namespace, labels } = pods[0].metadata;
+        return create(`/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices`, {
+            metadata: { name: labels.app, labels: { "kubernetes.io/service-name": labels.app } },
+            addressType: "IPv4",
+            endpoints: pods.map(({ metadata: { name, uid } }, index) => ({
+                addresses: [`10.244.0.${index + 1}`],
+                targetRef: { kind: "Pod", namespace, name, uid },
+            })),
+        });
+    }
+
+    /** The token of a new user who may get and list these resources, in all namespaces or in one. */
+    async function reader(name, resources, namespace) {
+        const [rbac, metadata] = ["/apis/rbac.authorization.k8s.io/v1", { name }];
+        const accounts = "/api/v1/namespaces/kube-system/serviceaccounts";
+        await create(accounts, { metadata });
+        const rules = [{ apiGroups: ["*"], resources, verbs: ["get", "list"] }];
+        await create(`${rbac}/clusterroles`, { metadata, rules });
+        await create(namespace ? `${rbac}/namespaces/${namespace}/rolebindings` : `${rbac}/clusterrolebindings`, {
+            metadata,
+            roleRef: { kind: "ClusterRole", name },
+            subjects: [{ kind: "ServiceAccount", namespace: "kube-system", name }],
+        });
+        return (await create(`${accounts}/${name}/token`, { spec: {} })).status.token;
+    }
+
+    const namespace = (name) => create("/api/v1/namespaces", { metadata: { name } });
+    return { create, patch, node, namespace, workload, budget, endpoints, reader };
+}
+
+/** Three nodes; in `shop`, one workload with each kind of risk; in `fine`, one without. */
+export async function plantShop({ node, namespace, workload, budget, endpoints }) {
+    const two = ["w1", "w2"];
+    for (const name of [...two, "w3"]) await node(name);
+    for (const name of ["shop", "fine"]) await namespace(name);
+    await workload("Deployment", "shop/checkout", two, { container: PROBED });
+    await budget("shop/checkout", { minAvailable: 2 }, 2);
+    await workload("StatefulSet", "shop/prometheus", two, {
+        container: { volumeMounts: [{ name: "data", mountPath: "/data" }] },
+        spec: { volumes: [{ name: "data", emptyDir: {} }] },
+    });
+    await workload("Job", "shop/import", ["w3"], { spec: { restartPolicy: "Never" } });
+    await workload("Deployment", "shop/admin", ["w2"], { container: PROBED });
+    await workload("StatefulSet", "shop/db", ["w3"], { spec: { nodeSelector: { [HOSTNAME]: "w3" } } });
+    await endpoints(await workload("Deployment", "shop/web", two, { container: { ports: PROBED.ports } }));
+    const hooked = { ...PROBED, lifecycle: { preStop: { sleep: { seconds: 5 } } } };
+    await endpoints(await workload("Deployment", "fine/api", two, { container: hooked }));
+    await budget("fine/api", { minAvailable: 1 }, 2);
+}
