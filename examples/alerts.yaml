@@ -56,6 +56,11 @@ groups:
             labels: { severity: warning }
             annotations:
                 summary: "{{ $labels.host }} of {{ $labels.cluster }} has required a reboot for 8 days."
+          - alert: QuorateHostDrained
+            expr: time() - quorate_host_drained_timestamp_seconds > 86400
+            labels: { severity: warning }
+            annotations:
+                summary: "{{ $labels.host }} of {{ $labels.cluster }} has been drained for a day. After its repair, run quorate undrain {{ $labels.host }}."
           - alert: QuorateScheduleBlocked
             expr: quorate_unattended_fault == 1 or on (cluster) time() - quorate_schedule_blocked_timestamp_seconds > 86400
             labels: { severity: warning }

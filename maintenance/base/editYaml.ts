@@ -18,7 +18,7 @@ interface Editor {
 
 /** Mappings up to this length stay on one line. */
 export const FLOW_WIDTH = 100;
-const ALIASES = { maxAliasCount: 10_000 };
+export const ALIASES = { maxAliasCount: 10_000 };
 
 /**
  * Changes valid YAML so that it holds `data`. Whatever stays keeps its comments, quotes and anchors; without a change, the text is

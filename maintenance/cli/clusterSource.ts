@@ -24,7 +24,7 @@ export function outputsSource(
         {
             path: "--outputs or --stack",
             message:
-                "one is needed; write --outputs FILE (from `pulumi stack output --json`) or --stack NAME; for a kubeadm or Kubespray cluster, write --cluster FILE (from `quorate discover`)",
+                "one is needed; write --outputs FILE (from `pulumi stack output --json`) or --stack NAME; for a kubeadm or Kubespray cluster, write --cluster FILE (from `quorate discover`; the default is ./cluster.yaml)",
         },
     ]);
 }

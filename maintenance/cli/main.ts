@@ -32,16 +32,19 @@ import { statusCommand } from "./commands/statusCommand";
 import { upgradeCommand } from "./commands/upgradeCommand";
 import { versionCommand } from "./commands/versionCommand";
 import { versionsCommand } from "./commands/versionsCommand";
+import { useDefaultClusterFile } from "./defaultClusterFile";
 import { openNotifier } from "./notifyCommand";
 import { layOutHelp } from "./helpLayout";
 import { examples } from "./options/examples";
 import { runProcess } from "./processIo";
 import { safeOutput } from "./safeOutput";
+import { withUsageHint } from "./usageHints";
 
 const ENVIRONMENT =
     "Environment variables such as QUORATE_STACK and QUORATE_IDENTITY set options; each command's help lists them.";
 
 const FIRST_STEPS = [
+    ["doctor", "show what a drain would break; needs only a kubeconfig"],
     ["discover --save cluster.yaml", "describe an existing cluster"],
     ["reboot --cluster cluster.yaml --dry-run", "show the plan for its rolling reboot"],
     ["init --stack prod", "write the stack file for a new cluster"],
@@ -92,7 +95,11 @@ export function program(io: Io): Command {
         command
             .exitOverride()
             .showHelpAfterError("(run with --help for all options)")
-            .configureOutput({ writeOut, writeErr, outputError: (text) => writeErr(withoutSecrets(text)) });
+            .configureOutput({
+                writeOut,
+                writeErr,
+                outputError: (text) => writeErr(withUsageHint(command, withoutSecrets(text))),
+            });
     }
     return quorate.addHelpText("after", `\n${ENVIRONMENT}`);
 }
@@ -119,7 +126,11 @@ export async function run(args: readonly string[], given: Io): Promise<number> {
         const quorate = program({ ...io, exit: (status) => (code = status) });
         checkArguments(quorate, args);
         quorate.hook("preAction", (_, command) => {
-            notifier = openNotifier(command, io);
+            try {
+                useDefaultClusterFile(command, io);
+            } finally {
+                notifier = openNotifier(command, io);
+            }
             admitCommand(command);
         });
         await quorate.parseAsync(args, { from: "user" });

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { Document, isMap, isScalar, parseDocument } from "yaml";
 import type { ClusterConfigInput } from "../../model/clusterConfig";
 import { ConfigError } from "../../model/configError";
+import { ALIASES } from "../base/editYaml";
 import { withYamlEdit, withYamlValue, type YamlEdit } from "./yamlEdit";
 
 const KEY = "quorate:cluster";
@@ -37,6 +38,7 @@ const commentsFor = (stack: string): readonly (readonly [path: readonly string[]
 /** The configuration of a stack, in the text of its file `Pulumi.<stack>.yaml`. */
 export class StackFile {
     private readonly document: Document;
+    private readonly data: unknown;
 
     /**
      * @param text of the file, with LF line endings; "" for one that does not exist yet
@@ -57,13 +59,19 @@ export class StackFile {
         if (problems.length === 0 && !isEmpty && !isMap(contents))
             problems.push({ path: "(top level)", message: "is not a map; expected a Pulumi stack file" });
         if (problems.length > 0) throw new ConfigError(name, problems);
+        try {
+            this.data = this.document.toJS(ALIASES);
+        } catch {
+            const message = "has a YAML alias that cannot be resolved, or that expands too often; fix it";
+            throw new ConfigError(name, [{ path: "(whole)", message }]);
+        }
     }
 
     /** The value of `quorate:cluster`. @throws ConfigError if the file has none */
     get cluster(): unknown {
         if (!this.hasCluster)
             throw new ConfigError(this.name, [{ path: KEY, message: "is missing; run `quorate init`" }]);
-        return (this.document.toJS() as { config: Record<string, unknown> }).config[KEY];
+        return (this.data as { config: Record<string, unknown> }).config[KEY];
     }
 
     get hasCluster(): boolean {
@@ -127,9 +135,9 @@ function commented(cluster: ClusterConfigInput, stack: string): Document {
 function holdsOnlyThisChange(before: string, after: string, cluster: unknown): boolean {
     const result = parseDocument(after, AS_PULUMI);
     try {
-        const old = (parseDocument(before, AS_PULUMI).toJS() ?? {}) as { readonly config?: object };
+        const old = (parseDocument(before, AS_PULUMI).toJS(ALIASES) ?? {}) as { readonly config?: object };
         const expected = { ...old, config: { ...old.config, [KEY]: cluster } };
-        return result.errors.length === 0 && isDeepStrictEqual(result.toJS(), expected);
+        return result.errors.length === 0 && isDeepStrictEqual(result.toJS(ALIASES), expected);
     } catch {
         // An alias has lost its anchor.
         return false;

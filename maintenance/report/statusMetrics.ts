@@ -56,6 +56,11 @@ const GAUGES: readonly (readonly [string, string, (report: MetricsInput) => read
         ({ rebootRequired = {} }) => Object.entries(rebootRequired).map(([host, isRequired]) => [{ host }, isRequired]),
     ],
     [
+        "host_drained_timestamp_seconds",
+        "Since when a host has been drained.",
+        ({ drained }) => drained.map(({ host, since }) => [{ host }, epoch(since)]),
+    ],
+    [
         "unattended_paused",
         "Whether an operator has paused unattended runs.",
         ({ unattended }) => (unattended ? [[{}, unattended.pause !== null]] : []),

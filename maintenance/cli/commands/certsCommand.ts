@@ -34,7 +34,7 @@ function listCommand(io: Io): Command {
             "Reads the certificates of every control plane, worker and etcd host, and the one in your kubeconfig.",
         );
     addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
-    command.addHelpText("after", examples(command, [["--stack prod", "sorted by expiry"]]));
+    command.addHelpText("after", examples(command, [["--cluster cluster.yaml", "sorted by expiry"]]));
     return command.action(async (options: ClusterOptions) => {
         const { runCertsList } = require("./runCertsList") as typeof import("./runCertsList");
         io.exit(await runCertsList(options, io));
@@ -75,7 +75,7 @@ function renewCommand(io: Io): Command {
     command.addHelpText(
         "after",
         examples(command, [
-            ["--stack prod --dry-run", "show which hosts would be renewed"],
+            ["--cluster cluster.yaml --dry-run", "show which hosts would be renewed"],
             ["--stack prod --unattended", "for a timer: does nothing until a certificate is due"],
         ]),
     );

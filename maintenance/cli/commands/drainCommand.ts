@@ -35,7 +35,7 @@ export function drainCommand(io: Io): Command {
         "after",
         examples(command, [
             ["cp2 --stack prod --dry-run", "show the plan, or the failed preflight checks"],
-            ['w1 --stack prod --reason "replace disk 2"', "drain a worker"],
+            ['w1 --cluster cluster.yaml --reason "replace disk 2"', "drain a worker"],
         ]),
     );
 }
@@ -47,7 +47,7 @@ export function undrainCommand(io: Io): Command {
         .description(
             "Waits for a host that `quorate drain` has taken out of service, verifies it as after a reboot, and returns it to rotation. It works from any machine.\nA host that fails the verification stays drained.",
         );
-    return command.addHelpText("after", examples(command, [["w1 --stack prod", "after the repair"]]));
+    return command.addHelpText("after", examples(command, [["w1 --cluster cluster.yaml", "after the repair"]]));
 }
 
 function hostCommand(verb: "drain" | "undrain", offers: (option: string) => boolean, io: Io): Command {

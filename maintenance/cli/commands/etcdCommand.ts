@@ -22,14 +22,14 @@ export function etcdCommand(io: Io): Command {
 function memberCommands(io: Io): Command[] {
     const members = subcommand("members", "list the members and their health", {
         description: "Queries each member's host; works without quorum.\nExits with 4 if a member is not healthy.",
-        example: ["--stack prod -o json", "for scripts"],
+        example: ["--cluster cluster.yaml -o json", "for scripts"],
     }).action(async (options: ClusterOptions) => {
         const { runEtcdMembers } = require("./runEtcdMembers") as typeof import("./runEtcdMembers");
         io.exit(await runEtcdMembers(options, io));
     });
     const moveLeader = subcommand("move-leader", "transfer leadership to another member", {
         description: "Transfers leadership, for example away from a member with a slow disk.",
-        example: ["cp2 --stack prod", "make the member of cp2 the leader"],
+        example: ["cp2 --cluster cluster.yaml", "make the member of cp2 the leader"],
         changes: [],
     })
         .argument("[host]", "host of the new leader (default: any other healthy member)")
@@ -82,7 +82,7 @@ function dataCommands(io: Io): Command[] {
     const check = subcommand("check", "detect data corruption", {
         description:
             "Compares every member's database hash at the same revision, and changes nothing.\nExits with 4 and names the host if one differs.",
-        example: ["--stack prod", "after a disk failure, for example"],
+        example: ["--cluster cluster.yaml", "after a disk failure, for example"],
         timeout,
     }).action(async (options: ClusterOptions) => {
         const { runEtcdCheck } = require("./runEtcdCheck") as typeof import("./runEtcdCheck");
@@ -91,7 +91,7 @@ function dataCommands(io: Io): Command[] {
     const defrag = subcommand("defrag", "return free space in the databases to the file system", {
         description:
             "Defragments one member at a time, the leader last, while all members are healthy. A member is unresponsive meanwhile, so leadership and API requests are moved away from it first. Skips databases of which more than half is in use, or less than 100 MiB is free.",
-        example: ["--stack prod --dry-run", "show which databases need it"],
+        example: ["--cluster cluster.yaml --dry-run", "show which databases need it"],
         changes: [new Option("--force", "defragment every database, however little that frees").default(false)],
         timeout,
     }).action((options: ChangeOptions & { force: boolean }) =>
@@ -100,7 +100,7 @@ function dataCommands(io: Io): Command[] {
     const compact = subcommand("compact", "discard old revisions (compaction)", {
         description:
             "API servers compact etcd every 5 minutes; use this command after a burst of writes. The freed space stays inside the databases until `quorate etcd defrag`.",
-        example: ["--stack prod", "keep only the last two minutes"],
+        example: ["--cluster cluster.yaml", "keep only the last two minutes"],
         changes: [durationOption("--keep <duration>", "history to keep for watches and lists in progress", "2m")],
         timeout,
     }).action((options: ChangeOptions & { keep: Duration }) =>
@@ -109,7 +109,7 @@ function dataCommands(io: Io): Command[] {
     const repair = subcommand("repair", "make etcd accept writes again after it has reached its quota", {
         description:
             "Compacts, defragments one member at a time, clears the alarm NOSPACE, and checks that each member accepts a write. Do not restart members meanwhile.\nExits with 4 if that would not help, and reports what fills the databases or which member is corrupt, and what to do.",
-        example: ["--stack prod", "`quorate status` reports the alarm NOSPACE"],
+        example: ["--cluster cluster.yaml", "`quorate status` reports the alarm NOSPACE"],
         changes: [],
         timeout,
     }).action((options: ChangeOptions) =>

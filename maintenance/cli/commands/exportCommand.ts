@@ -28,7 +28,7 @@ export function exportCommand(io: Io): Command {
     command.addHelpText(
         "after",
         examples(command, [
-            ["--stack prod", "export all namespaces to ./objects"],
+            ["--cluster cluster.yaml", "export all namespaces to ./objects"],
             ["--kubeconfig old.conf --namespace shop --secrets", "export one namespace of any cluster for a migration"],
         ]),
     );

@@ -38,7 +38,7 @@ export function importCommand(io: Io): Command {
         "after",
         examples(command, [
             ["objects --stack prod --dry-run", "preview what would be created, changed or in conflict"],
-            ["-f app.yaml --stack prod --namespace shop", "apply one manifest"],
+            ["-f app.yaml --cluster cluster.yaml --namespace shop", "apply one manifest"],
         ]),
     );
     return command.action(async (paths: readonly string[], options: ImportOptions) => {

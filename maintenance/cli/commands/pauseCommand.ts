@@ -33,7 +33,9 @@ export function pauseCommand(io: Io): Command {
     return addClusterOptions(command, TIMEOUT)
         .addHelpText(
             "after",
-            examples(command, [['--stack prod --for 3d --reason "release freeze"', "no patching for three days"]]),
+            examples(command, [
+                ['--cluster cluster.yaml --for 3d --reason "release freeze"', "no patching for three days"],
+            ]),
         )
         .action((options: PauseOptions) => work().runPause(options, io));
 }
@@ -47,7 +49,7 @@ export function unpauseCommand(io: Io): Command {
         )
         .option("--accept-faults <run>", "instead of ending a pause, accept the fault of this unattended run");
     return addClusterOptions(command, TIMEOUT)
-        .addHelpText("after", examples(command, [["--stack prod", "end the pause"]]))
+        .addHelpText("after", examples(command, [["--cluster cluster.yaml", "end the pause"]]))
         .action(async (options: UnpauseOptions) => io.exit(await work().runUnpause(options, io)));
 }
 

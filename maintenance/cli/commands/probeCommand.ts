@@ -49,7 +49,7 @@ export function probeCommand(io: Io): Command {
         "after",
         examples(command, [
             [
-                "--stack prod --ingress-url http://shop.example.org/ --out probe",
+                "--cluster cluster.yaml --ingress-url http://shop.example.org/ --out probe",
                 "probe until Ctrl-C, and write an HTML report",
             ],
             ["--stack prod --duration 1m --budget-failed 3", "probe only the API, for one minute"],

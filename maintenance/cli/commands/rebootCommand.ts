@@ -45,11 +45,14 @@ export function rebootCommand(io: Io): Command {
     command.addHelpText(
         "after",
         examples(command, [
-            ["--stack prod --dry-run", "show the plan, or the failed preflight checks"],
+            ["--cluster cluster.yaml --dry-run", "show the plan, or the failed preflight checks"],
             ["w1 --stack prod", "one host"],
             ["-l topology.kubernetes.io/zone=a --stack prod", "the nodes of one zone"],
-            ["--stack prod --probe-ingress http://shop.example.org/", "all hosts, measured as users see them"],
-            ['--stack prod --unattended --window "Sat,Sun 00:00-05:00 UTC"', "for a timer"],
+            [
+                "--cluster cluster.yaml --probe-ingress http://shop.example.org/",
+                "all hosts, measured as users see them",
+            ],
+            ['--cluster cluster.yaml --unattended --window "Sat,Sun 00:00-05:00 UTC"', "for a timer"],
         ]),
     );
     return command.action(async (_hosts: unknown, options: RebootRequest & RunOptions) => {

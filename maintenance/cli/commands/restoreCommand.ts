@@ -30,7 +30,7 @@ export function restoreCommand(io: Io): Command {
     command.addHelpText(
         "after",
         examples(command, [
-            ["NAME --stack prod --key snapshots.key --dry-run", "show what would be lost"],
+            ["NAME --cluster cluster.yaml --key snapshots.key --dry-run", "show what would be lost"],
             ["NAME --stack prod --key snapshots.key --from-cluster prod", "restore into a newly created cluster"],
             ["--file NAME.tar.zst.age --stack prod --key snapshots.key", "restore a downloaded snapshot"],
             ["--stack prod --undo --key snapshots.key", "roll back the last restore"],

@@ -9,7 +9,7 @@ const work = () => require("./runResume") as typeof import("./runResume");
 
 /** `quorate resume`: finishes a run that was killed or has stopped. */
 export function resumeCommand(io: Io): Command {
-    return continuing(new Command("resume"), [["--stack prod", "finish the interrupted run"]])
+    return continuing(new Command("resume"), [["--cluster cluster.yaml", "finish the interrupted run"]])
         .summary("finish an interrupted run")
         .description(
             "Finishes the command that holds the host lock, such as a restore, from any machine. Without one, continues the newest reboot, upgrade or certificate renewal started on this machine, with the plan and settings that it started with.",
@@ -24,7 +24,7 @@ export function resumeCommand(io: Io): Command {
 
 /** `quorate abort`: rolls back exactly what a run has changed. */
 export function abortCommand(io: Io): Command {
-    return continuing(new Command("abort"), [["--stack prod --no-probe", "roll back the interrupted run"]])
+    return continuing(new Command("abort"), [["--cluster cluster.yaml --no-probe", "roll back the interrupted run"]])
         .summary("roll back an interrupted run")
         .description(
             "Rolls back the run that `quorate resume` would finish. A host that is past the point of no return, such as one that was told to reboot, is finished instead. A host that fails twice in the same phase stays out of service until `quorate undrain`, and the lock is released.",
@@ -52,7 +52,9 @@ export function unlockCommand(io: Io): Command {
     return command
         .addHelpText(
             "after",
-            examples(command, [["--stack prod --run 20261121-220000-9f3a", "the machine of that run is lost"]]),
+            examples(command, [
+                ["--cluster cluster.yaml --run 20261121-220000-9f3a", "the machine of that run is lost"],
+            ]),
         )
         .requiredOption("--run <id>", "ID of the run that holds the lock, as `quorate status` shows it")
         .action(async (options: ClusterOptions & { run: string }) => io.exit(await work().runUnlock(options, io)));

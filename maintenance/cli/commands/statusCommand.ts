@@ -18,7 +18,7 @@ export function statusCommand(io: Io): Command {
     command.addHelpText(
         "after",
         examples(command, [
-            ["--stack prod", "print tables"],
+            ["--cluster cluster.yaml", "print tables"],
             ["--stack prod -o json | jq .findings", "print the findings as JSON"],
         ]),
     );

@@ -69,9 +69,15 @@ export function upgradeCommand(io: Io): Command {
         "after",
         examples(command, [
             ["--stack prod --dry-run", "show the plan, or the failed preflight checks"],
-            ["--cluster prod.yaml --kubernetes v1.36.3 --dry-run", "versions and edits by hand of a kubeadm cluster"],
+            [
+                "--cluster cluster.yaml --kubernetes v1.36.3 --dry-run",
+                "versions and edits by hand of a kubeadm cluster",
+            ],
             ["cp1 --stack prod", "only the first control plane"],
-            ["--stack prod --packages security --yes", "monthly patches, and a reboot where they require one"],
+            [
+                "--cluster cluster.yaml --packages security --yes",
+                "monthly patches, and a reboot where they require one",
+            ],
         ]),
     );
     return command.action(async (_hosts: unknown, options: UpgradeRequest & RunOptions) => {

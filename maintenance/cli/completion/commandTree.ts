@@ -2,7 +2,7 @@ import type { Command, Option } from "commander";
 
 /** What can follow an option. */
 export type Value =
-    | { readonly kind: "none" | "file" | "folder" | "word" }
+    | { readonly kind: "none" | "file" | "folder" | "host" | "word" }
     | { readonly kind: "choice"; readonly choices: readonly string[] };
 
 export interface CompletedOption {
@@ -18,6 +18,8 @@ export interface CompletedCommand {
     readonly options: readonly CompletedOption[];
     /** Words that it takes beside its options. */
     readonly words: readonly string[];
+    /** Its own name, or those of its subcommands, if their arguments are hosts. */
+    readonly hostsAfter: readonly string[];
 }
 
 /** Every command that help shows, as a shell needs to know it. */
@@ -34,7 +36,12 @@ export function commandTree(program: Command): CompletedCommand[] {
                 ...command.registeredArguments.flatMap(({ argChoices }) => argChoices ?? []),
                 ...command.commands.map((sub) => sub.name()),
             ],
+            hostsAfter: [command, ...command.commands].filter(takesHosts).map((each) => each.name()),
         }));
+}
+
+function takesHosts({ registeredArguments }: Command): boolean {
+    return registeredArguments.some((argument) => ["host", "member"].includes(argument.name()));
 }
 
 /** With those of its subcommands, each once. */
@@ -51,6 +58,7 @@ function completed(option: Option): CompletedOption {
 function valueOf({ flags, argChoices, required, optional }: Option): Value {
     if (argChoices !== undefined) return { kind: "choice", choices: argChoices };
     if (!required && !optional) return { kind: "none" };
+    if (/^--host |<(host|worker)\.\.\.>/.test(flags)) return { kind: "host" };
     if (flags.includes("<file>")) return { kind: "file" };
     return { kind: flags.includes("<dir>") ? "folder" : "word" };
 }

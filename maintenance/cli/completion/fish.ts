@@ -1,12 +1,18 @@
 import type { CompletedCommand, CompletedOption, Value } from "./commandTree";
 
+const HOSTS = quote("(commandline -op | quorate completion fish --hosts 2>/dev/null)");
+
 /** For fish 3 and later. */
 export function fishCompletions(commands: readonly CompletedCommand[]): string {
-    const lines = commands.flatMap(({ name, meaning, options, words }) => {
+    const lines = commands.flatMap(({ name, meaning, options, words, hostsAfter }) => {
         const after = `complete -c quorate -n ${quote(`__fish_seen_subcommand_from ${name}`)}`;
         return [
             `complete -c quorate -n __fish_use_subcommand -a ${name} -d ${quote(meaning)}`,
             ...(words.length === 0 ? [] : [`${after} -a ${quote(words.join(" "))}`]),
+            ...hostsAfter.map(
+                (word) =>
+                    `complete -c quorate -n ${quote(`__fish_seen_subcommand_from ${name}; and __fish_seen_subcommand_from ${word}`)} -a ${HOSTS}`,
+            ),
             ...options.map((option) => `${after} ${optionText(option)}`),
         ];
     });
@@ -29,6 +35,8 @@ function valueText(value: Value): string[] {
             return [];
         case "word":
             return ["-x"];
+        case "host":
+            return ["-x", "-a", HOSTS];
         case "file":
             return ["-r", "-F"];
         case "folder":

@@ -4,17 +4,22 @@ import type { CompletedCommand, CompletedOption, Value } from "./commandTree";
 /** For zsh with its own completion system (compinit). */
 export function zshCompletions(commands: readonly CompletedCommand[]): string {
     const described = commands.map(({ name, meaning }) => `        ${shellQuote(`${name}:${meaning}`)}`);
-    const cases = commands.map(({ name, options, words }) => {
+    const cases = commands.map(({ name, options, words, hostsAfter }) => {
         const specs = [
             ...options.flatMap(specsOf),
             ...(words.length === 0 ? [] : [shellQuote(`1:word:(${words.join(" ")})`)]),
+            ...(hostsAfter.length === 0 ? [] : [shellQuote(`*${action({ kind: "host" })}`)]),
         ];
         return `        ${name}) _arguments -S \\\n            ${specs.join(" \\\n            ")} ;;`;
     });
     return `#compdef quorate
 # Completions of quorate for zsh; load them after compinit with: source <(quorate completion zsh)
+_quorate_hosts() {
+    compadd -- $(print -rl -- "\${(@Q)given}" | quorate completion zsh --hosts 2>/dev/null)
+}
 _quorate() {
-    local -a commands
+    local -a commands given
+    given=("\${words[@]}")
     commands=(
 ${described.join("\n")}
     )
@@ -43,6 +48,8 @@ function action(value: Value): string {
             return "";
         case "word":
             return ":value: ";
+        case "host":
+            return ":host:_quorate_hosts";
         case "file":
             return ":file:_files";
         case "folder":

@@ -83,7 +83,7 @@ export function addSourceOptions(command: Command): void {
             .env("QUORATE_OUTPUTS"),
         new Option(
             "--cluster <file>",
-            "read a kubeadm or Kubespray cluster from the file that `quorate discover` printed: UTF-8 or UTF-16, at most 4 MiB; `-` is standard input",
+            "read a kubeadm or Kubespray cluster from the file that `quorate discover` printed: UTF-8 or UTF-16, at most 4 MiB; `-` is standard input (default: ./cluster.yaml, without --stack and --outputs)",
         )
             .conflicts(["stack", "outputs"])
             .env("QUORATE_CLUSTER"),

@@ -1,5 +1,7 @@
 import type { Command } from "commander";
 
+const OTHER_WAY = "for a cluster that quorate created, write --stack NAME in place of --cluster";
+
 /** Command lines as a person would write them, for the end of a command's help: options, and what they are for. */
 export function examples(
     command: Command,
@@ -7,7 +9,9 @@ export function examples(
 ): () => string {
     return () => {
         const name = fullName(command);
-        return `\nExamples:\n${lines.map(([options, purpose]) => `  # ${purpose}\n  ${name} ${options}`).join("\n")}`;
+        const text = lines.map(([options, purpose]) => `  # ${purpose}\n  ${name} ${options}`).join("\n");
+        const isOneWay = text.includes("--cluster") && !text.includes("--stack");
+        return `\nExamples:\n${text}${isOneWay ? `\n  # ${OTHER_WAY}` : ""}`;
     };
 }
 

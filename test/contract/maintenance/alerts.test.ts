@@ -43,6 +43,8 @@ const CASES = {
         { ...healthy, rebootRequired: { w1: true, w2: false }, minutes: 9 * 24 * 60 },
         ["QuorateRebootOverdue"],
     ],
+    "a host that was just drained": [{ ...healthy, drained: [{ host: "w1", since: hoursAgo(0) }] }, []],
+    "a forgotten drain": [{ ...healthy, drained: [{ host: "w1", since: hoursAgo(24) }] }, ["QuorateHostDrained"]],
     "a schedule that was just refused": [withSchedule({ blockedSince: hoursAgo(0) }), []],
     "a schedule that has been refused for a day": [
         withSchedule({ blockedSince: hoursAgo(24) }),

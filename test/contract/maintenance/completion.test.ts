@@ -7,6 +7,8 @@ import { ensurePrograms } from "../../../lab/programs";
 import { Progress } from "../../../lab/progress";
 import { completions } from "../../../maintenance/cli/completion/completions";
 import { program } from "../../../maintenance/cli/main";
+import { buildScript } from "../../../tools/singleFile/script";
+import { CLUSTER_FILE } from "../../fakes/existingCluster";
 import { fakeIo } from "../../fakes/fakeIo";
 
 const quorate = program(fakeIo().io);
@@ -24,10 +26,11 @@ const SHELLS = {
         compdef() { : }
         source "$COMPLETIONS"
         _describe() { printf '%s\\n' "\${(@)\${(@P)2}%%:*}" }
-        _arguments() { printf '%s\\n' "$@" }
+        compadd() { shift; printf '%s\\n' "$@" }
+        _arguments() { printf '%s\\n' "$@"; [[ \${@[-1]} != '*:host:_quorate_hosts' || "${line}" != *" w" ]] || _quorate_hosts }
         words=(${line}); [[ "${line}" != *" " ]] || words+=("")
         CURRENT=\${#words}
-        _quorate | grep -o -e '^[a-z]*$' -e '--[a-z-]*' -e 'block skip force' | tr ' ' '\\n'`,
+        _quorate | grep -o -e '^[a-z]*$' -e '--[a-z-]*' -e 'block skip force' -e '^w1.*' | tr ' ' '\\n'`,
     fish: (line: string) => `source "$COMPLETIONS"; complete --do-complete "${line}" | cut -f 1`,
 } as const;
 
@@ -43,6 +46,12 @@ for (const shell of ["bash", "zsh", "fish"] as const) {
             folder = mkdtempSync(join(tmpdir(), "quorate completions "));
             writeFileSync(join(folder, "script"), completions(shell, quorate));
             writeFileSync(join(folder, "an outputs file"), "");
+            writeFileSync(join(folder, "other.yaml"), CLUSTER_FILE);
+            writeFileSync(
+                join(folder, "quorate"),
+                `#!/usr/bin/env node\n${await buildScript()}`.replace(/\n#!.*/, ""),
+                { mode: 0o755 },
+            );
         });
         after(() => folder && rmSync(folder, { recursive: true }));
 
@@ -50,7 +59,12 @@ for (const shell of ["bash", "zsh", "fish"] as const) {
             const { stdout, stderr } = spawnSync(shell, ["-c", SHELLS[shell](line)], {
                 cwd: folder,
                 encoding: "utf8",
-                env: { ...process.env, HOME: folder, COMPLETIONS: join(folder, "script") },
+                env: {
+                    ...process.env,
+                    HOME: folder,
+                    PATH: `${folder}:${process.env.PATH}`,
+                    COMPLETIONS: join(folder, "script"),
+                },
             });
             assert.equal(stderr, "");
             return stdout.split("\n").filter((word) => word !== "");
@@ -73,7 +87,17 @@ for (const shell of ["bash", "zsh", "fish"] as const) {
             for (const value of ["block", "skip", "force"]) assert.ok(values.includes(value), value);
         });
 
+        it("offer the hosts of the cluster that the command line selects", () => {
+            for (const words of ["reboot", "etcd replace"])
+                assert.ok(offered(`quorate ${words} --cluster other.yaml w`).includes("w1.example.org"), words);
+            assert.ok(!offered("quorate status --cluster other.yaml w").includes("w1.example.org"));
+        }).timeout(120_000);
+
         if (shell === "zsh") return;
+        it("offer hosts for an option that takes them", () => {
+            assert.deepEqual(offered("quorate reboot --cluster other.yaml --out-of-service w"), ["w1.example.org"]);
+        }).timeout(120_000);
+
         it("offer files where one is meant, and nothing where only the user knows", () => {
             assert.deepEqual(offered("quorate status --outputs an"), ["an outputs file"]);
             assert.deepEqual(offered("quorate status --stack "), []);

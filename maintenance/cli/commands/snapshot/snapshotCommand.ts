@@ -54,7 +54,7 @@ function createCommand(io: Io): Command {
         "create",
         "take an on-demand snapshot",
         "Takes a snapshot from one etcd member, checks it, uploads it to every store and prints its name. On-demand snapshots have their own retention, `snapshots.keep.onDemand`.",
-        ["--stack prod --label before-upgrade", "before a risky change"],
+        ["--cluster cluster.yaml --label before-upgrade", "before a risky change"],
     );
     inGroup("The snapshot:", [
         new Option("--host <name>", "control plane that takes the snapshot (default: the first available one)"),
@@ -76,7 +76,7 @@ function listCommand(io: Io): Command {
         "list",
         "list snapshots and where they are stored",
         "Lists the snapshots of clusters with this name in all stores, newest first.\nExits with 4 when a store cannot be listed.",
-        ["--stack prod -o json", "as JSON, for scripts"],
+        ["--cluster cluster.yaml -o json", "as JSON, for scripts"],
     ).action(async (options: ClusterOptions) => {
         const { runSnapshotList } = require("./runSnapshotList") as typeof import("./runSnapshotList");
         io.exit(await runSnapshotList(options, io));
@@ -88,7 +88,7 @@ function verifyCommand(io: Io): Command {
         "verify",
         "check that a snapshot is intact and can be restored",
         "A control plane reads every stored copy of a snapshot and compares its checksum with the manifest. With --key, it also decrypts one copy. The key stays on this machine: the host gets a key for that file only.\nExits with 4 when a copy is damaged or the snapshot cannot be restored.",
-        ["--stack prod --key snapshots.key --deep", "test that the newest snapshot can be restored"],
+        ["--cluster cluster.yaml --key snapshots.key --deep", "test that the newest snapshot can be restored"],
     ).argument("[name]", "snapshot name from `quorate snapshot list` (default: the newest)");
     inGroup("Verification:", [
         new Option("--file <file>", "verify a snapshot that `snapshot pull` downloaded: NAME.tar.zst.age or NAME.json"),
@@ -106,7 +106,7 @@ function pullCommand(io: Io): Command {
         "pull",
         "download a snapshot to this machine",
         "Downloads a snapshot, still encrypted, with its manifest, and verifies its checksum. An interrupted download leaves no file under the final name.",
-        ["--stack prod --to /media/usb", "copy the newest snapshot to a USB disk"],
+        ["--cluster cluster.yaml --to /media/usb", "copy the newest snapshot to a USB disk"],
     ).argument("[name]", "snapshot name from `quorate snapshot list` (default: the newest)");
     inGroup("The snapshot:", [
         new Option("--to <dir>", "destination directory").default(".", "the current directory"),
@@ -122,7 +122,7 @@ function pruneCommand(io: Io): Command {
         "prune",
         "delete snapshots outside the retention policy",
         "Applies the retention policy now, as happens after every snapshot; use it after changing `snapshots.keep`. The newest snapshot and those of other clusters are always kept.",
-        ["--stack prod --dry-run", "show what would be deleted"],
+        ["--cluster cluster.yaml --dry-run", "show what would be deleted"],
     );
     inGroup("The snapshots:", [
         new Option("--dry-run", "print what would be deleted, and why the rest is kept").default(false),

@@ -4,6 +4,7 @@ import { parse } from "yaml";
 import { program, run } from "../../../../maintenance/cli/main";
 import { EXIT } from "../../../../maintenance/base/exitCodes";
 import { dataLine, dataText } from "../../../../maintenance/report/dataText";
+import { SUPPORTED_COMMANDS } from "../../../../model/installers";
 import { fakeIo } from "../../../fakes/fakeIo";
 
 async function quorate(...args: string[]): Promise<{ code: number; out: string; err: string }> {
@@ -63,6 +64,14 @@ describe("the help", () => {
             assert.ok(common.includes(`\n  ${flag} `), flag);
         const once = out.match(/^( {2}-\S+|Examples:)/gm);
         assert.deepEqual(once, [...new Set(once)]);
+    });
+
+    it("shows both --cluster and --stack in the examples of each command that takes both", async () => {
+        for (const name of SUPPORTED_COMMANDS) {
+            const { out } = await quorate(...name.replace(/ --.*/, "").split(" "), "--help");
+            const [examples] = /^Examples:(\n .*)+/m.exec(out);
+            assert.ok(examples.includes("--cluster") && examples.includes("--stack"), `${name}: ${examples}`);
+        }
     });
 
     it("has examples for every command, as a person would write them, whose options exist", async () => {
@@ -180,6 +189,21 @@ describe("the habits of kubectl and k0sctl", () => {
             assert.equal(optionsOf("status", ...args).format, "yaml");
         }
         assert.match((await quorate("status", "--output", "wide")).err, /Allowed choices are json, yaml/);
+    });
+
+    it("what quorate does differently gets a hint", async () => {
+        for (const [line, hint] of [
+            ["cordon w1", /`quorate drain HOST`/],
+            ["uncordon w1", /`quorate undrain HOST`/],
+            ["reboot -f cluster.yaml", /--cluster FILE; to skip the confirmation, pass --yes/],
+            ["status --filename=cluster.yaml", /--cluster FILE\)/],
+            ["drain w1 --dry-run=client", /write --dry-run without a value/],
+            ["status --dry-run=server", /^(?![^]*without a value)/],
+        ] as const) {
+            const { code, err } = await quorate(...line.split(" "));
+            assert.equal(code, EXIT.usage, line);
+            assert.match(err, hint, line);
+        }
     });
 
     it("-y is --yes", () => {

@@ -109,6 +109,12 @@ describe("a stack file that gets a cluster", () => {
 
     it("is refused when it is no YAML", () => {
         assert.throws(() => new StackFile("Pulumi.prod.yaml", "config: [\n"), ConfigError);
+        const levels = [..."12345678"].map((n) => `a${n}: &a${n} [${Array(9).fill(`*a${n - 1}`)}]`);
+        for (const text of [["a0: &a0 x", ...levels].join("\n"), "a: *missing"])
+            assert.throws(
+                () => new StackFile("Pulumi.prod.yaml", `${text}\nconfig: { "quorate:cluster": {} }`).cluster,
+                /Pulumi\.prod\.yaml[^]*YAML alias/,
+            );
     });
 });
 

@@ -1,0 +1,64 @@
+import { readFileSync, statSync } from "node:fs";
+import { resolve } from "node:path";
+import type { Command } from "commander";
+import { ConfigError } from "../../model/configError";
+import type { Io } from "../base/io";
+import { nameOf } from "./admitCommand";
+
+const NAME = "cluster.yaml";
+const MAX_BYTES = 4 * 2 ** 20;
+/** eksctl, kind and Cluster API users have files of the same name. */
+const OWN_KIND = /\bkind["']?:\s*["']?ClusterFile\b/;
+
+type Options = Readonly<Record<string, unknown>>;
+const hasKubeconfig = ({ kubeconfig, context }: Options) => (kubeconfig ?? context) !== undefined;
+
+/** When a command needs no description of the cluster, and so does not take the default. */
+const NEEDS_NONE: Readonly<Record<string, (options: Options, args: readonly string[]) => boolean>> = {
+    doctor: (options, args) =>
+        args.length === 0 && !options["bundle"] && (hasKubeconfig(options) || options["namespace"] !== undefined),
+    drill: ({ list }) => list === true,
+    export: hasKubeconfig,
+    import: hasKubeconfig,
+};
+
+/**
+ * The absolute path of `./cluster.yaml`, if that is a cluster file.
+ * @throws ConfigError if it belongs to another user: a cluster file can name programs to run
+ */
+export function defaultClusterFile(): string | undefined {
+    const path = resolve(NAME);
+    const owner = ownerOfClusterFile(path);
+    if (owner === undefined) return undefined;
+    if (owner === 0 || owner === (process.getuid?.() ?? owner)) return path;
+    const message = `belongs to another user, so it is not used by default; if you trust it, pass --cluster ${NAME}`;
+    throw new ConfigError("command line", [{ path, message }]);
+}
+
+function ownerOfClusterFile(path: string): number | undefined {
+    try {
+        const stats = statSync(path);
+        // Without the zero bytes of UTF-16.
+        const isOwn =
+            stats.isFile() &&
+            stats.size <= MAX_BYTES &&
+            OWN_KIND.test(readFileSync(path, "latin1").replaceAll("\0", ""));
+        return isOwn ? stats.uid : undefined;
+    } catch {
+        return undefined;
+    }
+}
+
+/** Sets `--cluster` to the default, and says so, if neither an option nor a variable selects a cluster. @throws ConfigError */
+export function useDefaultClusterFile(command: Command, io: Io): void {
+    const options = command.opts<Options>();
+    if (!command.options.some(({ long }) => long === "--cluster")) return;
+    if ((options["cluster"] ?? options["outputs"] ?? options["stack"]) !== undefined) return;
+    // --cwd names a Pulumi project, so a stack was meant.
+    if (command.getOptionValueSource("cwd") !== "default" || NEEDS_NONE[nameOf(command)]?.(options, command.args))
+        return;
+    const path = defaultClusterFile();
+    if (path === undefined) return;
+    command.setOptionValueWithSource("cluster", path, "default");
+    io.stderr.write(`quorate: using the cluster file ${path}\n`);
+}
