@@ -70,7 +70,7 @@ x509_extensions = serving
 [any]
 commonName = supplied
 [serving]
-subjectAltName = ${isIP(address) ? "IP" : "DNS"}:${address}
+subjectAltName = ${isIP(address.replace(/,.*/, "")) ? "IP" : "DNS"}:${address}
 `;
 }
 
