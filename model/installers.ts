@@ -27,6 +27,7 @@ export const SUPPORTED_COMMANDS: readonly string[] = [
         "unlock",
         "pause",
         "unpause",
+        "notify",
     ],
     ...["certs list", "certs renew", "etcd members", "export", "import", "restore"],
     ...["etcd check", "etcd compact", "etcd defrag", "etcd move-leader", "etcd repair"],

@@ -21,6 +21,7 @@ import { importCommand } from "./commands/importCommand";
 import { initCommand } from "./commands/initCommand";
 import { kubeconfigCommand } from "./commands/kubeconfigCommand";
 import { leaveCommand } from "./commands/leaveCommand";
+import { notifyCommand } from "./commands/notifyCommand";
 import { pauseCommand, unpauseCommand } from "./commands/pauseCommand";
 import { probeCommand } from "./commands/probeCommand";
 import { rebootCommand } from "./commands/rebootCommand";
@@ -79,7 +80,7 @@ export function program(io: Io): Command {
             "Back up and restore:",
             [snapshotCommand(io), restoreCommand(io), recoverCommand(io), exportCommand(io), importCommand(io)],
         ],
-        ["Unattended runs:", [pauseCommand(io), unpauseCommand(io)]],
+        ["Unattended runs:", [pauseCommand(io), unpauseCommand(io), notifyCommand(io)]],
         ["Interrupted runs:", [resumeCommand(io), abortCommand(io), unlockCommand(io)]],
         ["Test with real failures:", [drillCommand(io)]],
         ["Other commands:", [completionCommand(io, () => quorate), versionCommand(io, QUORATE_VERSION)]],

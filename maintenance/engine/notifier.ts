@@ -61,7 +61,7 @@ export class Notifier {
         this.runId = runId;
         if (url === undefined || unattended) return;
         this.hasNews = true;
-        await notify(url, { cluster: this.cluster, runId, state: "started", text }, warn);
+        await notify(url, { cluster: this.cluster, runId, state: "started", text }, warn, this.io.environment);
     }
 
     /** Adds to the final notice. */
@@ -81,7 +81,7 @@ export class Notifier {
         const withoutRun = REFUSALS.includes(exitCode) ? "refused" : isFailure ? "stopped" : "finished";
         const { state = withoutRun, verdict = "not measured" } = this.ending;
         const notice = { cluster, runId, state, text: text || "there was nothing to do", command, exitCode, verdict };
-        const isDelivered = await notify(url, notice, (line) => this.warn(line));
+        const isDelivered = await notify(url, notice, (line) => this.warn(line), this.io.environment);
         if (!isFailure) this.writeSent(this.readSent().filter((sent) => sent.command !== command));
         else if (isDelivered) this.writeSent([...this.readSent(), { command, key, at: this.clock.now().getTime() }]);
     }

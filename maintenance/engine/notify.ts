@@ -1,7 +1,6 @@
-import { unescape } from "node:querystring";
+import { chatServiceOf } from "../adapters/webhook/chatServices";
+import { postJson } from "../adapters/webhook/postJson";
 import { errorLine } from "../base/errorLine";
-
-const TIMEOUT_MILLISECONDS = 5000;
 
 /** What a webhook is told. */
 export interface Notice {
@@ -16,30 +15,33 @@ export interface Notice {
     readonly verdict?: "within budget" | "over budget" | "inconclusive" | "not measured";
 }
 
-/** POSTs a notice as JSON, and returns whether it was accepted. Failures are warnings: a run must not depend on who listens. */
-export async function notify(url: string, notice: Notice, warn: (line: string) => void): Promise<boolean> {
+/** Sends a notice, and returns whether it was accepted. Failures are warnings: a run must not depend on who listens. */
+export async function notify(
+    url: string,
+    notice: Notice,
+    warn: (line: string) => void,
+    environment: NodeJS.ProcessEnv,
+): Promise<boolean> {
     try {
-        const { target, headers } = withBasicAuthentication(url);
-        const answer = await fetch(target, {
-            method: "POST",
-            headers: { ...headers, "content-type": "application/json" },
-            body: JSON.stringify(notice),
-            signal: AbortSignal.timeout(TIMEOUT_MILLISECONDS),
-        });
-        if (!answer.ok) warn(`the webhook responded with ${answer.status}; the notice "${notice.text}" may be lost`);
-        return answer.ok;
+        await deliver(url, notice, environment);
+        return true;
     } catch (error) {
-        warn(`the webhook did not respond (${errorLine(error)}); the notice "${notice.text}" is lost`);
+        warn(`${errorLine(error)}; the notice "${notice.text}" may be lost`);
         return false;
     }
 }
 
-/** Moves a URL's user and password into a header: fetch rejects such a URL, with an error that quotes it. */
-function withBasicAuthentication(url: string): { target: URL; headers: Record<string, string> } {
+/** Sends a notice in the format of the URL's service, and returns that service's name. @throws Error without the URL */
+export async function deliver(url: string, notice: Notice, environment: NodeJS.ProcessEnv): Promise<string> {
     const target = new URL(url);
-    const credentials = `${target.username}:${target.password}`;
-    if (credentials === ":") return { target, headers: {} };
-    target.username = "";
-    target.password = "";
-    return { target, headers: { authorization: `Basic ${Buffer.from(unescape(credentials)).toString("base64")}` } };
+    const service = chatServiceOf(target);
+    const message = service?.body({ heading: headingOf(notice), text: notice.text });
+    await postJson(target, { ...((service === undefined || service.keepsFields) && notice), ...message }, environment);
+    return service?.name ?? "The webhook";
+}
+
+/** For example `prod: upgrade finished (over budget, exit code 5)`. */
+function headingOf({ cluster, command = "run", state, verdict, exitCode }: Notice): string {
+    const details = [verdict !== "not measured" && verdict, exitCode && `exit code ${exitCode}`].filter(Boolean);
+    return `${cluster}: ${command} ${state}${details.length > 0 ? ` (${details.join(", ")})` : ""}`;
 }

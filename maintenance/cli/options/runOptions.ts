@@ -57,9 +57,15 @@ export function dryRunOption(): Option {
 
 /** `--notify` */
 export function notifyOption(): Option {
-    return new Option("--notify <url>", "webhook to notify of the start and the outcome, with a JSON POST")
-        .argParser(webAddress)
-        .env("QUORATE_NOTIFY");
+    return webhookOption(
+        "--notify <url>",
+        "Slack, Discord, Teams or plain webhook to notify of the start and the outcome",
+    );
+}
+
+/** An option whose value is a webhook's URL. */
+export function webhookOption(flags: `${string} <url>`, description: string): Option {
+    return new Option(flags, description).argParser(webAddress).env("QUORATE_NOTIFY");
 }
 
 /** `--yes` */

@@ -63,7 +63,7 @@ describe("a webhook with a user and password in its URL", () => {
         await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
         const url = `http://robot:s3cret%40@127.0.0.1:${(server.address() as AddressInfo).port}/hook?key=s3cret`;
         const warnings: string[] = [];
-        await notify(url, { cluster: "c", runId: "r", state: "started", text: "t" }, (line) => warnings.push(line));
+        await notify(url, { cluster: "c", runId: "r", state: "started", text: "t" }, (line) => warnings.push(line), {});
         server.closeAllConnections();
         server.close();
         assert.deepEqual(warnings, ['the webhook responded with 500; the notice "t" may be lost']);

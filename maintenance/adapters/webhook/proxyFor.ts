@@ -1,0 +1,35 @@
+import * as ipaddr from "ipaddr.js";
+
+const THIS_MACHINE = ["localhost", "127.0.0.1", "::1"];
+
+/**
+ * The proxy that `https_proxy` or `http_proxy` names for a URL, unless `no_proxy` excludes it. Upper case works too.
+ * @throws Error for a value that is not a proxy's URL; it is not quoted, because it may hold a password
+ */
+export function proxyFor(target: URL, environment: NodeJS.ProcessEnv): URL | undefined {
+    const read = (name: string) => environment[name] || environment[name.toUpperCase()] || "";
+    const variable = target.protocol.replace(":", "_proxy");
+    const value = read(variable);
+    const direct = [
+        ...THIS_MACHINE,
+        ...(read("no_proxy")
+            .toLowerCase()
+            .match(/[^\s,]+/g) ?? []),
+    ];
+    if (value === "" || direct.some((entry) => matches(entry, target))) return undefined;
+    const url = value.includes("://") ? value : `http://${value}`;
+    if (!/^https?:/i.test(url) || !URL.canParse(url)) throw new Error(`${variable} is not an HTTP or HTTPS URL`);
+    return new URL(url);
+}
+
+/** As in curl and Go: `*`, a network, or an address or domain with an optional port. */
+function matches(entry: string, { hostname, port, protocol }: URL): boolean {
+    const host = hostname.replace(/[[\]]/g, "");
+    const address = ipaddr.isValid(host) ? ipaddr.parse(host) : undefined;
+    if (ipaddr.isValidCIDR(entry)) {
+        const network = ipaddr.parseCIDR(entry);
+        return address?.kind() === network[0].kind() && address.match(network);
+    }
+    const name = entry.replace(new RegExp(`:${port || (protocol === "https:" ? 443 : 80)}$`), "").replace(/^\*?\./, "");
+    return ["*", host, hostname].includes(name) || (!address && host.endsWith(`.${name}`));
+}
