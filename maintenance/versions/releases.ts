@@ -3,7 +3,8 @@ import { minimumVersions } from "../../model/clusterRules";
 import { artifactsOf, type ComponentArtifacts } from "../../steps/artifacts/catalogue";
 import type { Component } from "../../steps/artifacts/downloads";
 import { minorOf, newestInCatalogue, patchOf } from "../../steps/artifacts/newestVersions";
-import { fetchChecksum, fetchDigest, NotFoundError, type Source } from "./upstream";
+import { LookupError } from "./lookupError";
+import { fetchChecksum, fetchDigest, type Source } from "./upstream";
 
 /** How many patch numbers in a row may be absent: projects skip a few, and mirrors skip many. */
 const LOOKAHEAD = 10;
@@ -40,15 +41,17 @@ export async function newestPatch(component: Component, version: string, source:
     let found: number | undefined;
     let firstMissing: string | undefined;
     for (let patch = patchOf(version); patch <= Math.max(known, found ?? 0) + LOOKAHEAD; patch++) {
-        if (patch > MAX_PATCH) throw new Error(`the source claims to have every patch release of ${minor}`);
+        if (patch > MAX_PATCH)
+            throw new LookupError(`the source claims to have every patch release of ${minor}`, "unexpected");
         const missing = await missingArtifact(artifactsOf(component, named(patch)), source);
         if (missing === undefined) found = patch;
         firstMissing ??= missing;
     }
     // Otherwise a wrong URL would look like a cluster that is up to date.
     if (found === undefined) {
-        throw new Error(
+        throw new LookupError(
             `the source lacks checksum files or images for ${version} and for every later patch release (${firstMissing})`,
+            "absent",
         );
     }
     return named(Math.max(known, found));
@@ -61,7 +64,7 @@ async function missingArtifact({ files, images }: ComponentArtifacts, source: So
         for (const { reference } of images) await fetchDigest(reference, source);
         return undefined;
     } catch (error) {
-        if (error instanceof NotFoundError) return error.message;
+        if (error instanceof LookupError && error.kind === "absent") return error.message;
         throw error;
     }
 }

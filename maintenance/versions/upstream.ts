@@ -5,6 +5,7 @@ import { parseMirror } from "../../model/cluster/registries";
 import { repositoryAndTag } from "../../steps/artifacts/catalogue";
 import { ARCHITECTURES, type UpstreamFile, mirrored } from "../../steps/artifacts/downloads";
 import { httpGet, type HttpResponse } from "./httpGet";
+import { LookupError } from "./lookupError";
 
 /** Where checksums and digests are looked up; by default, at the upstream projects. */
 export interface Source {
@@ -13,9 +14,6 @@ export interface Source {
     /** Replaces the registry of every image. `ca` is PEM. */
     readonly registry?: { readonly url: string; readonly ca?: string | undefined } | undefined;
 }
-
-/** The source responded, and does not have the file or image. */
-export class NotFoundError extends Error {}
 
 const NEEDS_LOGIN = "requires a login; add it to ~/.netrc";
 const ACCEPT =
@@ -39,7 +37,7 @@ export async function fetchChecksum({ url, checksumUrl }: UpstreamFile, { mirror
     );
     const [checksum] = found;
     if (checksum === undefined || found.length > 1) {
-        throw new Error(`${source}: has ${found.length} checksums for ${name}, expected 1`);
+        throw new LookupError(`${source}: has ${found.length} checksums for ${name}, expected 1`, "unexpected");
     }
     return checksum;
 }
@@ -58,7 +56,7 @@ export async function fetchDigest(reference: string, { mirror, registry }: Sourc
     const body = bodyOf(response, source);
     const digest = `sha256:${createHash("sha256").update(body).digest("hex")}`;
     if ((response.headers.get("docker-content-digest") ?? digest) !== digest) {
-        throw new Error(`${source}: the response does not match the digest in its header`);
+        throw new LookupError(`${source}: the response does not match the digest in its header`, "unexpected");
     }
     // A site's own registry may hold only its hosts' architecture.
     if (registry === undefined) requireAllArchitectures(body, source);
@@ -71,7 +69,8 @@ function requireAllArchitectures(body: Buffer, source: string): void {
     const absent = ARCHITECTURES.filter(
         (wanted) => !manifests.some(({ platform }) => platform?.os === "linux" && platform.architecture === wanted),
     );
-    if (absent.length > 0) throw new Error(`${source}: has no image for linux on ${absent.join(" and ")}`);
+    if (absent.length > 0)
+        throw new LookupError(`${source}: has no image for linux on ${absent.join(" and ")}`, "unexpected");
 }
 
 /** ghcr.io requires a token even for public images. */
@@ -88,17 +87,19 @@ async function pullToken(challenge: string, source: string, ca: string | undefin
 
 function bodyOf({ status, body }: HttpResponse, url: string): Buffer {
     if (status === 200) return body;
-    if (status === 404) throw new NotFoundError(`${url}: HTTP 404`);
+    if (status === 404) throw new LookupError(`${url}: HTTP 404`, "absent");
     // Not taken for an absent file: a rate limit would then hide the newest release.
     if (status === 403)
         throw new Error(`${url}: HTTP 403; if the source responds so for absent files, use --pin COMPONENT=VERSION`);
-    throw new Error(`${url}: ${status === 401 ? NEEDS_LOGIN : `HTTP ${status}`}`);
+    throw status === 401
+        ? new Error(`${url}: ${NEEDS_LOGIN}`)
+        : new LookupError(`${url}: HTTP ${status}`, "unexpected");
 }
 
 function parseJson<T>(schema: z.ZodType<T>, body: Buffer, otherwise: string): T {
     try {
         return schema.parse(JSON.parse(body.toString()));
     } catch {
-        throw new Error(otherwise);
+        throw new LookupError(otherwise, "unexpected");
     }
 }

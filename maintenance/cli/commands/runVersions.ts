@@ -13,6 +13,7 @@ import type { YamlEdit } from "../../init/yamlEdit";
 import { dataText } from "../../report/dataText";
 import { paintFor } from "../../report/paint";
 import { plainTable } from "../../report/plainTable";
+import { LookupError } from "../../versions/lookupError";
 import { pinEdits, withoutEmptySections } from "../../versions/pins";
 import { checkedArtifacts, newestPatch } from "../../versions/releases";
 import type { Source } from "../../versions/upstream";
@@ -35,6 +36,8 @@ interface Row {
     readonly isDefault: boolean;
     readonly version?: string;
     readonly error?: string;
+    /** Unless `error` says what to do. */
+    readonly advice?: string;
     readonly edits: readonly YamlEdit[];
 }
 
@@ -54,8 +57,8 @@ export async function runVersions(words: readonly string[], options: VersionsOpt
         warn(io, "the source uses plain HTTP, so the pinned checksums are only as trustworthy as the network");
     const choices = chosen.length > 0 ? chosen : componentsInUse(stack.spec);
     const rows = await Promise.all(choices.map((choice) => lookUp(choice, stack, source, options)));
-    const failures = rows.flatMap(({ component, error }) => (error === undefined ? [] : `  ${component}: ${error}\n`));
-    const advice = `${failures.join("")}Name only the components that the source has, or choose another source with --from.`;
+    const failures = rows.flatMap(({ component, error }) => (error === undefined ? [] : `  ${component}: ${error}`));
+    const advice = [...failures, ...new Set(rows.flatMap((row) => row.advice ?? []))].join("\n");
     if (options.pin && failures.length > 0) throw new Error(`a lookup failed, so nothing was written:\n${advice}`);
     if (options.pin) return pin(rows, stack, options, io);
     print(rows, `Versions of ${stack.name}. quorate's catalogue is dated ${CATALOGUE_DATE}.`, options, io);
@@ -121,7 +124,11 @@ async function lookUp(
         const keepsKey = version === configured && choice.version === undefined;
         return { ...row, version, edits: edits.filter(({ path }) => !keepsKey || path[0] !== "versions") };
     } catch (error) {
-        return { ...row, error: (error as Error).message };
+        return {
+            ...row,
+            error: (error as Error).message,
+            ...(error instanceof LookupError && { advice: error.advice }),
+        };
     }
 }
 
@@ -153,7 +160,7 @@ function pin(rows: readonly Row[], stack: VersionedStack, options: VersionsOptio
 
 function print(rows: readonly Row[], summary: string, options: VersionsOptions, io: Io): void {
     const format = dataFormat(options);
-    const components = rows.map(({ edits, ...row }) => row);
+    const components = rows.map(({ edits, advice, ...row }) => row);
     if (format) return void io.stdout.write(dataText({ catalogueDate: CATALOGUE_DATE, components }, format));
     const cells = rows.map(({ component, configured, isDefault, version = "unknown" }) => [
         component,

@@ -128,6 +128,47 @@ config:
         await pin("kubernetes=1.36.90");
     });
 
+    /** Fails with these statuses first. Returns the times of the requests. */
+    function busy(at, statuses, headers = {}) {
+        const [body, times] = [served.get(at), []];
+        served.set(at, (response) => {
+            const status = statuses[times.push(Date.now()) - 1];
+            response.writeHead(status ?? 200, headers).end(status ? "busy" : body);
+        });
+        return times;
+    }
+
+    it("retries a busy source, and waits as long as it asks", async () => {
+        const [file, image] = [busy(KUBELET, [429], { "retry-after": "2" }), busy(PROXY, [503])];
+        await pin("kubernetes=1.36.90");
+        assert.deepEqual([file.length, image.length], [2, 2]);
+        assert.ok(file[1] - file[0] >= 1990);
+        assert.equal(accepted().versions.kubernetes.toString(), "v1.36.90");
+    });
+
+    for (const [wait, attempts, says] of [
+        ["0", 4, /HTTP 503\n.*Try again later/],
+        ["3600", 1, /HTTP 503, and asks to wait 3600s\n.*Try again later/],
+        [new Date(Date.now() + 7_200_000).toUTCString(), 1, /asks to wait [67]\d{3}s/],
+    ])
+        it(`gives up on a source that stays busy, with ${attempts} requests for Retry-After: ${wait.slice(-4).trim()}`, async () => {
+            const times = busy(KUBELET, Array(9).fill(503), { "retry-after": wait });
+            const { code, err } = await versions("--pin", "kubernetes=1.36.90");
+            assert.match(err, says);
+            assert.deepEqual([code, times.length, text()], [1, attempts, original]);
+        });
+
+    for (const [cause, response, advice] of [
+        ["an absent file", undefined, /^Name only the components that the source has/],
+        ["a dropped connection", (response) => response.destroy(), /^Check the source's URL, the network/],
+        ["a login", (response) => response.writeHead(401).end(), /^ {2}kubernetes: .*\.netrc$/],
+        ["a login page", "<html>", /^Check that the source is a mirror/],
+    ])
+        it(`ends with the advice that fits ${cause}`, async () => {
+            served.set(KUBELET, response);
+            assert.match((await versions("--pin", "kubernetes=1.36.90")).err.trim().split("\n").at(-1), advice);
+        });
+
     it("pins a version that the catalogue lacks, keeps every other line, and is then done", async () => {
         served.set("/moved", served.get(KUBELET));
         served.set(KUBELET, (response) => response.writeHead(302, { location: "/moved" }).end("moved"));
