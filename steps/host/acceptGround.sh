@@ -104,7 +104,7 @@ firewalld_trusts() { timeout 20 firewall-cmd --zone=trusted --query-source="$1";
 ufw_allows() { timeout 20 ufw status | awk -v network="$1" 'index($0, network) && /ALLOW/ { found = 1 } END { exit !found }'; }
 
 look_at_filters() {
-    local closed served=
+    local closed limited served=
     [ ${#served_ports[@]} = 0 ] || served="; clients of the cluster need ${served_ports[*]} as well"
     if timeout 20 systemctl is-active --quiet firewalld; then
         closed=$(untrusted firewalld_trusts)
@@ -113,5 +113,7 @@ look_at_filters() {
     if command -v ufw >/dev/null && [[ $(timeout 20 ufw status) == "Status: active"* ]]; then
         closed=$(untrusted ufw_allows)
         [ -z "$closed" ] || object "ufw is active and does not allow $closed: run$(printf ' ufw allow from %s;' $closed) ufw default allow routed$served; or ufw disable"
+        limited=$(timeout 20 ufw status | awk '$2 == "LIMIT" { printf "%s%s", comma, $1; comma = ", " }') || true
+        [ -z "$limited" ] || caution "ufw limits $limited to 5 connections in 30 s. If that is the SSH port, steps of pulumi up can fail, and reboots take longer: run ufw insert 1 allow from ADDRESS to any port PORT for the machine that runs them, unless a rule above the limit already allows it"
     fi
 }

@@ -4,6 +4,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { Duration } from "../../../model/duration";
 import { readAnswer } from "../../../steps/remoteCommand";
 import { systemClock } from "../../base/clock";
+import type { DialAttempt } from "../ssh/dialBackoff";
 import { type Bastion, type Connection, type PoolOptions, pooledRemote } from "../ssh/pooledRemote";
 import {
     BrokenConnectionError,
@@ -31,7 +32,10 @@ const FORWARDING_OPEN = "master session id";
  * precedence over those. Never prompts.
  */
 export function openSystemSsh(options: PoolOptions & OpenSshSettings): Remote & Tunnels {
-    return pooledRemote<MasterConnection>((host, timeout, bastion) => dial(host, timeout, options, bastion), options);
+    return pooledRemote<MasterConnection>(
+        (host, timeout, bastion, attempt) => dial(host, timeout, options, bastion, attempt),
+        options,
+    );
 }
 
 /** Retries failed connections until the time is over, but not a refused login or a wrong key. */
@@ -40,6 +44,7 @@ async function dial(
     timeout: Duration,
     settings: OpenSshSettings,
     bastion: Bastion<MasterConnection> | undefined,
+    attempt: DialAttempt,
 ): Promise<MasterConnection> {
     const end = systemClock.monotonic() + timeout.milliseconds;
     let seen: RemoteError | undefined;
@@ -47,17 +52,24 @@ async function dial(
         const through = await bastion?.connect();
         const start = systemClock.monotonic();
         const left = Duration.seconds(Math.max(1, Math.round((end - start) / 1000)));
-        const master = new Master(host, left, settings, through?.master);
-        if (await master.login()) return new MasterConnection(master, host, settings);
-        const error = loginFailure(host, master.errors);
-        if (!(error instanceof UnreachableError || error instanceof BrokenConnectionError)) throw error;
+        let failure: RemoteError;
+        try {
+            return await attempt(async () => {
+                const master = new Master(host, left, settings, through?.master);
+                if (await master.login()) return new MasterConnection(master, host, settings);
+                throw loginFailure(host, master.errors);
+            });
+        } catch (error) {
+            if (!(error instanceof UnreachableError || error instanceof BrokenConnectionError)) throw error;
+            failure = error;
+        }
         // An attempt that times out is the last one, even if rounding has left some time.
         if (systemClock.monotonic() + RETRY_PAUSE_MILLISECONDS >= Math.min(end, start + left.milliseconds)) {
             // The last attempt often has no time left; the one before has seen more.
-            const last = seen ?? error;
+            const last = seen ?? failure;
             throw through === undefined ? last : await through.blame(last);
         }
-        seen = error;
+        seen = failure;
         await pause(RETRY_PAUSE_MILLISECONDS);
     }
 }

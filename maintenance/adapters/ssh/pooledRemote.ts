@@ -2,6 +2,7 @@ import type { Duplex } from "node:stream";
 import { Duration } from "../../../model/duration";
 import { lookFirst } from "../../base/fence";
 import { handshakeLimit, type Limit } from "../../base/staggered";
+import { type DialAttempt, dialBackoff } from "./dialBackoff";
 import {
     BrokenConnectionError,
     dialTarget,
@@ -52,8 +53,13 @@ export interface Bastion<C> {
     connect(): Promise<C>;
 }
 
-/** Connects to a host. @throws the errors of {@link Remote.exec} */
-export type Dial<C> = (host: RemoteHost, timeout: Duration, bastion: Bastion<C> | undefined) => Promise<C>;
+/** Connects to a host, making each attempt through `attempt`. @throws the errors of {@link Remote.exec} */
+export type Dial<C> = (
+    host: RemoteHost,
+    timeout: Duration,
+    bastion: Bastion<C> | undefined,
+    attempt: DialAttempt,
+) => Promise<C>;
 
 /** A host that is booting is dialled again and again. */
 const DIAL_TIMEOUT = Duration.seconds(5);
@@ -68,6 +74,7 @@ type Pending<C> = Promise<{ readonly connection: C; readonly limit: SessionLimit
 
 class PooledRemote<C extends Connection> implements Remote, Tunnels {
     private readonly connections = new Map<string, Pending<C>>();
+    private readonly backoffs = new Map<string, DialAttempt>();
     private readonly handshakes = handshakeLimit();
     private isClosed = false;
 
@@ -118,7 +125,9 @@ class PooledRemote<C extends Connection> implements Remote, Tunnels {
         const known = this.connections.get(keyOf(host));
         if (known) return known;
         const timeout = this.options.dialTimeout ?? this.raised(DIAL_TIMEOUT);
-        const pending: Pending<C> = inTurn(() => this.dial(host, timeout, bastion)).then((connection) => {
+        const attempt = this.backoffs.get(keyOf(host)) ?? dialBackoff();
+        this.backoffs.set(keyOf(host), attempt);
+        const pending: Pending<C> = inTurn(() => this.dial(host, timeout, bastion, attempt)).then((connection) => {
             connection.onClose(() => this.forget(host, pending));
             return { connection, limit: sessionLimit() };
         });

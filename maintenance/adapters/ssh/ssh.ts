@@ -13,11 +13,11 @@ export interface SshOptions extends PoolOptions {
 
 /** Runs commands with the built-in SSH client, which accepts only pinned host keys. */
 export function openSsh(options: SshOptions): Remote & Tunnels {
-    const connect: Dial<ClientConnection> = async (host, timeout, bastion) => {
+    const connect: Dial<ClientConnection> = async (host, timeout, bastion, attempt) => {
         const transport: Transport | undefined =
             bastion &&
             (async (milliseconds) => forward((await bastion.connect()).client, bastion.host, host, milliseconds));
-        return new ClientConnection(await dial(host, options.identity, timeout, transport), host);
+        return new ClientConnection(await dial(host, options.identity, timeout, transport, attempt), host);
     };
     return pooledRemote(connect, options);
 }

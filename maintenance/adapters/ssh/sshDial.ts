@@ -3,6 +3,7 @@ import { Client, type ConnectConfig, type ServerHostKeyAlgorithm } from "ssh2";
 import { Duration } from "../../../model/duration";
 import { fingerprint, hostKeyAlgorithms } from "../../../model/hostKey";
 import { systemClock } from "../../base/clock";
+import { type DialAttempt, dialBackoff } from "./dialBackoff";
 import {
     dialAddress,
     dialTarget,
@@ -37,12 +38,13 @@ export async function dial(
     identity: SshIdentity,
     dialTimeout: Duration,
     transport?: Transport,
+    attempt: DialAttempt = dialBackoff(),
 ): Promise<Client> {
     const end = systemClock.monotonic() + dialTimeout.milliseconds;
     let seen: UnreachableError | undefined;
     for (;;) {
         try {
-            return await dialOnce(host, identity, Math.max(1, end - systemClock.monotonic()), transport);
+            return await attempt(() => dialOnce(host, identity, Math.max(1, end - systemClock.monotonic()), transport));
         } catch (error) {
             if (!(error instanceof UnreachableError)) throw error;
             // The last attempt often has no time left; what the one before saw tells more.

@@ -97,6 +97,19 @@ describe("the ground of a host @slow", () => {
         assert.equal(accept(host()).code, 0);
     });
 
+    it("gets a warning if ufw limits the rate of connections", () => {
+        const stderrWith = (rule: string) => {
+            host().run("rm -rf /var/lib/quorate");
+            const rules = ["Status: active", rule, "Anywhere ALLOW 10.89.0.0/24", "Anywhere ALLOW 10.244.0.0/16"];
+            acceptable(host(), { ufw: `printf '%s\\n' '${rules.join("' '")}'` });
+            const { code, stderr } = accept(host());
+            assert.equal(code, 0, stderr);
+            return stderr;
+        };
+        assert.match(stderrWith("22/tcp   LIMIT   Anywhere"), /warning: ufw limits 22\/tcp .*ufw insert 1 allow from/);
+        assert.doesNotMatch(stderrWith("22/tcp   ALLOW   Anywhere   # no LIMIT here"), /ufw/);
+    });
+
     it("is told that its clock is not synchronised, and taken", () => {
         acceptable(host(), { timedatectl: "echo no" });
         const { code, stderr } = accept(host());

@@ -1,0 +1,140 @@
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { openSystemSsh } from "../../../../../maintenance/adapters/openssh/systemSsh";
+import { dialBackoff } from "../../../../../maintenance/adapters/ssh/dialBackoff";
+import { UnreachableError } from "../../../../../maintenance/adapters/ssh/remote";
+import { openSsh } from "../../../../../maintenance/adapters/ssh/ssh";
+import { systemClock } from "../../../../../maintenance/base/clock";
+import { Duration } from "../../../../../model/duration";
+import { startSshServer, testKey } from "../../../../fakes/sshServer";
+import { temporaryLab } from "../../../lab/support";
+
+const REFUSED = "connect ECONNREFUSED 192.0.2.1:22";
+const SILENT = "no response within 5s";
+
+/** A host whose kernel is off from `off` to `on`, and whose sshd then starts at `ssh`; in seconds. */
+function rebooting({ off = 0, on, ssh, isLimited = false }) {
+    const hits: number[] = [];
+    return (now: number): string | undefined => {
+        if (now < off) return REFUSED;
+        if (now < on) return SILENT;
+        // As in ufw's two rules: `recent --set`, and `recent --update --seconds 30 --hitcount 6`.
+        hits.push(now);
+        const isRejected = isLimited && hits.filter((hit) => hit >= now - 30).length >= 6;
+        if (isRejected) hits.push(now);
+        return isRejected || now < ssh ? REFUSED : undefined;
+    };
+}
+
+/** Dials four times a second for up to 10 minutes, and returns the second of each client's connection. */
+async function connectedAt(host, { clients = 1, backoff = dialBackoff } = {}) {
+    let now = 0;
+    const attempts = Array.from({ length: clients }, () => backoff({ monotonic: () => now * 1000 }));
+    const connected = attempts.map(() => Infinity);
+    const dial = async () => {
+        const failure = host(now);
+        if (failure === SILENT) now += 1;
+        if (failure) throw new UnreachableError("w1", failure);
+    };
+    for (; now < 600 && connected.includes(Infinity); now += 0.25)
+        for (const [index, attempt] of attempts.entries())
+            if (connected[index] === Infinity)
+                connected[index] = await attempt(dial).then(
+                    () => now,
+                    () => Infinity,
+                );
+    return Math.max(...connected);
+}
+
+const WITHOUT = { backoff: () => (dial) => dial() };
+
+describe("the backoff of SSH dials", () => {
+    it("gets past `ufw limit ssh`, however late sshd starts", async () => {
+        assert.equal(await connectedAt(rebooting({ on: 30, ssh: 35, isLimited: true }), WITHOUT), Infinity);
+        for (const late of [2, 5, 19, 40, 100, 200]) {
+            const host = { on: 30, ssh: 30 + late, isLimited: true };
+            const waited = (await connectedAt(rebooting(host))) - host.ssh;
+            assert.ok(waited < 55, `${waited}s after an sshd that is ${late}s late`);
+            assert.ok((await connectedAt(rebooting(host), { clients: 2 })) < 300);
+        }
+    });
+
+    it("does not delay an ordinary reboot", async () => {
+        for (const host of [
+            { off: 1, on: 2, ssh: 2.5 },
+            { off: 15, on: 20, ssh: 35 },
+            { off: 5, on: 300, ssh: 305 },
+        ])
+            assert.equal(await connectedAt(rebooting(host)), await connectedAt(rebooting(host), WITHOUT));
+    });
+
+    it("dials quickly again once a slow shutdown is over", async () => {
+        assert.ok((await connectedAt(rebooting({ off: 95, on: 115, ssh: 120 }))) <= 120.25);
+    });
+
+    it("forgets refusals after a connection, and after a long time without dials", async () => {
+        let [now, dials] = [0, 0];
+        const attempt = dialBackoff({ monotonic: () => now });
+        const refused = () => attempt(() => (dials++, Promise.reject(new UnreachableError("w1", REFUSED))));
+        for (const between of [() => attempt(() => Promise.resolve()), () => (now += 600_000)]) {
+            await assert.rejects(refused(), /ECONNREFUSED/);
+            now += 25_000;
+            await between();
+            dials = 0;
+            for (let count = 0; count < 3; count++) await assert.rejects(refused(), /ECONNREFUSED/);
+            assert.equal(dials, 3);
+        }
+    });
+});
+
+describe("an SSH client whose host has long refused it @slow", () => {
+    const directory = temporaryLab();
+    const { monotonic } = systemClock;
+    const dialTimeout = Duration.milliseconds(100);
+    let skipped = 0;
+    before(() => (systemClock.monotonic = () => monotonic() + skipped));
+    after(() => (systemClock.monotonic = monotonic));
+
+    /** @param open makes the host accept connections, and returns its cleanup */
+    async function assertBacksOff(remote, host, open) {
+        const refuses = () => assert.rejects(remote.exec(host, "true"), /ECONNREFUSED|Connection refused/);
+        await refuses();
+        skipped += 25_000;
+        await refuses();
+        const close = await open();
+        try {
+            await refuses();
+            skipped += 11_000;
+            await assert.rejects(remote.exec(host, "true"), /login .*refused/);
+        } finally {
+            remote.close();
+            await close?.();
+        }
+    }
+
+    it("pauses across commands: built-in", async () => {
+        const server = await startSshServer({ clientKey: testKey() });
+        const [hostKey, { port }] = [testKey(), server];
+        await server.close();
+        const host = server.asHost("w1", { hostKey: hostKey.publicLine });
+        const remote = openSsh({ identity: testKey(), dialTimeout: Duration.seconds(2) });
+        await assertBacksOff(
+            remote,
+            host,
+            async () => (await startSshServer({ clientKey: testKey(), hostKey, port })).close,
+        );
+    });
+
+    it("pauses across commands: OpenSSH", async () => {
+        const prints = (line) =>
+            writeFileSync(directory.path("ssh"), `#!/bin/sh\necho '${line}' >&2; exit 255`, { mode: 0o755 });
+        prints("ssh: connect to host 127.0.0.1 port 22: Connection refused");
+        const remote = openSystemSsh({
+            environment: { PATH: `${directory.path()}:${process.env["PATH"]}` },
+            dialTimeout,
+        });
+        await assertBacksOff(remote, { name: "w1", address: "127.0.0.1", ssh: {} }, () =>
+            prints("Permission denied (publickey)."),
+        );
+    });
+});
