@@ -8,7 +8,14 @@ import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { type KubeadmCluster, type ManualEdit, type NodePreview, tagVersion } from "../../cluster/kubeadm";
 import type { Report } from "../../cluster/report";
 import { askEach } from "../../facts/disruption/gatherDisruptionFacts";
-import { addonTarget, etcdTarget, etcdTargetObjections, type NodeVersions, targetObjections } from "./kubeadmRules";
+import {
+    addonTarget,
+    etcdTarget,
+    etcdTargetObjections,
+    type NodeVersions,
+    runtimeWarnings,
+    targetObjections,
+} from "./kubeadmRules";
 import { onEveryHost, refuseIfAny, withHost } from "./onEveryHost";
 import { apiObstacles, gatherPackageFacts, type UpgradeFacts, type UpgradeWishes } from "./upgradeFacts";
 
@@ -79,6 +86,7 @@ async function inspect(query: KubeadmQuery, nodes: readonly NodeVersions[], invo
     const perHost = (lines: (name: string) => readonly string[] | undefined): string[] =>
         wishes.selected.flatMap((name) => (lines(name) ?? []).map((line) => withHost(name, line)));
     warnings.push(...perHost((name) => offers.get(name)?.warnings), ...perHost((name) => previews.get(name)?.warnings));
+    warnings.push(...runtimeWarnings(await ports.nodes.list()));
     return {
         to,
         hosts,

@@ -3,6 +3,7 @@ import type { InventoryHost } from "../../../model/inventory";
 import { isOlder, minorDistance } from "../../../model/release";
 import { shortList } from "../../base/shortList";
 import { imageParts, isUpstreamTag, type KubeadmAddon, tagVersion } from "../../cluster/kubeadm";
+import type { NodeFacts } from "../../cluster/nodes";
 import { ETCD_NEEDS, minorOf } from "./upgradeRules";
 
 const OLDEST_TARGET = "1.34.0";
@@ -66,6 +67,21 @@ export function etcdTargetObjections(nodes: readonly NodeVersions[], target: str
         : `set etcd.local.imageTag to ${tag} in the ConfigMap kubeadm-config and upgrade, then remove it and upgrade again`;
     return [
         `etcd ${target} needs ${needed ?? "the previous minor version"} or newer on every member (${listed(behind, ({ etcd }) => etcd?.version ?? "")}): ${remedy}`,
+    ];
+}
+
+/**
+ * containerd 1 lacks the CRI call RuntimeConfig. That refuses nothing yet: kubelet's fallback, whose removal is announced for 1.38, is
+ * still in 1.38.0-rc.0 (getCgroupDriverFromCRI in cmd/kubelet/app/server.go). Pure.
+ */
+export function runtimeWarnings(nodes: readonly Pick<NodeFacts, "name" | "containerRuntimeVersion">[]): string[] {
+    const old = nodes.filter(({ containerRuntimeVersion }) => /^containerd:\/\/v?1\./.test(containerRuntimeVersion));
+    if (old.length === 0) return [];
+    const found = [...groupBy(old, (node) => node.containerRuntimeVersion.replace("://", " "))].map(
+        ([runtime, same]) => `${runtime} on ${shortList(same.map(({ name }) => name))}`,
+    );
+    return [
+        `${found.join("; ")}: Kubernetes has announced that kubelet will not start with containerd 1 from version 1.38 on; install containerd 2.0 or newer before that version, between \`quorate drain\` and \`quorate undrain\``,
     ];
 }
 

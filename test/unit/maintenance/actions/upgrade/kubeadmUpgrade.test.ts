@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { gatherKubeadmFacts } from "../../../../../maintenance/actions/upgrade/kubeadmFacts";
 import { addonTarget, etcdTarget } from "../../../../../maintenance/actions/upgrade/kubeadmRules";
 import { upgradeJob } from "../../../../../maintenance/actions/upgrade/upgrade";
 import { upgradeText } from "../../../../../maintenance/actions/upgrade/upgradeText";
@@ -104,6 +105,30 @@ describe("the upgrade of a kubeadm cluster", () => {
         assert.match(upgradeText(plan), /would discard:\n {2}config.yaml on w1, w2:\n {4}maxPods \(added\)$/);
         assert.doesNotMatch(`${upgradeText(plan)} ${warnings}`, /0\.0\.0/);
         assert.deepEqual([kubeadm.cache.size, kubeadm.pulled.size], [0, 0]);
+    });
+
+    it("warns once about the nodes with containerd 1, and refuses nothing", async () => {
+        const { world } = cluster();
+        const runtimes = { cp1: "containerd://1.7.24~ds1", w1: "containerd://1.7.24~ds1", w2: "cri-o://1.35.0" };
+        const ports = simPorts(world, random(1), () => undefined);
+        const list = async () =>
+            (await ports.nodes.list()).map((node) => ({
+                ...node,
+                containerRuntimeVersion: runtimes[node.name] ?? "containerd://2.1.4",
+            }));
+        const { kubeadm, findings } = await gatherKubeadmFacts({
+            inventory: world.inventory,
+            version: NEW.kubernetes,
+            wishes: { selected: NODES },
+            ports: { ...ports, nodes: { ...ports.nodes, list } },
+            report: () => undefined,
+        });
+        const warnings = kubeadm.warnings.filter((line) => line.includes("containerd"));
+        assert.match(
+            warnings.join("\n"),
+            /^containerd 1\.7\.24~ds1 on cp1, w1: .*1\.38.*containerd 2\.0 or newer[^\n]*$/,
+        );
+        assert.deepEqual(findings, []);
     });
 
     for (const [title, expected, settings, change, options] of [
