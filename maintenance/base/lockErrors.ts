@@ -1,3 +1,5 @@
+import { errorLine } from "./errorLine";
+
 /** Another run holds the lock. Exit code 75. */
 export class LockHeldError extends Error {
     constructor(
@@ -27,4 +29,10 @@ export class LockLostError extends Error {
         );
         this.name = "LockLostError";
     }
+}
+
+/** The error as one line, for a warning. @throws it, if it is the loss of the lock */
+export function unlessLockLost(error: unknown): string {
+    if (error instanceof LockLostError) throw error;
+    return errorLine(error);
 }

@@ -1,6 +1,6 @@
 import { Duration } from "../../model/duration";
 
-/** How long a pod without a preStop hook keeps running after its endpoints are withdrawn, by default. */
+/** How long a pod keeps running after its endpoints are withdrawn, by default. */
 export const SIGTERM_DELAY: Duration = Duration.seconds(5);
 /** kubelet checks the container runtime every 5 s, and reports NotReady if the last check is 30 s old. */
 export const LONGEST_PAUSE: Duration = Duration.seconds(20);
@@ -18,4 +18,13 @@ export interface KubeletControl {
     pause(host: string, limits: { readonly shortest: number; readonly longest: number }): Promise<PauseResult>;
     /** Resumes kubelet before the host does. */
     resume(host: string): Promise<void>;
+    /**
+     * Keeps kubelet from reporting the status of its pods, which keep running. Idempotent. A worker's kubelet still stops them
+     * gracefully at a shutdown, and reconnects by itself a minute after the last call. A control plane's is stopped, as for
+     * `stopApiServer`.
+     * @returns why that is not possible without costing pods their graceful shutdown; empty on success
+     */
+    disconnect(host: string): Promise<string>;
+    /** Reconnects a worker's kubelet before the host does. A control plane's returns with `startApiServer`. */
+    reconnect(host: string): Promise<void>;
 }

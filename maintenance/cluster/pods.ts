@@ -1,3 +1,5 @@
+import type { Duration } from "../../model/duration";
+import { shortList } from "../base/shortList";
 import type { PodRisks, ReplacementResult } from "./impact";
 import type { Resources } from "./nodes";
 
@@ -23,9 +25,29 @@ export interface EvictablePod {
     readonly graceSeconds: number;
     /** It is ready and not ending, so it counts for its owner. */
     readonly serves: boolean;
-    /** Each of its containers has a preStop hook. */
-    readonly hasPreStop?: true;
+    /** Each of its containers has a preStop hook with the `sleep` action, for at least this many seconds. */
+    readonly sleepSeconds?: number;
+    /** It has a preStop hook or a sidecar. kubelet times such a termination itself, and so counts a pause as grace period. */
+    readonly isTimedByKubelet?: true;
     readonly requests: Resources;
+}
+
+/** Whether the pod is certain to keep running for that long after its eviction. Any other hook can fail or return at once. */
+export function sleepsFor({ sleepSeconds = 0 }: EvictablePod, delay: Duration): boolean {
+    return sleepSeconds * 1000 >= delay.milliseconds;
+}
+
+/** A pod that gets requests from a Service, also while it terminates. A Service with only metrics ports does not count. */
+export interface ServingPod extends PodIdentity {
+    readonly node: string;
+    /** `namespace/DaemonSet/name`, or `namespace/Pod/name` for a static pod; undefined for a pod that a drain evicts. */
+    readonly nodeWorkload?: string | undefined;
+    /** If it is not ready, one of its Services sends its requests to a ready endpoint on another node. */
+    readonly isReplaceable: boolean;
+    /** One of its Services has a UDP port, and no traffic policy that relies on a terminating endpoint. */
+    readonly servesUdp: boolean;
+    /** It is behind a NodePort with `externalTrafficPolicy: Local`, whose load balancer has no `healthCheckNodePort` to ask. */
+    readonly hasLocalNodePort: boolean;
 }
 
 /** An owner of pods, and how many of them have to be ready: by default all that it wants. */
@@ -38,6 +60,11 @@ export interface Workload extends Pick<EvictablePod, "namespace" | "owner"> {
 
 /** Tells a pod from a later one of the same name. */
 export type PodIdentity = Pick<EvictablePod, "namespace" | "name" | "uid">;
+
+/** The first few of these pods, each as `namespace/name`. */
+export function podNames(pods: readonly PodIdentity[]): string {
+    return shortList(pods.map(({ namespace, name }) => `${namespace}/${name}`));
+}
 
 /** A workload with a pod on a node, or a DaemonSet or static pod of the node, that is not healthy. */
 export interface PodFault {
@@ -143,6 +170,8 @@ export interface PodReadings {
     /** Of the operators that manage any of these PDBs. */
     storageLayout(budgets: readonly BudgetView[]): Promise<StorageLayout>;
     readyEndpoints(namespace: string): Promise<ReadyEndpoints>;
+    /** The pods on these nodes that are serving endpoints of a Service. */
+    serving(nodes: readonly string[]): Promise<readonly ServingPod[]>;
     /** Whether something else than a budget, such as an admission webhook, has a say in evictions. */
     evictionsAreWatched(): Promise<boolean>;
     /** What pods of these nodes cannot be moved for, or would be lost by. */
@@ -175,6 +204,11 @@ export interface PodChanges {
     evict(pod: EvictablePod, options: { readonly dryRun: boolean }): Promise<EvictionResult>;
     /** Past every budget, with the pod's own grace: policy `force`. Gone already is success. */
     delete(pod: EvictablePod): Promise<void>;
+    /**
+     * Sets the pod's Ready condition to false, as the node controller does. A kubelet that reaches the API sets it back within 10 s.
+     * @returns why RBAC or admission control refuses; empty on success, and for a pod that is gone
+     */
+    markUnready(pod: PodIdentity, options: { readonly dryRun: boolean }): Promise<string>;
 }
 
 /** Pods of the Kubernetes API. */

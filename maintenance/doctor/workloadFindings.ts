@@ -5,7 +5,8 @@ import { budgetRemedy, decisiveObstacles, mayBeOperated } from "../checks/disrup
 import { impactOf } from "../checks/disruption/impact";
 import { IMPACT_RULES } from "../checks/disruption/impactRules";
 import type { Impact } from "../cluster/impact";
-import type { EvictablePod } from "../cluster/pods";
+import { SIGTERM_DELAY } from "../cluster/kubelets";
+import { type EvictablePod, sleepsFor } from "../cluster/pods";
 import type { WorkloadFacts } from "./workloadFacts";
 
 /** One effect of a drain on one workload, as `-o json` prints it. For a lack of capacity, `workload` is `Node/name`. */
@@ -110,7 +111,7 @@ function lackOfCapacity(facts: WorkloadFacts): WorkloadFinding[] {
 function earlySigterm({ pods, risks, endpoints, manager }: WorkloadFacts): WorkloadFinding[] {
     const fix = "add a preStop hook that sleeps for 5 s";
     const found = pods.flatMap((pod) => {
-        if (!pod.serves || pod.hasPreStop || !endpoints.has(pod.uid)) return [];
+        if (!pod.serves || sleepsFor(pod, SIGTERM_DELAY) || !endpoints.has(pod.uid)) return [];
         if (manager !== undefined) return { pod, detail: "gets SIGTERM while requests still arrive", fix };
         const blockers = risks?.[pod.uid]?.pauseBlockers;
         if (blockers === undefined) return [];

@@ -36,7 +36,7 @@ export interface DisruptionSettings {
     readonly takeAddressBack: boolean;
     /** Whether the only pod of a Deployment is moved by making the new one first. */
     readonly surge: boolean;
-    /** How long an evicted pod without a preStop hook keeps running after its endpoints are withdrawn; not at all if left out. */
+    /** How long a pod keeps running after its endpoints are withdrawn; not at all if left out. */
     readonly sigtermDelay?: Duration | undefined;
     /** Whether the API, a load balancer or a workload may be down with its host, if no other host can take over. */
     readonly acceptDowntime?: boolean | undefined;

@@ -51,6 +51,7 @@ const READINGS: Record<
         budgets: true,
         storageLayout: true,
         readyEndpoints: true,
+        serving: true,
         evictionsAreWatched: true,
         obstacles: true,
         risks: true,

@@ -30,6 +30,7 @@ import {
     withoutWorkers,
 } from "./outOfService";
 import { planNotice } from "./planNotice";
+import { servingPodLines } from "./servingPodNotice";
 import { planHeading, planText } from "./planText";
 import { lanesOf, openRolling, refuseUnknownHosts, type RollingAction } from "./rolling";
 import { longestWaitingFirst, type UnattendedRequest } from "./unattendedOrder";
@@ -164,6 +165,7 @@ export function leaseJob(
             const trial = await tryVerification(planned, verification);
             refuseProblems(action.noun, [...found, ...trial.findings]).forEach((warning) => warn(warning));
             const drainFacts = run?.drains ? run.facts : undefined;
+            const servingPods = run?.drains ? await servingPodLines(run) : [];
             const stored: RunSettings = {
                 ...settings,
                 ...trial.stored,
@@ -177,7 +179,7 @@ export function leaseJob(
                 plan,
                 text,
                 heading: planHeading(action),
-                ...planNotice({ ...context, plan }, run ? announcedOutages(run) : [], drainFacts),
+                ...planNotice({ ...context, plan }, run ? announcedOutages(run) : [], drainFacts, servingPods),
             };
         },
     };

@@ -1,7 +1,9 @@
+import type { Duration } from "../../model/duration";
 import { shortList } from "../base/shortList";
 import { impactOf } from "../checks/disruption/impact";
 import { healthSummaries, type HealthSummary } from "../cluster/health";
 import { isSingleNode, type Outage } from "../cluster/outages";
+import { sleepsFor } from "../cluster/pods";
 import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import type { RollingContext, DisruptionSettings } from "../phases/hostScope";
 import { impactText } from "../report/impactText";
@@ -12,12 +14,14 @@ export function planNotice(
     { inventory, settings, plan }: RollingContext & { readonly plan: Plan },
     downtime: readonly Outage[],
     facts: DisruptionFacts | undefined,
+    servingPods: readonly string[],
 ): { readonly notice: string; readonly data: object } {
     const impact = facts && impactOf(facts, drainedHosts(plan), settings);
     const healthChecks = healthSummaries(facts?.health ?? []);
     const lines = [
         ...outageLines(downtime),
         ...(isSingleNode(inventory) ? [] : sigtermLines(plan, settings, facts)),
+        ...servingPods,
         ...healthChecks.map(healthLine),
         impactText(impact ?? [], "What users will notice:", "--dry-run -o json"),
     ];
@@ -36,7 +40,7 @@ function outageLines(outages: readonly Outage[]): string[] {
     return outages.length === 0 ? [] : ["Downtime:", ...outages.map(({ detail }) => `  ${detail}`)];
 }
 
-/** What happens to pods without a preStop hook, if the plan drains a node. */
+/** What happens to evicted pods, if the plan drains a node. */
 function sigtermLines(plan: Plan, { sigtermDelay }: DisruptionSettings, facts: DisruptionFacts | undefined): string[] {
     if (sigtermDelay === undefined || drainedHosts(plan).length === 0) return [];
     const result =
@@ -44,16 +48,15 @@ function sigtermLines(plan: Plan, { sigtermDelay }: DisruptionSettings, facts: D
             ? "get SIGTERM at once, and may fail requests"
             : `keep serving for ${sigtermDelay} while kubelet is paused`;
     return [
-        `Evicted pods without a preStop hook ${result} (--sigterm-delay).`,
-        ...(facts && sigtermDelay.milliseconds > 0 ? undelayedLines(drainedHosts(plan), facts) : []),
+        `Evicted pods without a preStop sleep ${result} (--sigterm-delay).`,
+        ...(facts && sigtermDelay.milliseconds > 0 ? undelayedLines(drainedHosts(plan), sigtermDelay, facts) : []),
     ];
 }
 
 /** Names the nodes whose kubelet cannot be paused, if they have a pod that would need it. */
-function undelayedLines(drained: readonly string[], { pods, risks }: DisruptionFacts): string[] {
+function undelayedLines(drained: readonly string[], delay: Duration, { pods, risks }: DisruptionFacts): string[] {
     const affected = pods.filter(
-        ({ uid, node, serves, hasPreStop }) =>
-            risks?.[uid]?.pauseBlockers && serves && !hasPreStop && drained.includes(node),
+        (pod) => risks?.[pod.uid]?.pauseBlockers && pod.serves && !sleepsFor(pod, delay) && drained.includes(pod.node),
     );
     if (affected.length === 0) return [];
     const nodes = shortList([...new Set(affected.map(({ node }) => node))]);

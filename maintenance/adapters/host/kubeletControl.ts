@@ -1,6 +1,8 @@
 import type { V1Lease, V1Pod } from "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
+import { STOP_KUBELET } from "../../../steps/apiServer/apiServerScripts";
+import { DISCONNECT_KUBELET, RECONNECT_KUBELET } from "../../../steps/kubelet/disconnectScripts";
 import { pauseKubeletScript, RESUME_KUBELET } from "../../../steps/kubelet/pauseScripts";
 import type { KubeletControl, PauseResult } from "../../cluster/kubelets";
 import type { ApiCaller } from "../kubernetes/apiCaller";
@@ -15,10 +17,12 @@ const DEFAULT_GRACE_PERIOD = "40s";
 const SHARE_OF_GRACE_PERIOD = 0.75;
 /** A Lease is this old before a pause can start. */
 const LEASE_AGE_MILLISECONDS = 1000;
+/** For systemd to stop or start kubelet. */
+const UNIT_CHANGE = Duration.seconds(45);
 
 /** Pauses kubelets over SSH, within the limits that the cluster's own settings imply. */
 export function openKubeletControl(remote: Remote, inventory: ClusterInventory, api: ApiCaller): KubeletControl {
-    const { run } = openHostScripts(remote, inventory, Duration.seconds(10));
+    const { run, at } = openHostScripts(remote, inventory, Duration.seconds(10));
     return {
         async pause(host, limits) {
             const [pods, managers, [lease]] = await Promise.all([
@@ -46,6 +50,15 @@ export function openKubeletControl(remote: Remote, inventory: ClusterInventory, 
         },
         async resume(host) {
             await run(host, RESUME_KUBELET, "resuming kubelet");
+        },
+        async disconnect(host) {
+            const script = at(host).role === "control-plane" ? STOP_KUBELET : DISCONNECT_KUBELET;
+            const output = await run(host, script, "disconnecting kubelet", UNIT_CHANGE);
+            return /^unsafe (.+)/m.exec(output)?.[1] ?? "";
+        },
+        async reconnect(host) {
+            if (at(host).role !== "control-plane")
+                await run(host, RECONNECT_KUBELET, "reconnecting kubelet", UNIT_CHANGE);
         },
     };
 }

@@ -52,6 +52,7 @@ export function applyBody(api: ApiCaller, application: Application): Promise<Buf
 const PATCH_TYPES = {
     apply: "application/apply-patch+yaml",
     merge: "application/merge-patch+json",
+    strategic: "application/strategic-merge-patch+json",
     json: "application/json-patch+json",
 } as const;
 

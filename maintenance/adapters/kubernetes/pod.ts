@@ -73,7 +73,7 @@ interface ResourceRequests {
 
 export interface Container {
     readonly restartPolicy?: string;
-    readonly lifecycle?: { readonly preStop?: object };
+    readonly lifecycle?: { readonly preStop?: { readonly sleep?: { readonly seconds: number } } };
     readonly ports?: readonly Pick<V1ContainerPort, "hostPort" | "containerPort">[];
     readonly resources?: ResourceRequests;
 }

@@ -1,4 +1,5 @@
 import type { V1Eviction } from "@kubernetes/client-node";
+import { isSidecarPolicy } from "../../../model/containers";
 import { DRAIN_LABEL, STORAGE_FIRST } from "../../../model/drainLabel";
 import { groupBy } from "../../../model/groupBy";
 import type {
@@ -25,6 +26,7 @@ import { lacking } from "./lacking";
 import { podsOnNodes } from "./podsOnNodes";
 import { podRisks } from "./podRisks";
 import { rookLayout } from "./rookLayout";
+import { markUnready, servingPods } from "./servingPods";
 import { tryReplacements } from "./tryReplacements";
 
 const UNAUTHORIZED = 401;
@@ -46,6 +48,8 @@ export function openPodControl(api: ApiCaller, reads: ClusterReads = freshReads(
         budgets: (namespace) => budgets(reads, namespace),
         storageLayout: (known) => rookLayout(api, reads, known),
         readyEndpoints: (namespace) => readyEndpoints(reads, namespace),
+        serving: (nodes) => servingPods(reads, nodes),
+        markUnready: (pod, { dryRun }) => markUnready(api, pod, dryRun),
         evict: (pod, { dryRun }) => evict(api, pod, dryRun),
         delete: (pod) => deletePod(api, pod),
         evictionsAreWatched: () => evictionsAreWatched(api),
@@ -86,9 +90,16 @@ function evictablePod(pod: Pod, owner: string): EvictablePod {
         ending: pod.metadata?.deletionTimestamp !== undefined,
         graceSeconds: pod.spec?.terminationGracePeriodSeconds ?? USUAL_GRACE_SECONDS,
         serves: serves(pod),
-        ...(pod.spec?.containers?.every(({ lifecycle }) => lifecycle?.preStop) && { hasPreStop: true }),
+        ...terminationOf(pod),
         requests: requestsOf(pod),
     };
+}
+
+function terminationOf({ spec }: Pod): Pick<EvictablePod, "sleepSeconds" | "isTimedByKubelet"> {
+    const hooks = (spec?.containers ?? []).map(({ lifecycle }) => lifecycle?.preStop);
+    const hasSidecar = spec?.initContainers?.some(({ restartPolicy }) => isSidecarPolicy(restartPolicy)) ?? false;
+    if (!hasSidecar && !hooks.some(Boolean)) return {};
+    return { isTimedByKubelet: true, sleepSeconds: Math.min(...hooks.map((hook) => hook?.sleep?.seconds ?? 0)) };
 }
 
 /** All of the cluster, or of one namespace. */

@@ -84,7 +84,7 @@ export function drainOptions(policy: Option): readonly Option[] {
         ),
         durationOption(
             "--sigterm-delay <duration>",
-            "how long an evicted pod without a preStop hook keeps serving; 0s turns the delay off",
+            "how long a pod keeps running after it has left its Services; 0s turns the delay off",
             SIGTERM_DELAY.toString(),
         ).argParser(sigtermDelay),
         new Option("--take-address-back", "move the VIP back to the load balancer that had it").default(false),
@@ -96,7 +96,7 @@ function sigtermDelay(text: string): Duration {
     const delay = orUsageError(() => Duration.parse(text === "0" ? "0s" : text));
     if (!delay.isLongerThan(LONGEST_SIGTERM_DELAY)) return delay;
     throw new InvalidArgumentError(
-        `expected at most ${LONGEST_SIGTERM_DELAY}, because kubelet is paused for that time; use a preStop hook for longer delays`,
+        `expected at most ${LONGEST_SIGTERM_DELAY}, because kubelet is paused for that time; use a preStop sleep for longer delays`,
     );
 }
 

@@ -3,6 +3,7 @@ import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { EndpointDownError, EndpointUnwatchedError } from "../../cluster/hosts";
 import type { HostScope } from "../hostScope";
+import { leaveServices } from "../pods/leaveServices";
 
 interface Options<S> {
     /** Whether the host's ingress pods stop with it; load balancers no longer send them requests. */
@@ -24,6 +25,7 @@ export function stopApiServer<S extends HostScope = HostScope>({
         deadline: () => API_SERVER_STOP_DEADLINE,
         async run(scope) {
             const { host, ports, progress, action, runId, settings } = scope;
+            if (withIngress && !keepsServing(scope)) await leaveServices(scope);
             try {
                 await ports.hosts.stopApiServer(host.name, {
                     withIngress,

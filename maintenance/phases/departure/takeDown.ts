@@ -1,12 +1,16 @@
 import type { Phase } from "../../base/phase";
 import type { HostScope } from "../hostScope";
+import { leaveServices } from "../pods/leaveServices";
 
-/** A running kubelet could register the deleted node again. */
+/** A running kubelet could register the deleted node again. The pods that are left stop with the reset. */
 export const stopKubelet: Phase<HostScope> = {
     name: "stop-kubelet",
     purpose: "change",
     title: ({ host }) => `stop the kubelet of ${host.name}`,
-    run: ({ host, ports }) => ports.hosts.stopKubelet(host.name),
+    async run(scope) {
+        await scope.ports.hosts.stopKubelet(scope.host.name);
+        await leaveServices(scope, { isKubeletStopped: true });
+    },
 };
 
 export const deleteNode: Phase<HostScope> = {

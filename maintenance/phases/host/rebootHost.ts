@@ -1,13 +1,15 @@
 import { Duration } from "../../../model/duration";
 import { isNode } from "../../../model/hosts";
-import type { HostScope } from "../hostScope";
+import { type HostScope, STILL_TRUE } from "../hostScope";
 import { HostKeyError, RemoteError } from "../../adapters/ssh/remote";
+import { ageOf, readClock } from "../../base/clockReading";
 import { errorLine } from "../../base/errorLine";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import type { Phase } from "../../base/phase";
 import { DeadlineError, until } from "../../base/until";
 import { RebootInhibitedError } from "../../cluster/hosts";
 import { awaitNothingLeft } from "../awaitNothingLeft";
+import { leaveServices, orReconnect } from "../pods/leaveServices";
 import { apiBehindBalancers, leavesIngressRotation } from "../traffic/behindBalancers";
 import { runsMember, seeLeaderElsewhere } from "../etcd/moveLeaderAway";
 
@@ -38,7 +40,7 @@ export const rebootHost: Phase<HostScope> = {
         const noted = scope.notes.read(BOOT_ID_NOTE);
         const before = noted ?? (await noteBootId(scope));
         const isDue = (await scope.confirmOut()) && (noted === undefined || (await isStillToReboot(scope)));
-        const isTold = isDue && (await orderWhenUninhibited(scope));
+        const isTold = isDue && (await orReconnect(scope, () => orderWhenUninhibited(scope)));
         if (!isTold && noted === undefined) throw new Error(untold(scope.host.name));
         await awaitNewBoot(scope, before);
     },
@@ -68,8 +70,12 @@ async function orderWhenUninhibited(scope: HostScope): Promise<boolean> {
  */
 async function order(scope: HostScope): Promise<boolean> {
     const { host, ports } = scope;
+    await leaveServices(scope);
+    const left = readClock(ports.clock);
     await stayAway(scope);
     if (!(await scope.confirmOut())) return false;
+    // After a suspension, the host has reconnected kubelet.
+    if (ageOf(left, ports.clock) > STILL_TRUE.milliseconds) await leaveServices(scope);
     const isAnswered = await ports.hosts.reboot(host.name);
     if (!isAnswered && (await isStillToReboot(scope)) && (await scope.confirmOut())) {
         await ports.hosts.reboot(host.name).catch((error: unknown) => {

@@ -116,12 +116,13 @@ class Evictions {
             return this.request(() => evictOnce(this.scope, pod, { dryRun: false }));
         };
         const isGuarded = workloadOf(this.scope, pod).guarded?.includes(pod.uid) ?? false;
-        if (!isGuarded && !(await this.delay.isNeeded(pod))) return evict();
+        const needsDelay = await this.delay.isNeeded(pod);
+        const scheduled = (): Promise<EvictionResult> => this.delay.schedule(pod, { needsDelay }, evict);
+        if (!isGuarded && !needsDelay) return scheduled();
         const dryRun = await this.request(() => evictOnce(this.scope, pod, { dryRun: true }));
         if (dryRun.kind === "evicted") {
-            if (!isGuarded) return this.delay.during(pod, evict);
-            await this.scope.ports.clock.pause(STEP_DOWN_MILLISECONDS);
-            return evict();
+            if (isGuarded) await this.scope.ports.clock.pause(STEP_DOWN_MILLISECONDS);
+            return scheduled();
         }
         // The webhooks of Strimzi and KubeVirt refuse both, but move the pod only after a real request.
         const now = this.scope.ports.clock.monotonic();
@@ -181,7 +182,7 @@ class Evictions {
                 return { kind: "blocked", budget: "", reason: errorLine(error) };
             }
         };
-        await ((await this.delay.isNeeded(pod)) ? this.delay.during(pod, remove) : remove());
+        await this.delay.schedule(pod, { needsDelay: await this.delay.isNeeded(pod) }, remove);
     }
 
     /** @returns what was still missing when the time was over; empty when nothing is */

@@ -1,13 +1,12 @@
 import { Duration } from "../../../model/duration";
 import { coalesced } from "../../base/coalesced";
-import { errorLine } from "../../base/errorLine";
-import { LockLostError } from "../../base/lockErrors";
-import { shortList } from "../../base/shortList";
+import { unlessLockLost } from "../../base/lockErrors";
 import { untilOrLast } from "../../base/until";
 import { LONGEST_PAUSE, type PauseResult } from "../../cluster/kubelets";
-import type { EvictablePod, EvictionResult, ReadyEndpoints } from "../../cluster/pods";
+import { type EvictablePod, type EvictionResult, podNames, type ReadyEndpoints, sleepsFor } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
 import { workloadOf } from "../workloadRecord";
+import { timeToEnd } from "./timeToEnd";
 
 const POLL = Duration.milliseconds(250);
 /** For kubelet to renew its Lease, or for the pause of a killed run to expire. */
@@ -18,11 +17,15 @@ const WITHDRAWAL_MILLISECONDS = 3000;
 const JOIN_MILLISECONDS = 4000;
 /** Between pauses, so that kubelet's overdue probes finish, and do not time out again. */
 const REST_MILLISECONDS = 2000;
+/** For the dry runs of evictions that have started together. */
+const GATHER_MILLISECONDS = 500;
 /** Bounds how long a slow rollout disturbs the other pods of the node. */
 const ROLLOUT_PAUSES = 4;
 
 interface QueuedEviction {
     readonly pod: EvictablePod;
+    /** Otherwise it is queued only so that no pause starts right after its eviction. */
+    readonly needsDelay: boolean;
     /** Makes the attempt. @returns whether the pod was evicted */
     run(): Promise<boolean>;
     fail(error: unknown): void;
@@ -30,24 +33,27 @@ interface QueuedEviction {
 
 /**
  * Gives the pods of one node what a preStop hook would: they are evicted while kubelet is paused, so they keep serving until
- * proxies have seen their endpoints withdrawn. Concurrent evictions share a pause.
+ * proxies have seen their endpoints withdrawn. Concurrent evictions share a pause. No pause starts while kubelet times a pod's
+ * termination, because that pod would lose the rest of the pause from its grace period.
  */
 export class SigtermDelay {
-    private readonly delay: number;
+    private readonly delay: Duration;
     private readonly queue: QueuedEviction[] = [];
     private readonly queries = new Map<string, () => Promise<ReadyEndpoints>>();
     private pausing: Promise<void> | undefined;
     private readonly failure = new AbortController();
     private restUntil = 0;
     private canPause = true;
+    private udpPods: Promise<ReadonlySet<string>> | undefined;
 
     constructor(private readonly scope: HostScope) {
-        this.delay = scope.settings.sigtermDelay?.milliseconds ?? 0;
+        this.delay = scope.settings.sigtermDelay ?? Duration.seconds(0);
     }
 
-    /** Whether the pod gets requests that another could take, has no preStop hook, and is not an operator's primary. */
+    /** Whether the pod gets requests that another could take, may stop too early for them, and is not an operator's primary. */
     async isNeeded(pod: EvictablePod): Promise<boolean> {
-        if (this.delay === 0 || !this.canPause || !pod.serves || pod.hasPreStop) return false;
+        if (!this.isOn() || !pod.serves) return false;
+        if (sleepsFor(pod, this.delay) && !(await this.servesUdp(pod))) return false;
         if (workloadOf(this.scope, pod).guarded?.includes(pod.uid)) return false;
         const services = await this.servicesOf(pod);
         if (services === undefined) return true;
@@ -56,8 +62,16 @@ export class SigtermDelay {
         return !isPrimary && services.some((endpoints) => endpoints.size > 1);
     }
 
-    /** Calls `evict` once kubelet is paused, or after a warning that it cannot be. Returns before the pause is over. */
-    during(pod: EvictablePod, evict: () => Promise<EvictionResult>): Promise<EvictionResult> {
+    /**
+     * Calls `evict` when the pod can go: if it needs the delay, once kubelet is paused, or after a warning that it cannot be.
+     * Returns before the pause is over.
+     */
+    schedule(
+        pod: EvictablePod,
+        { needsDelay }: Pick<QueuedEviction, "needsDelay">,
+        evict: () => Promise<EvictionResult>,
+    ): Promise<EvictionResult> {
+        if (!needsDelay && !(this.isOn() && pod.isTimedByKubelet)) return evict();
         return new Promise((resolve, fail) => {
             this.failure.signal.throwIfAborted();
             const run = (): Promise<boolean> => {
@@ -65,7 +79,7 @@ export class SigtermDelay {
                 resolve(result);
                 return result.then(({ kind }) => kind === "evicted").catch(() => false);
             };
-            this.queue.push({ pod, run, fail });
+            this.queue.push({ pod, needsDelay, run, fail });
             this.pausing ??= this.processQueue();
         });
     }
@@ -85,8 +99,8 @@ export class SigtermDelay {
             ports: { clock },
             progress,
         } = this.scope;
-        let routed = await this.stillRouted(pods.filter((pod) => this.delay > 0 && pod.serves && !pod.hasPreStop));
-        let end = routed.length > 0 ? await this.pause(Infinity) : undefined;
+        let routed = await this.stillRouted(pods.filter((pod) => pod.serves && !sleepsFor(pod, this.delay)));
+        let end = routed.length > 0 ? await this.pause(Infinity, poll) : undefined;
         await start();
         const missed = new Set(end === undefined ? [] : routed);
         for (let pauses = 1; end !== undefined; pauses++) {
@@ -98,17 +112,19 @@ export class SigtermDelay {
                 await poll();
                 const before = routed;
                 routed = await this.stillRouted(before);
-                for (const pod of before.filter((each) => !routed.includes(each))) {
-                    resumeAt = clock.monotonic() + this.delay;
+                const withdrawn = before.filter((each) => !routed.includes(each));
+                await this.moveUdpFlows(withdrawn);
+                for (const pod of withdrawn) {
+                    resumeAt = clock.monotonic() + this.delay.milliseconds;
                     if (resumeAt <= end) missed.delete(pod);
                 }
             }
             await this.resume(end);
-            end = routed.length > 0 && pauses < ROLLOUT_PAUSES ? await this.pause(Infinity) : undefined;
+            end = routed.length > 0 && pauses < ROLLOUT_PAUSES ? await this.pause(Infinity, poll) : undefined;
         }
         if (missed.size > 0)
             progress.warn(
-                `no pause covered the deletion of ${namesOf([...missed])} for the full SIGTERM delay; add a preStop hook`,
+                `no pause covered the deletion of ${podNames([...missed])} for the full SIGTERM delay; add a preStop hook with the sleep action`,
             );
     }
 
@@ -118,10 +134,17 @@ export class SigtermDelay {
         this.failure.signal.throwIfAborted();
     }
 
+    private isOn(): boolean {
+        return this.delay.milliseconds > 0 && this.canPause;
+    }
+
     private async processQueue(): Promise<void> {
+        const wantsPause = (): boolean => this.canPause && this.queue.some(({ needsDelay }) => needsDelay);
         try {
             while (this.queue.length > 0) {
-                const end = this.canPause ? await this.pause() : undefined;
+                // A pod that needs the delay may be a moment behind, and would have to wait for these pods' hooks.
+                if (!wantsPause()) await this.scope.ports.clock.pause(GATHER_MILLISECONDS);
+                const end = wantsPause() ? await this.pause() : undefined;
                 await (end === undefined ? this.evictQueued() : this.evictPaused(end));
             }
         } catch (error) {
@@ -132,11 +155,12 @@ export class SigtermDelay {
     }
 
     /** @returns the earliest time at which the host resumes kubelet; undefined if it is not paused */
-    private async pause(slack = JOIN_MILLISECONDS): Promise<number | undefined> {
+    private async pause(slack = JOIN_MILLISECONDS, poll?: () => Promise<void>): Promise<number | undefined> {
         const { host, ports, progress } = this.scope;
         const { clock } = ports;
         await clock.pause(Math.max(0, this.restUntil - clock.monotonic()));
-        const shortest = this.delay + WITHDRAWAL_MILLISECONDS;
+        await this.awaitTimedPods(poll);
+        const shortest = this.delay.milliseconds + WITHDRAWAL_MILLISECONDS;
         const longest = Math.min(shortest + slack, LONGEST_PAUSE.milliseconds);
         let start = 0;
         const result = await untilOrLast<PauseResult>({
@@ -154,30 +178,77 @@ export class SigtermDelay {
         });
         if (result.kind === "paused") return start + result.milliseconds;
         this.canPause = false;
-        progress.warn(`SIGTERM is not delayed, so pods without a preStop hook may fail requests: ${result.reason}`);
+        progress.warn(`SIGTERM is not delayed, so evicted pods may fail requests: ${result.reason}`);
         return undefined;
+    }
+
+    /** Nothing shows that a hook has finished, except that its pod is gone. One that outlasts its grace period has none to lose. */
+    private async awaitTimedPods(poll?: () => Promise<void>): Promise<void> {
+        const { host, ports, progress } = this.scope;
+        let timed: readonly EvictablePod[] = [];
+        const observe = async (): Promise<readonly EvictablePod[]> => {
+            await poll?.();
+            const pods = await ports.pods.evictable([host.name]).catch(() => timed);
+            return (timed = pods.filter(({ ending, isTimedByKubelet }) => ending && isTimedByKubelet));
+        };
+        if ((await observe()).length === 0) return;
+        const grace = Duration.seconds(Math.max(...timed.map(({ graceSeconds }) => graceSeconds)));
+        const limit = timeToEnd(this.scope, timed);
+        await untilOrLast({
+            deadline: grace.isLongerThan(limit) ? limit : grace,
+            interval: POLL.times(2),
+            clock: ports.clock,
+            observe,
+            satisfied: (pods) => pods.length === 0,
+            describe: (pods) => `a pause of kubelet would shorten the grace period of ${podNames(pods)}`,
+            report: (line) => progress.report(line),
+        });
     }
 
     private async evictPaused(end: number): Promise<void> {
         const { ports, progress, settings } = this.scope;
         const { clock } = ports;
-        progress.report(`delaying SIGTERM by ${settings.sigtermDelay} for pods without a preStop hook`);
+        progress.report(`delaying SIGTERM by ${settings.sigtermDelay} while proxies stop routing to the evicted pods`);
         let routed = await this.evictQueued();
         let last = routed;
         let resumeAt = 0;
         do {
             if (routed.length > 0) {
                 [last, routed] = [routed, await this.stillRouted(routed)];
-                resumeAt = clock.monotonic() + this.delay;
+                await this.moveUdpFlows(last.filter((pod) => !routed.includes(pod)));
+                resumeAt = clock.monotonic() + this.delay.milliseconds;
             }
             await clock.pause(POLL.milliseconds);
-            const canJoin = clock.monotonic() + WITHDRAWAL_MILLISECONDS + this.delay <= end;
+            const canJoin = clock.monotonic() + WITHDRAWAL_MILLISECONDS + this.delay.milliseconds <= end;
             if (canJoin) routed = [...routed, ...(await this.evictQueued())];
         } while (clock.monotonic() < (routed.length > 0 ? end : Math.min(end, resumeAt)));
         if (routed.length > 0 || resumeAt > end) {
-            progress.warn(`the endpoints of ${namesOf(last)} were withdrawn too late for the full SIGTERM delay`);
+            progress.warn(`the endpoints of ${podNames(last)} were withdrawn too late for the full SIGTERM delay`);
         }
         await this.resume(end);
+    }
+
+    /**
+     * kube-proxy keeps the UDP flows of a terminating endpoint until it stops serving, which kubelet reports only after the pod has
+     * exited. A client that reuses its source port would be refused meanwhile. Once deleted, a flow goes to a ready endpoint.
+     */
+    private async moveUdpFlows(pods: readonly EvictablePod[]): Promise<void> {
+        const { ports, progress } = this.scope;
+        const move = async (pod: EvictablePod): Promise<void> => {
+            if (!(await this.servesUdp(pod))) return;
+            const why = await ports.pods.markUnready(pod, { dryRun: false }).catch(unlessLockLost);
+            if (why !== "") progress.warn(`UDP requests may fail when ${podNames([pod])} exits: ${why}`);
+        };
+        await Promise.all(pods.map(move));
+    }
+
+    private async servesUdp({ uid }: EvictablePod): Promise<boolean> {
+        const { host, ports } = this.scope;
+        this.udpPods ??= ports.pods.serving([host.name]).then(
+            (pods) => new Set(pods.filter((pod) => pod.servesUdp).map((pod) => pod.uid)),
+            () => ((this.udpPods = undefined), new Set()),
+        );
+        return (await this.udpPods).has(uid);
     }
 
     private async resume(end: number): Promise<void> {
@@ -190,9 +261,11 @@ export class SigtermDelay {
         this.restUntil = clock.monotonic() + REST_MILLISECONDS;
     }
 
-    /** @returns the pods that were evicted */
+    /** @returns the pods that were evicted, and need the delay */
     private async evictQueued(): Promise<EvictablePod[]> {
-        const evicted = this.queue.splice(0).map(async (queued) => ((await queued.run()) ? [queued.pod] : []));
+        const evicted = this.queue
+            .splice(0)
+            .map(async (queued) => ((await queued.run()) && queued.needsDelay ? [queued.pod] : []));
         return (await Promise.all(evicted)).flat();
     }
 
@@ -207,13 +280,4 @@ export class SigtermDelay {
         this.queries.set(namespace, query);
         return (await query().catch(() => undefined))?.filter((endpoints) => endpoints.has(uid));
     }
-}
-
-function namesOf(pods: readonly EvictablePod[]): string {
-    return shortList(pods.map(({ namespace, name }) => `${namespace}/${name}`));
-}
-
-function unlessLockLost(error: unknown): string {
-    if (error instanceof LockLostError) throw error;
-    return errorLine(error);
 }

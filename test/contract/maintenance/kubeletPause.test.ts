@@ -82,14 +82,18 @@ describe("the pods that need a delayed SIGTERM", () => {
     let server;
     afterEach(() => server.close());
 
-    it("include one whose only preStop hook is a sidecar's", async () => {
+    it("include one whose hook is no sleep action, or only a sidecar's", async () => {
         const hooked = { lifecycle: { preStop: { sleep: { seconds: 5 } } } };
-        const pods = [[hooked], [{}, hooked], [{}]].map((containers) => ({ spec: { nodeName: "w1", containers } }));
+        const exec = { lifecycle: { preStop: { exec: { command: ["sh", "-c", "sleep 10"] } } } };
+        const pods = [[hooked], [{}, hooked], [exec], [{}]].map((containers) => ({
+            spec: { nodeName: "w1", containers },
+        }));
+        pods.push({ spec: { nodeName: "w1", containers: [{}], initContainers: [{ restartPolicy: "Always" }] } });
         server = await startRebootApi(() => list(...pods));
         const found = await openPodControl(server.api).evictable(["w1"]);
         assert.deepEqual(
-            found.map(({ hasPreStop }) => hasPreStop),
-            [true, undefined, undefined],
+            found.map(({ sleepSeconds = 0, isTimedByKubelet = false }) => `${sleepSeconds} ${isTimedByKubelet}`),
+            ["5 true", "0 true", "0 true", "0 false", "0 true"],
         );
     });
 

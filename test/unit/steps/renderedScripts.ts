@@ -9,6 +9,7 @@ import {
 } from "../../../steps/apiServer/apiServerScripts";
 import { watchedStopScript, SHOW_API_ROUTE } from "../../../steps/apiServer/watchedStopScript";
 import { holdScript, startUnitScript } from "../../../steps/drain/drainScripts";
+import { DISCONNECT_KUBELET, RECONNECT_KUBELET } from "../../../steps/kubelet/disconnectScripts";
 import { pauseKubeletScript, RESUME_KUBELET } from "../../../steps/kubelet/pauseScripts";
 import { betweenCommand, FIND_API_SERVERS, pauseCommand } from "../../../steps/apiServer/pauseCommands";
 import { renderEtcdInstall, renderInstall } from "../../../steps/release/installScript";
@@ -203,6 +204,8 @@ export const SENT: readonly string[] = [
     connectScript("10.244.1.2", 80),
     pauseCommand("12 13", 1000),
     pauseKubeletScript({ shortest: 8000, longest: 12_000, leaseDeadline: 1 }),
+    DISCONNECT_KUBELET,
+    RECONNECT_KUBELET,
     RESUME_KUBELET,
     betweenCommand("etcdctl move-leader 1", 1000, 2000),
     stopApiServerScript(["7b0f0e0c-1111-4222-8333-444444444444"]),

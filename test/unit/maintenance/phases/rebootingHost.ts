@@ -198,6 +198,7 @@ export class RebootingHost {
                     this.pods = this.pods.filter(({ uid }) => uid !== pod.uid);
                     return this.act(`delete ${pod.name}`);
                 },
+                serving: () => Promise.resolve([]),
                 isPresent: (pod: EvictablePod) => Promise.resolve(this.pods.some(({ uid }) => uid === pod.uid)),
                 lacking: (pod: EvictablePod) => Promise.resolve(this.lacking(pod)),
                 unsettled: (evicted: readonly { name: string }[]) => {

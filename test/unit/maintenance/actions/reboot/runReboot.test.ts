@@ -245,10 +245,26 @@ describe("a reboot from its first request on", () => {
             await reboot({ dryRun: true, host: [host], sigtermDelay: Duration.parse(delay) });
             return printed().out;
         };
-        assert.match(await plan("w1", "5s"), /without a preStop hook keep serving for 5s/);
-        assert.match(await plan("w1", "0s"), /without a preStop hook get SIGTERM at once/);
+        assert.match(await plan("w1", "5s"), /without a preStop sleep keep serving for 5s/);
+        assert.match(await plan("w1", "0s"), /without a preStop sleep get SIGTERM at once/);
         assert.doesNotMatch(await plan("lb1", "5s"), /preStop/);
     });
+
+    for (const [title, { pod, refusal = "", delay = "5s" }, expected] of [
+        ["leave their Services", {}, /^ {2}default\/DaemonSet\/daemon: marked unready 5s before the host shuts down$/m],
+        ["are node-local", { pod: { isReplaceable: false } }, /daemon: requests fail .*does not fail over/],
+        ["may not be patched", { refusal: "forbidden" }, /daemon: requests fail .*patch pods\/status \(forbidden\)/],
+        ["get no delay", { delay: "0s" }, /daemon: requests fail .*--sigterm-delay/],
+    ])
+        it(`names in the plan the DaemonSets whose pods ${title}`, async () => {
+            const { world, ports, reboot, printed } = setUp();
+            world.hasDaemonSet = true;
+            const { serving } = ports.pods;
+            ports.pods.serving = async (nodes) => (await serving(nodes)).map((each) => ({ ...each, ...pod }));
+            ports.pods.markUnready = async (_, { dryRun }) => (assert.ok(dryRun), refusal);
+            assert.equal(await reboot({ dryRun: true, sigtermDelay: Duration.parse(delay) }), EXIT.ok);
+            assert.match(printed().out, expected);
+        });
 
     it("reboots what it has planned", async () => {
         const { world, reboot } = setUp();

@@ -3,7 +3,7 @@ import type { RunPlan } from "../../../../../maintenance/engine/plan";
 import { plannedHosts } from "../../../../../maintenance/engine/plan";
 import { RUN_ID } from "./simSession";
 import type { World } from "./world";
-import { isApiStopped, isKeepalivedStopped } from "./worldRules";
+import { isApiStopped, isKeepalivedStopped, isKubeletSilent } from "./worldRules";
 
 /** Nothing that we did may have broken anything, at any time. */
 export function assertNothingBroken(world: World): void {
@@ -17,6 +17,11 @@ export function assertNothingLeft(world: World): void {
     assert.deepEqual(names(hosts.filter(({ cordonedBy }) => cordonedBy === RUN_ID)), [], "cordoned");
     assert.deepEqual(names(hosts.filter(({ avoided }) => avoided)), [], "tainted");
     assert.deepEqual(names(hosts.filter((host) => isApiStopped(world, host))), [], "API server stopped");
+    assert.deepEqual(
+        names(hosts.filter((host) => host.isInstalled && isKubeletSilent(world, host))),
+        [],
+        "kubelet disconnected, pods unready",
+    );
     assert.deepEqual(
         [...world.ingress].filter(([, state]) => state !== "ready"),
         [],

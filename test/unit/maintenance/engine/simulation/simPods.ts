@@ -5,7 +5,7 @@ import type { Random } from "./random";
 import type { Request } from "./simPorts";
 import { schedule, settle } from "./simRollouts";
 import { POD_REQUESTS, type SimPod, type World } from "./world";
-import { brokenByEviction, healthyPods, isServing } from "./worldRules";
+import { brokenByEviction, healthyPods, isKubeletSilent, isMarkedUnready, isServing } from "./worldRules";
 
 /** Pods, their budgets and evictions. */
 export function pods(world: World, random: Random, request: Request): ClusterPorts["pods"] {
@@ -58,6 +58,23 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
             settle(world);
             const ready = [...world.pods.values()].filter(({ node, readyAt }) => isServing(world, node, readyAt));
             return [...groupBy(ready, ({ owner }) => owner).values()].map((own) => new Set(own.map(({ uid }) => uid)));
+        }),
+        serving: request((names: readonly string[]) =>
+            names
+                .filter((name) => world.hasDaemonSet && !isMarkedUnready(world, world.hosts.get(name)!))
+                .map((node) => ({
+                    namespace: "default",
+                    name: `daemon-${node}`,
+                    uid: node,
+                    node,
+                    nodeWorkload: "default/DaemonSet/daemon",
+                    isReplaceable: true,
+                })),
+        ),
+        markUnready: request(({ uid }, { dryRun }) => {
+            const host = world.hosts.get(uid)!;
+            if (!dryRun && isKubeletSilent(world, host)) host.markedAt ??= world.now;
+            return "";
         }),
         evict: request(({ uid, node }: EvictablePod, { dryRun }: { readonly dryRun: boolean }) => {
             settle(world);

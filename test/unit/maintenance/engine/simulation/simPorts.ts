@@ -11,7 +11,9 @@ import { withReleases } from "./simReleases";
 import { rollouts, settle } from "./simRollouts";
 import { ALLOCATABLE, POD_REQUESTS, type SimHost, type World } from "./world";
 import {
+    brokenByPodsEnd,
     brokenByReboot,
+    isKubeletSilent,
     brokenByRemoval,
     brokenByRenewal,
     brokenByReset,
@@ -146,6 +148,14 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
                 return { kind: "paused", milliseconds: longest };
             }),
             resume: request((name: string) => void delete host(name).pausedUntil),
+            disconnect: request((name: string) => {
+                const node = host(name);
+                if (!isKubeletSilent(world, node)) delete node.markedAt;
+                const lasts = node.host.role === "worker" ? 60_000 : KUBELET_RETURN_MILLISECONDS;
+                if (!isApiStopped(world, node)) node.disconnectedUntil = world.now + lasts;
+                return "";
+            }),
+            reconnect: request((name: string) => void delete host(name).disconnectedUntil),
         },
         certificates: certificates(world, request),
         lease: lease(world, request),
@@ -307,6 +317,9 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
         hostLock: () => Promise.resolve(undefined),
         unreadyApiServer: request((name: string) => (ready(name) ? "" : "connection refused")),
         stopApiServer: request((name: string, { withIngress }: StopOptions) => {
+            if (!isKubeletSilent(world, host(name))) delete host(name).markedAt;
+            if (withIngress) world.violations.push(...brokenByPodsEnd(world, host(name), "stopped its ingress pods"));
+            delete host(name).disconnectedUntil;
             host(name).apiStoppedAt = world.now;
             if (withIngress) host(name).ingressReadyAt = world.now + KUBELET_RETURN_MILLISECONDS + INGRESS_MILLISECONDS;
         }),
@@ -314,12 +327,14 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
             const again = world.now + INGRESS_MILLISECONDS;
             if (isApiStopped(world, host(name))) host(name).ingressReadyAt = Math.min(host(name).ingressReadyAt, again);
             host(name).apiStoppedAt = undefined;
+            delete host(name).disconnectedUntil;
         }),
         reboot: request((name: string) => {
             const going = host(name);
             world.violations.push(...brokenByReboot(world, going));
             if (going.trouble === "same-boot-id") return true;
             going.boots++;
+            delete going.disconnectedUntil;
             world.handWritten?.stoppedAt.delete(name);
             going.apiStoppedAt = undefined;
             going.upAt =
@@ -328,8 +343,12 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
             going.ingressReadyAt = going.readyAt + INGRESS_MILLISECONDS;
             return true;
         }),
-        stopKubelet: request((name: string) => void (host(name).readyAt = Infinity)),
+        stopKubelet: request((name: string) => {
+            host(name).readyAt = Infinity;
+            host(name).disconnectedUntil = Infinity;
+        }),
         reset: request((name: string) => {
+            delete host(name).disconnectedUntil;
             world.violations.push(...brokenByReset(world, host(name)));
             host(name).isInstalled = false;
             host(name).readyAt = Infinity;

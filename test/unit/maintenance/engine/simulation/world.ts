@@ -33,6 +33,10 @@ export interface SimHost {
     isMemberStopped?: boolean;
     /** Its kubelet is paused until then. */
     pausedUntil?: number;
+    /** Its kubelet cannot report until then. */
+    disconnectedUntil?: number;
+    /** When its DaemonSet pod was marked unready. That lasts while its kubelet cannot report. */
+    markedAt?: number;
     /** Its certificates end then; those of a load balancer that has none never change. */
     certificatesEnd: number;
     /** Whether it has a node, a member of etcd, and anything of the cluster on it. */
@@ -74,6 +78,8 @@ export interface World {
     readonly budgets: readonly SimBudget[];
     /** Whether runs are told to surge. */
     readonly surge: boolean;
+    /** Whether each node runs a DaemonSet's pod behind one Service. */
+    readonly hasDaemonSet?: boolean;
     /** Owners that want just one pod. */
     readonly singles: ReadonlySet<string>;
     /** Restarts of them in their order, each with the hosts that were cordoned then. */
@@ -193,7 +199,8 @@ export function randomWorld(random: Random): World {
         if (random.chance(0.7)) budgets.push({ owner, minAvailable: random.between(1, Math.max(1, replicas - 1)) });
     }
     const leader = random.pick(inventoryMembers(world.inventory)).name;
-    return { ...world, budgets, surge, singles, leader, addressOwner: random.pick(loadBalancers).host };
+    const addressOwner = random.pick(loadBalancers).host;
+    return { ...world, budgets, surge, singles, leader, addressOwner, hasDaemonSet: hosts.length % 3 > 0 };
 }
 
 /** The same behind a hand-written HAProxy and keepalived. */

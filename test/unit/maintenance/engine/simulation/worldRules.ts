@@ -19,6 +19,23 @@ export function isApiStopped(world: World, { apiStoppedAt }: SimHost): boolean {
     return apiStoppedAt !== undefined && world.now < apiStoppedAt + KUBELET_RETURN_MILLISECONDS;
 }
 
+/** Whether its kubelet is stopped, or cannot reach the API. */
+export function isKubeletSilent(world: World, host: SimHost): boolean {
+    return isApiStopped(world, host) || world.now < (host.disconnectedUntil ?? 0);
+}
+
+/** Whether its DaemonSet pod is marked unready. A kubelet that reports sets the condition back. */
+export function isMarkedUnready(world: World, host: SimHost): boolean {
+    return host.markedAt !== undefined && isKubeletSilent(world, host);
+}
+
+/** Its DaemonSet pod must have left its Service 5 s before it stops. */
+export function brokenByPodsEnd(world: World, host: SimHost, how: string): string[] {
+    if (!world.hasDaemonSet || !isNode(host.host)) return [];
+    const hasLeft = isMarkedUnready(world, host) && world.now >= host.markedAt! + 5000;
+    return hasLeft ? [] : [`${host.host.name} ${how} while a Service routes to its DaemonSet pod`];
+}
+
 /** Whether its hand-written keepalived is stopped. It returns by itself as late as kubelet. */
 export function isKeepalivedStopped({ handWritten, now }: World, name: string): boolean {
     return now < (handWritten?.stoppedAt.get(name) ?? -Infinity) + KUBELET_RETURN_MILLISECONDS;
@@ -177,6 +194,7 @@ export function brokenByReboot(world: World, going: SimHost): string[] {
     if (elsewhere) broken.push(`${name} rebooted while ${elsewhere.host.name} of another zone is out of service`);
     if (isNode(going.host)) {
         if (world.now < (going.pausedUntil ?? 0)) broken.push(`${name} rebooted while its kubelet is paused`);
+        broken.push(...brokenByPodsEnd(world, going, "rebooted"));
         if (going.cordonedBy === undefined) broken.push(`${name} rebooted without a cordon`);
         const left = [...world.pods.values()].filter((pod) => pod.node === name);
         if (left.length > 0 && !isOnly(world, "control-plane", "worker"))

@@ -73,10 +73,10 @@ function node({ workloads = 1, replicas = 1, pod = {}, withdrawal = 500, startup
         const sigterm = (at) => pauses.find(({ start, end }) => start <= at && at < end)?.end ?? at;
         return [...evictedAt.values()].map((at) => sigterm(at) - at - withdrawal);
     };
-    return { host, ports, settings, rules, pauses, now, drain };
+    return { host, ports, settings, rules, pauses, now, drain, evictedAt };
 }
 
-describe("the SIGTERM of an evicted pod without a preStop hook", () => {
+describe("the SIGTERM of an evicted pod without a preStop sleep", () => {
     for (const withdrawal of [500, 4000]) {
         it(`comes 5 s after its endpoint is withdrawn, if that takes ${withdrawal} ms`, async () => {
             const { drain, host } = node({ withdrawal });
@@ -97,6 +97,61 @@ describe("the SIGTERM of an evicted pod without a preStop hook", () => {
         assert.deepEqual([delays.length, Math.min(...delays), host.warnings], [90, 5000, []]);
     });
 
+    for (const [hook, sleepSeconds] of [
+        ["may fail or return at once", 0],
+        ["sleeps for less than the delay", 2],
+    ])
+        it(`is delayed if its hook ${hook}`, async () =>
+            assert.deepEqual(await node({ pod: { isTimedByKubelet: true, sleepSeconds } }).drain(), [5000]));
+
+    it("is never delayed by a pause that starts while kubelet runs another pod's hook", async () => {
+        const { drain, host, ports, pauses, now, evictedAt } = node({
+            workloads: 4,
+            replicas: 3,
+            startup: (app) => 3000 * app,
+        });
+        const hooked = host.pods.filter(({ owner }) => /[12]$/.test(owner));
+        hooked.forEach((pod, n) =>
+            Object.assign(pod, { isTimedByKubelet: true, graceSeconds: 30, sleepSeconds: n < 3 ? 10 : 0 }),
+        );
+        const hookStart = ({ uid }) => {
+            const at = evictedAt.get(uid);
+            return pauses.find(({ start, end }) => start <= at && at < end)?.end ?? at;
+        };
+        const { evictable } = ports.pods;
+        const terminating = () => hooked.filter((pod) => now() < hookStart(pod) + 10_000);
+        ports.pods.evictable = async () => [
+            ...(await evictable()),
+            ...terminating().map((pod) => ({ ...pod, ending: true })),
+        ];
+        await drain();
+        const shortened = hooked.filter((pod) =>
+            pauses.some(({ start }) => hookStart(pod) <= start && start < hookStart(pod) + 10_000),
+        );
+        assert.deepEqual([evictedAt.size, shortened, host.warnings], [12, [], []]);
+    });
+
+    it("does not wait beyond the grace period of a pod whose hook hangs", async () => {
+        const { drain, host, ports, pauses } = node();
+        const stuck = { uid: "stuck", ending: true, isTimedByKubelet: true, graceSeconds: 30 };
+        const { evictable } = ports.pods;
+        ports.pods.evictable = async () => [...(await evictable()), ...(host.pods.length > 0 ? [stuck] : [])];
+        assert.deepEqual([await drain(), pauses[0].start], [[5000], 30_000]);
+    });
+
+    for (const [title, pod, endpoint, expected] of [
+        ["a UDP pod has stopped serving, so that kube-proxy deletes its flows", {}, {}, [500]],
+        ["the same for a UDP pod with a preStop sleep", { sleepSeconds: 10 }, {}, [500]],
+        ["no change to a TCP pod's status", {}, { servesUdp: false }, []],
+    ])
+        it(`comes after ${title}`, async () => {
+            const { drain, ports, now } = node({ pod });
+            const marked = [];
+            ports.pods.serving = async () => [{ uid: "0-0", servesUdp: true, ...endpoint }];
+            ports.pods.markUnready = async () => (marked.push(now()), "");
+            assert.deepEqual([await drain(), marked], [[5000], expected]);
+        });
+
     it("is delayed when policy force deletes the pod", async () => {
         const { drain, rules, settings } = node();
         settings.policy = "force";
@@ -106,7 +161,7 @@ describe("the SIGTERM of an evicted pod without a preStop hook", () => {
 
     const guarded = JSON.stringify([{ namespace: "shop", owner: "Deployment/0", bound: [], guarded: ["0-0"] }]);
     for (const [title, { services, note, ...options }] of Object.entries({
-        "with a preStop hook": { pod: { hasPreStop: true } },
+        "with a preStop sleep that is long enough": { pod: { sleepSeconds: 5 } },
         "if the pod is not ready": { pod: { serves: false } },
         "with a delay of 0s": { delay: "0s" },
         "without a Service": { services: [["a", "b"]] },

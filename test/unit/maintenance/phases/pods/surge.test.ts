@@ -75,7 +75,7 @@ describe("the only pod of a Deployment", () => {
             assert.match((await delayAfter(startup)).warnings, /web-0.*SIGTERM delay/));
 
     it("needs no pause if it has a preStop hook", async () =>
-        assert.deepEqual(await delayAfter(3000, { hasPreStop: true }), { seconds: 0, warnings: "" }));
+        assert.deepEqual(await delayAfter(3000, { sleepSeconds: 5 }), { seconds: 0, warnings: "" }));
 
     it("is left to the drain where its owner cannot make the new one first", async () => {
         const { world, ports, notes, scope } = setUp();

@@ -1,0 +1,114 @@
+import { Duration } from "../../../model/duration";
+import { isNode } from "../../../model/hosts";
+import { DeadlineError } from "../../base/until";
+import { podNames, type ServingPod } from "../../cluster/pods";
+import { awaitNothingLeft } from "../awaitNothingLeft";
+import type { HostScope } from "../hostScope";
+import { leavesIngressRotation } from "../traffic/behindBalancers";
+
+/** How far the host's pods have come. Written before kubelet is disconnected. */
+const NOTE = "service-endpoints";
+type Progress = "leaving" | "left" | "failed";
+
+const POLL = Duration.milliseconds(250);
+/** The EndpointSlice controller may be electing a leader. With the longest SIGTERM delay, it ends before a kubelet reconnects. */
+const TIMEOUT = Duration.seconds(25);
+
+/**
+ * Whether the pod's clients gain from its being unready before its host stops. A load balancer that checks the pod itself can
+ * leave it gracefully, whereas kube-proxy would drop its requests.
+ */
+export function gainsFromLeaving(pod: ServingPod, isOutOfRotation: boolean): boolean {
+    return pod.isReplaceable && (isOutOfRotation || !pod.hasLocalNodePort);
+}
+
+/**
+ * Takes the pods that will stop with the host out of their Services, and gives proxies the SIGTERM delay to notice. kubelet would
+ * set their Ready condition back, so it is disconnected first; its return is also the rollback. Changes nothing if there is no such
+ * pod. Idempotent. A failure is a warning, because the host can stop without this.
+ */
+export async function leaveServices(scope: HostScope, { isKubeletStopped = false } = {}): Promise<void> {
+    const { host, notes, progress, settings } = scope;
+    if (!isNode(host) || !settings.sigtermDelay?.milliseconds) return;
+    const hasFailed = progressOf(scope) === "failed";
+    const failure = await leave(scope, settings.sigtermDelay, isKubeletStopped).catch((error: unknown) => {
+        if (error instanceof DeadlineError) return error.message;
+        throw error;
+    });
+    if (failure === "") return;
+    if (!hasFailed) progress.warn(`its pods may stop while Services still route requests to them: ${failure}`);
+    await notes.write(NOTE, "failed" satisfies Progress);
+}
+
+/** For the work that shuts the host down. If it fails, the pods return to their Services at once, not at the host's timer. */
+export async function orReconnect<T>(scope: HostScope, shutDown: () => Promise<T>): Promise<T> {
+    try {
+        return await shutDown();
+    } catch (error) {
+        if (progressOf(scope) !== undefined)
+            await scope.ports.kubelets.reconnect(scope.host.name).catch(() => undefined);
+        throw error;
+    }
+}
+
+/** @returns why the API or the host refuses; empty on success @throws DeadlineError */
+async function leave(scope: HostScope, delay: Duration, isKubeletStopped: boolean): Promise<string> {
+    const { host, ports, notes, progress } = scope;
+    const [first] = await retried(scope, "the list of its Services' endpoints", () => gainingPods(scope));
+    // Pods that an earlier call has marked stay unready only while kubelet stays disconnected.
+    if (first === undefined && [undefined, "failed"].includes(progressOf(scope))) return "";
+    if (first !== undefined) {
+        const refusal = await retried(scope, "a dry run", () => ports.pods.markUnready(first, { dryRun: true }));
+        if (refusal !== "") return refusal;
+        await notes.write(NOTE, "leaving" satisfies Progress);
+    }
+    if (!isKubeletStopped) {
+        const refusal = await retried(scope, "kubelet to be disconnected", () => ports.kubelets.disconnect(host.name));
+        if (refusal !== "") return refusal;
+    }
+    const refusal = await withdraw(scope);
+    if (progressOf(scope) === "left") return refusal;
+    progress.report(`waiting ${delay} while proxies stop routing to the pods on ${host.name}`);
+    await ports.clock.pause(delay.milliseconds);
+    await notes.write(NOTE, "left" satisfies Progress);
+    return refusal;
+}
+
+/** Marks a pod at each poll that finds it: a status update of kubelet may have been in flight. @returns the first refusal */
+async function withdraw(scope: HostScope): Promise<string> {
+    const { ports, notes } = scope;
+    const refusals = new Map<string, string>();
+    await awaitNothingLeft(scope, {
+        what: "their endpoints to be withdrawn",
+        deadline: TIMEOUT,
+        interval: POLL,
+        async missing() {
+            const pods = (await gainingPods(scope)).filter(({ uid }) => !refusals.has(uid));
+            if (pods.length === 0) return [];
+            if (progressOf(scope) === "left") await notes.write(NOTE, "leaving" satisfies Progress);
+            const mark = async (pod: ServingPod): Promise<void> => {
+                const refusal = await ports.pods.markUnready(pod, { dryRun: false });
+                if (refusal !== "") refusals.set(pod.uid, refusal);
+            };
+            await Promise.all(pods.map(mark));
+            return [`Services still route to ${podNames(pods)}`];
+        },
+    });
+    return [...refusals.values()][0] ?? "";
+}
+
+async function gainingPods(scope: HostScope): Promise<ServingPod[]> {
+    const pods = await scope.ports.pods.serving([scope.host.name]);
+    return pods.filter((pod) => gainsFromLeaving(pod, leavesIngressRotation(scope)));
+}
+
+/** @throws DeadlineError */
+async function retried<T>(scope: HostScope, what: string, request: () => Promise<T>): Promise<T> {
+    let result: T | undefined;
+    await awaitNothingLeft(scope, { what, deadline: TIMEOUT, missing: async () => ((result = await request()), []) });
+    return result as T;
+}
+
+function progressOf({ notes }: HostScope): Progress | undefined {
+    return notes.read(NOTE) as Progress | undefined;
+}

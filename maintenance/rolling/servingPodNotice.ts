@@ -1,0 +1,49 @@
+import { isNode } from "../../model/hosts";
+import { errorLine } from "../base/errorLine";
+import { shortList } from "../base/shortList";
+import { isSingleNode } from "../cluster/outages";
+import type { ServingPod } from "../cluster/pods";
+import { gainsFromLeaving } from "../phases/pods/leaveServices";
+import { behindBalancers } from "../phases/traffic/behindBalancers";
+import type { PlannedRun } from "../preflight/check";
+
+/** For the plan: what happens to the DaemonSet and static pods behind Services when their hosts shut down. Changes nothing. */
+export async function servingPodLines(run: PlannedRun): Promise<string[]> {
+    const { inventory, ports, restarts } = run;
+    const going = new Set(restarts.filter(({ boots }) => boots || isDrainOnly(run)).map(({ host }) => host));
+    const nodes = inventory.hosts.filter((host) => isNode(host) && going.has(host.name));
+    if (nodes.length === 0 || isSingleNode(inventory)) return [];
+    try {
+        const found = await ports.pods.serving(nodes.map(({ name }) => name));
+        const pods = found.filter(({ nodeWorkload }) => nodeWorkload !== undefined);
+        const first = pods.find(({ isReplaceable }) => isReplaceable);
+        const refusal = first === undefined ? "" : await ports.pods.markUnready(first, { dryRun: true });
+        const outcomes = new Map<string, Set<string>>();
+        for (const pod of pods) {
+            const outcome = outcomeOf(run, pod, refusal);
+            outcomes.set(outcome, (outcomes.get(outcome) ?? new Set<string>()).add(pod.nodeWorkload ?? ""));
+        }
+        const lines = [...outcomes].map(([outcome, workloads]) => `  ${shortList([...workloads])}: ${outcome}`);
+        return lines.length === 0 ? [] : ["DaemonSet and static pods behind a Service:", ...lines];
+    } catch (error) {
+        return [`DaemonSet and static pods behind a Service could not be checked: ${errorLine(error)}`];
+    }
+}
+
+/** The operator shuts the host down, at a time that the run does not know. */
+function isDrainOnly({ action }: PlannedRun): boolean {
+    return action.name === "drain";
+}
+
+function outcomeOf(run: PlannedRun, pod: ServingPod, refusal: string): string {
+    const { inventory, settings } = run;
+    const host = inventory.hosts.find(({ name }) => name === pod.node);
+    const fails = "requests fail when the host shuts down";
+    if (!pod.isReplaceable) return `${fails}, because the Service does not fail over to another node`;
+    if (host === undefined || !gainsFromLeaving(pod, behindBalancers({ ...run, host })))
+        return "stays ready for its load balancer (a NodePort with externalTrafficPolicy: Local), so requests from inside the cluster can fail";
+    if (isDrainOnly(run) && host.role === "worker") return `${fails}, unless you stop its kubelet a minute earlier`;
+    if (!settings.sigtermDelay?.milliseconds) return `${fails} (--sigterm-delay)`;
+    if (refusal !== "") return `${fails}; allow this kubeconfig to patch pods/status (${refusal})`;
+    return `marked unready ${settings.sigtermDelay} before the host shuts down`;
+}
