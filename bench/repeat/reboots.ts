@@ -36,7 +36,9 @@ describe(`${REBOOTS} reboots of all hosts in a row`, function () {
 
     for (let turn = 1; turn <= REBOOTS; turn++) {
         it(`fail no request, as another load generator agrees: ${turn}`, async () => {
-            const reboot = lab.program("npm", "run", "--silent", "lab", "--", "reboot", "--probe-rate", "100");
+            // With a budget, so that a failure does not shorten the round.
+            const options = ["--probe-rate", "100", "--budget-failed", "100000"];
+            const reboot = lab.program("npm", "run", "--silent", "lab", "--", "reboot", ...options);
             const seen = await seenBeside(reboot);
             const { status, stdout, stderr } = await reboot;
             const sum = (key: "sent" | "failed") => seen.reduce((total, one) => total + one[key], 0);

@@ -1,5 +1,5 @@
 import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
-import { EventEmitter, once } from "node:events";
+import { EventEmitter } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -11,13 +11,16 @@ import type { Measured, Prober } from "../engine/prober";
 import { valuesOf } from "../probe/applications";
 import { BUDGET_QUERY } from "../probe/interimBudget";
 import { parseProbeReport } from "../probe/reportShape";
+import { COUNTS_REPORT, type RequestCounts } from "../probe/requestCounts";
 import { availabilityDetails } from "../report/availabilityTable";
 import { noColours } from "../report/paint";
-import { runVerdict } from "../report/runVerdict";
+import { isApiOnly, runVerdict } from "../report/runVerdict";
 import { entryArguments } from "./installation";
 import type { RunOptions } from "./options/runOptions";
 
 const QUERY_TIMEOUT = Duration.seconds(30);
+/** A prober that should stop, and reports nothing for this long, is killed. The report of a long run takes many seconds to write. */
+const STOP_TIMEOUT = Duration.seconds(120);
 
 /**
  * Starts the prober in a process of its own, so that what the run does cannot slow it down, and returns once it sends
@@ -30,7 +33,7 @@ export function startProber(
     write: (text: string) => unknown,
     flags: readonly string[] = [],
 ): Promise<Prober> {
-    const out = availabilityFolder(folder);
+    const out = attemptFolders(folder).at(-1) ?? folder;
     // Input that this process has read from a pipe goes to the prober on descriptors 3 and up.
     const piped = (["cluster", "outputs", "kubeconfig", "probeBodyFile", "probeCaFile"] as const).flatMap((name) => {
         const bytes = streamedBytes(options[name] ?? "");
@@ -52,19 +55,26 @@ export function startProber(
     child.stdout.resume();
     const ended = new Promise<number>((resolve) => child.on("close", (code) => resolve(code ?? -1)));
     // Before its first request it does not look at its input.
-    process.once("exit", () => child.kill("SIGTERM"));
+    const terminate = () => child.kill("SIGTERM");
+    process.once("exit", terminate);
+    void ended.then(() => process.off("exit", terminate));
     const responses = new EventEmitter();
     return new Promise((resolve, reject) => {
         createInterface(child.stderr).on("line", (line) => {
+            if (line.startsWith(COUNTS_REPORT.prefix)) return void emitCounts(line, responses);
             if (line.startsWith(BUDGET_QUERY.prefix))
                 return void responses.emit("budget", line.slice(BUDGET_QUERY.prefix.length).trim());
             write(`${line}\n`);
             if (!line.includes("probing ")) return;
             resolve({
                 exceededSoFar: () => queryBudget(child, responses),
+                onCounts: (listener) => void responses.on("counts", listener),
                 async stop() {
                     child.stdin.end();
+                    const kill = setTimeout(() => child.kill("SIGKILL"), STOP_TIMEOUT.milliseconds);
+                    responses.on("counts", () => kill.refresh());
                     const code = await ended;
+                    clearTimeout(kill);
                     return {
                         code,
                         ...resultOf(join(out, "report.json"), options),
@@ -84,31 +94,47 @@ export function startProber(
     });
 }
 
-async function queryBudget(child: ChildProcessWithoutNullStreams, responses: EventEmitter): Promise<string> {
-    if (!child.kill(BUDGET_QUERY.signal)) throw new Error("the prober has exited");
-    const signal = AbortSignal.timeout(QUERY_TIMEOUT.milliseconds);
-    const [exceeded] = (await once(responses, "budget", { signal }).catch(() => {
-        throw new Error(`the prober did not respond within ${QUERY_TIMEOUT}`);
-    })) as [string];
-    return exceeded;
+/** A prober that is killed may leave half a line. */
+function emitCounts(line: string, responses: EventEmitter): void {
+    if (line.endsWith("}"))
+        responses.emit("counts", JSON.parse(line.slice(COUNTS_REPORT.prefix.length)) as RequestCounts);
 }
 
-function resultOf(path: string, { verbose }: RunOptions): Pick<Measured, "summary" | "exceeded"> {
+function queryBudget(child: ChildProcessWithoutNullStreams, responses: EventEmitter): Promise<string> {
+    return new Promise((resolve, reject) => {
+        if (!child.kill(BUDGET_QUERY.signal)) throw new Error("the prober has exited");
+        const giveUp = () => reject(new Error(`the prober did not respond within ${QUERY_TIMEOUT}`));
+        const timer = setTimeout(giveUp, QUERY_TIMEOUT.milliseconds);
+        responses.once("budget", (exceeded: string) => {
+            clearTimeout(timer);
+            resolve(exceeded);
+        });
+    });
+}
+
+/** Whether the newest report in a run's directory covers an application. */
+export function hasMeasuredApplication(folder: string): boolean {
+    const reports = attemptFolders(folder).map((attempt) => join(attempt, "report.json"));
+    const path = reports.findLast((each) => existsSync(each));
+    return path !== undefined && !isApiOnly(parseProbeReport(readFileSync(path, "utf8"), path));
+}
+
+function resultOf(path: string, { verbose }: RunOptions): Pick<Measured, "summary"> & Partial<Measured> {
     try {
         const report = parseProbeReport(readFileSync(path, "utf8"), path);
         const summary = `${verbose ? `${availabilityDetails(report, noColours)}\n\n` : ""}${runVerdict(report)}\n`;
         return { summary, exceeded: report.exceeded.join("; ") };
     } catch (error) {
-        return { summary: `Availability is unknown: the prober left no readable report (${errorLine(error)})\n` };
+        // A crash also exits with 1, which would mean "over budget".
+        const summary = `Availability is unknown: the prober left no readable report (${errorLine(error)})\n`;
+        return { code: -1, summary };
     }
 }
 
-/** Where the report goes: `availability`, and `availability-2` and so on for each time that a run is resumed. */
-function availabilityFolder(folder: string): string {
-    for (let attempt = 1; ; attempt++) {
-        const path = join(folder, attempt === 1 ? "availability" : `availability-${attempt}`);
-        if (!existsSync(path)) return path;
-    }
+/** Where reports go: `availability`, and `availability-2` and so on for each time that a run is resumed. The last does not exist yet. */
+function attemptFolders(folder: string): string[] {
+    for (const paths = [join(folder, "availability")]; ; paths.push(join(folder, `availability-${paths.length + 1}`)))
+        if (!existsSync(paths.at(-1) ?? "")) return paths;
 }
 
 /** Arguments of the child, its program first. */

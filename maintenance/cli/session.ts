@@ -27,7 +27,7 @@ import { withHosts } from "./hostsOfCluster";
 import { matchedRemote, REFUSES } from "./matchClusterFile";
 import { openRemote } from "./openRemote";
 import { startProber } from "./proberProcess";
-import type { RunOptions, SessionOptions } from "./options/runOptions";
+import { proberOptionsOf, type RunOptions, type SessionOptions } from "./options/runOptions";
 import { knownDrains, namesDrainedHost } from "../rolling/drained";
 import { refuseUnknownHosts } from "../rolling/rolling";
 import { type Job, run } from "../engine/run";
@@ -107,6 +107,7 @@ export function sessionOf(options: SessionOptions, io: Io): Session {
         notifier,
         supervisor,
         format,
+        proberOptions: proberOptionsOf(options),
         startProber: probe ? prober : undefined,
     };
 }

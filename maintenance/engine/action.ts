@@ -99,7 +99,7 @@ export type PlanRun<C extends Context = RollingContext> = TurnContext<C> & {
     readonly window?: Window | undefined;
     /** Called when the cluster is ready for the next hosts, and no host is in progress. */
     readonly beforeHosts?: () => Promise<void>;
-    /** Why an unattended run may start no other host. */
+    /** Why no further host may start: the error budget, or the supervisor of an unattended run. */
     readonly objection?: () => Promise<Stopped | undefined>;
 };
 
@@ -108,6 +108,8 @@ export interface Stopped {
     readonly kind: "refused" | "failed" | "interrupted" | "window-closed";
     readonly why: string;
     readonly cause?: Error;
+    /** The error budget has stopped the run. The engine says how to continue. */
+    readonly isForBudget?: true;
 }
 
 /** The result of a run that has no host in progress. */

@@ -7,8 +7,10 @@ import type { Window } from "../base/window";
 import type { NodeEvents } from "../cluster/nodes";
 import { remediesFor } from "../distributions/distribution";
 import type { Context, RollingContext } from "../phases/hostScope";
+import type { RequestCounts } from "../probe/requestCounts";
 import { type Action, type Guard, type PlanRun, RESUME, type RunOutcome } from "./action";
 import { currentOutages } from "./downtime";
+import { budgetAdvice, budgetObjection } from "./errorBudget";
 import { TurnFailed } from "./hostTurn";
 import type { JournalFile } from "./journal/journalFile";
 import { hostsIn, runState } from "./journal/runState";
@@ -16,7 +18,7 @@ import { nodeEventReporter } from "./nodeEvents";
 import type { Notice } from "./notify";
 import { type Plan, plannedHosts, subjectOf } from "./plan";
 import { type Display, openDisplay } from "./runDisplay";
-import { abortRun, leaveNothing, runPlan } from "./runPlan";
+import { abortRun, hostsLeft, leaveNothing, runPlan } from "./runPlan";
 import type { Session } from "./session";
 import type { Measured, Prober } from "./prober";
 import { failedChange } from "./unattended/failedChange";
@@ -45,6 +47,7 @@ interface Ended {
     readonly exitCode: number;
     /** Thrown once the lock is released. */
     readonly error?: Error | undefined;
+    readonly isForBudget?: boolean | undefined;
 }
 
 const EXIT_OF: Readonly<Record<RunOutcome["kind"], number>> = {
@@ -70,7 +73,8 @@ export function carryOut<C extends Context>(execution: Execution<C>): Promise<nu
             return { state: "finished", text: summary ?? "", exitCode: outcome.unwell ? EXIT.unhealthy : EXIT.ok };
         const state = outcome.kind === "refused" ? "refused" : "stopped";
         const error = summary === undefined ? outcome.cause : undefined;
-        return { state, text: error ? "" : (summary ?? outcome.why), exitCode: EXIT_OF[outcome.kind], error };
+        const text = error ? "" : (summary ?? outcome.why);
+        return { state, text, exitCode: EXIT_OF[outcome.kind], error, isForBudget: outcome.isForBudget };
     });
 }
 
@@ -123,13 +127,20 @@ async function execute<C extends Context>(
     let prober: Prober | undefined;
     let ended: Ended;
     let measured: Measured | undefined;
+    let counts: RequestCounts | undefined;
+    const leftAtStart = hostsLeft(run).length;
+    const measure = async () => {
+        if (prober !== undefined) return;
+        prober = await startProber(execution, run);
+        prober?.onCounts?.((latest) => display.counts((counts = latest)));
+    };
+    const objection = async () => (await budgetObjection(run, prober, session)) ?? supervisor?.objection();
     try {
-        const measure = async () => void (prober ??= await startProber(execution, run));
         await measure();
         const started = `run ${runId} on ${inventory.clusterName}${folder ? `, in ${folder}` : ""}`;
         reporter.line(started);
         await notifier?.started(runId, started, reporter.warn);
-        ended = await work({ ...run, beforeHosts: measure, objection: async () => supervisor?.objection(prober) });
+        ended = await work({ ...run, beforeHosts: measure, objection });
         const failure = supervisor && failedChange(run);
         if (failure) supervisor.fail(runId, failure);
         await lock.release();
@@ -138,12 +149,14 @@ async function execute<C extends Context>(
         recordEnd(execution, ended.state, ended.error ? "" : ended.text || `the ${action.noun} has finished`, measured);
     } catch (error) {
         if (error instanceof TurnFailed) supervisor?.fail(runId, errorLine(error));
-        recordEnd(execution, "stopped", "", await prober?.stop());
+        measured = await prober?.stop();
+        recordEnd(execution, "stopped", "", measured);
         if (isRolling && !(error instanceof LockLostError)) reporter.line(errorLine(error));
         throw withAdvice(error, run, next);
     } finally {
         stopObserving?.();
         display.close();
+        if (measured !== undefined) printVerdict(measured, display, session);
         journal.close();
         await events?.flush();
     }
@@ -154,7 +167,13 @@ async function execute<C extends Context>(
             : "the run resumed during its outage"
         : (session.whyUnmeasured ?? "--no-probe");
     if (isRolling && measured === undefined) io.stderr.write(`quorate: availability was not measured (${why})\n`);
-    return measured === undefined ? ended.exitCode : judgeMeasurement(measured, ended.exitCode, session);
+    // An unattended run has its own advice. This one names the application's URL, so it goes to no webhook.
+    if (ended.isForBudget && supervisor === undefined)
+        io.stderr.write(`quorate: ${budgetAdvice(run, session, { measured, counts, leftAtStart }).join("\n")}\n`);
+    // The prober's verdict decides the exit status of a run that has succeeded.
+    return ended.exitCode === EXIT.ok && measured !== undefined && measured.code !== 0
+        ? EXIT.overBudget
+        : ended.exitCode;
 }
 
 /** The final notice is sent when the command exits, with any error that it throws. */
@@ -193,16 +212,12 @@ async function startProber<C extends Context>(
     }
 }
 
-/** The prober's verdict decides the exit status of a run that has succeeded. */
-function judgeMeasurement({ code, summary, report }: Measured, exitCode: number, { io, format }: Session): number {
+/** Also to the run's log, which outlasts a closed terminal. */
+function printVerdict({ code, summary, report }: Measured, display: Display, { io, format }: Session): void {
+    const why = code === 0 ? "" : code === 1 ? "the error budget is exceeded; " : "the measurement is inconclusive; ";
     (format === undefined ? io.stdout : io.stderr).write(summary);
-    if (code === 0) {
-        io.stderr.write(`quorate: the report is ${report}\n`);
-        return exitCode;
-    }
-    const why = code === 1 ? "the error budget is exceeded" : "the measurement is inconclusive";
-    io.stderr.write(`quorate: ${why}; the report is ${report}\n`);
-    return exitCode === EXIT.ok ? EXIT.overBudget : exitCode;
+    io.stderr.write(`quorate: ${why}the report is ${report}\n`);
+    summary.split("\n").filter(Boolean).forEach(display.log);
 }
 
 /** Adds what to do about a run that keeps its lock. */

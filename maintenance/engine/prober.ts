@@ -1,9 +1,13 @@
+import type { RequestCounts } from "../probe/requestCounts";
+
 /** `quorate probe`, running concurrently with a run. */
 export interface Prober {
     /** Stops it and waits for its report. */
     stop(): Promise<Measured>;
     /** How the error budget is exceeded by now; empty if it is not. @throws Error if the prober does not respond */
     exceededSoFar?(): Promise<string>;
+    /** Calls the listener once a second, and before each response to {@link exceededSoFar}. */
+    onCounts?(listener: (counts: RequestCounts) => void): void;
 }
 
 /** The prober's result. */

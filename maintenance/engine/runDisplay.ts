@@ -5,8 +5,10 @@ import type { Io } from "../base/io";
 import { type RunReporter, tellAll } from "../base/runReporter";
 import type { Context } from "../phases/hostScope";
 import type { LaneEvent } from "../probe/maintenanceEvents";
+import type { RequestCounts } from "../probe/requestCounts";
 import { type DataFormat, dataLine } from "../report/dataText";
 import { isCapable, paintFor } from "../report/paint";
+import { countLines } from "../report/runCounts";
 import { eventReporter, lineReporter, liveReporter } from "../report/runReporters";
 import { emptyView } from "../report/runView";
 import { allPhases, sequenceFor, type Sequences } from "./action";
@@ -32,6 +34,10 @@ export interface Display {
     readonly reporter: RunReporter;
     /** Writes a change in the cluster among the events. */
     lane(event: LaneEvent): void;
+    /** Shows what the prober has counted so far. */
+    counts(counts: RequestCounts): void;
+    /** Writes to the run's log only. */
+    readonly log: (line: string) => void;
     close(): void;
 }
 
@@ -44,10 +50,22 @@ export function openDisplay(options: DisplayOptions, io: Io): Display {
     const lane = (event: LaneEvent) => write({ ...event, time: new Date(event.time).toISOString() });
     const log = lineReporter((text) => record(folder, "run.log", `${new Date().toISOString()} ${text}`));
     const shown = isRolling && isCapable(io.stderr, io.environment) ? openTable(options, io) : openLines(io);
-    return { reporter: tellAll([eventReporter(write), log, shown.reporter]), lane, close: shown.close };
+    const start = systemClock.monotonic();
+    const printCounts = countLines((line) => tellAll(shown.counts ? [log] : [log, shown.reporter]).line(line));
+    return {
+        reporter: tellAll([eventReporter(write), log, shown.reporter]),
+        lane,
+        counts(counts) {
+            shown.counts?.(counts);
+            printCounts(systemClock.monotonic() - start, counts);
+        },
+        log: (line) => log.line(line),
+        close: shown.close,
+    };
 }
 
-type Shown = Omit<Display, "lane">;
+/** Without `counts`, they are printed as lines. */
+type Shown = Pick<Display, "reporter" | "close"> & Partial<Pick<Display, "counts">>;
 
 function openLines({ stderr }: Io): Shown {
     return { reporter: lineReporter((text) => stderr.write(text)), close: () => undefined };
@@ -67,7 +85,7 @@ function openTable({ plan, sequences }: DisplayOptions, { stderr, environment }:
         clearInterval(timer);
         live.draw();
     };
-    return { reporter: live, close };
+    return { reporter: live, counts: (counts) => live.counts(counts), close };
 }
 
 /** On a full disk the record has a gap. What a run needs to go on is in its journal, without which nothing is changed. */

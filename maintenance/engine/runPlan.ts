@@ -152,7 +152,7 @@ async function startOver<C extends Context>(run: PlanRun<C>, step: Step): Promis
 
 async function awaitNext<C extends Context>(run: PlanRun<C>, next: readonly string[]): Promise<Stopped | undefined> {
     const { scheduler } = run.action;
-    const stopped = reasonNotToBegin(run) ?? (await scheduler?.delay(run));
+    const stopped = reasonNotToBegin(run) ?? (await run.objection?.()) ?? (await scheduler?.delay(run));
     if (stopped !== undefined) return stopped;
     const why = await scheduler?.awaitCluster(run, next);
     if (!why) await run.beforeHosts?.();
@@ -249,7 +249,7 @@ export async function leaveNothing<C extends Context>(
 /** Hosts that were removed from the configuration or taken out of service since the plan was made are neither changed nor rolled back. */
 async function skipAbsentHosts<C extends Context>(run: PlanRun<C>): Promise<void> {
     const present = run.inventory.hosts.map(({ name }) => name);
-    for (const key of leftOf(run).filter((each) => subjectOf(each) === each && !present.includes(each)))
+    for (const key of hostsLeft(run).filter((each) => !present.includes(each)))
         await skip(
             run,
             key,
@@ -265,6 +265,11 @@ async function skip<C extends Context>({ journal, reporter }: PlanRun<C>, host: 
 /** What the journal calls the turns of a step. */
 function keysOf<C extends Context>({ sequences }: PlanRun<C>, step: Step): readonly string[] {
     return sequenceFor(sequences, step).lockstep ? [lockstepKey(step)] : step.hosts;
+}
+
+/** The hosts that a run has neither finished nor skipped. */
+export function hostsLeft<C extends Context>(run: PlanRun<C>): string[] {
+    return leftOf(run).filter((key) => subjectOf(key) === key);
 }
 
 function leftOf<C extends Context>(run: PlanRun<C>, steps = run.plan.steps): string[] {

@@ -29,6 +29,8 @@ export interface Session {
     readonly notifier?: Notifier | undefined;
     /** Only with `--unattended`. */
     readonly supervisor?: Supervisor | undefined;
+    /** The operator's options for the prober, each with its value and quoted for a shell: what `quorate resume` needs again. */
+    readonly proberOptions?: readonly string[];
     /** Why there is no prober, unless the operator has turned it off. */
     readonly whyUnmeasured?: string;
     /** Returns once the prober sends requests; undefined if it can measure nothing from here. @param folder of the run */

@@ -50,6 +50,19 @@ export function parseEvents(text: string): MaintenanceEvents {
     };
 }
 
+/** Returns a function that reads the phases of a growing file, and parses each complete line once. Its writer keeps them in order. */
+export function followPhases(readText: () => string): () => readonly PhaseEvent[] {
+    let phases: readonly PhaseEvent[] = [];
+    let parsed = 0;
+    return () => {
+        const text = readText();
+        const end = text.lastIndexOf("\n") + 1;
+        phases = [...phases, ...parseEvents(text.slice(parsed, end)).phases];
+        parsed = end;
+        return phases;
+    };
+}
+
 function parseLine(line: string): MaintenanceEvent | undefined {
     try {
         return eventSchema.safeParse(JSON.parse(line)).data;

@@ -1,12 +1,17 @@
 import { stripVTControlCharacters } from "node:util";
 import type { Clock } from "../base/clock";
 import type { RunReporter } from "../base/runReporter";
-import { printable, textWidth } from "../base/textWidth";
+import { cutTo, printable, textWidth } from "../base/textWidth";
+import type { RequestCounts } from "../probe/requestCounts";
 import type { Paint } from "./paint";
+import { countsText, isOverBudget } from "./runCounts";
 import { runTable } from "./runTable";
 import { type RunView, withEnd, withEvent, withNote } from "./runView";
 
 type Write = (text: string) => unknown;
+
+/** The prober reports its counts once a second. */
+const STALE_MILLISECONDS = 5000;
 
 /** One plain line for everything that happens: logs, pipes, and terminals that cannot move their cursor. */
 export function lineReporter(write: Write): RunReporter {
@@ -51,18 +56,30 @@ export interface Terminal {
 export interface LiveReporter extends RunReporter {
     /** Draws it as it is now; called a few times a second. */
     draw(): void;
+    /** For its last line. */
+    counts(counts: RequestCounts): void;
 }
 
 /** @param view every host of the run, before it begins */
 export function liveReporter(view: RunView, terminal: Terminal, paint: Paint, clock: Clock): LiveReporter {
     let current = view;
     let drawn: string[] = [];
+    const start = clock.monotonic();
+    let latest: { readonly counts: RequestCounts; readonly at: number } | undefined;
+    const lastLine = (columns: number) => {
+        const [now, counts] = [clock.monotonic(), latest?.counts];
+        const isStale = latest !== undefined && now - latest.at > STALE_MILLISECONDS;
+        const text = countsText(now - start, counts) + (isStale ? "; the prober does not report" : "");
+        const line = cutTo(`  ${text}`, columns - 1);
+        if (counts && isOverBudget(counts)) return paint.bad(line);
+        return isStale || counts?.failed ? paint.warn(line) : line;
+    };
     const draw = (above = "") => {
         if (above === "" && terminal.writableLength) return;
         // Without a size, as behind some serial lines, it is 0 or undefined.
         const [columns, rows] = [terminal.columns || 80, terminal.rows || 24];
-        const size = { columns, rows: Math.max(4, rows - 1) };
-        const lines = runTable(current, clock.now().getTime(), paint, size);
+        const size = { columns, rows: Math.max(3, rows - 2) };
+        const lines = [...runTable(current, clock.now().getTime(), paint, size), lastLine(columns)];
         (terminal.draw ?? terminal.write).call(terminal, `${clear(drawn, columns)}${above}${lines.join("\n")}\n`);
         drawn = lines.map(stripVTControlCharacters);
     };
@@ -73,6 +90,7 @@ export function liveReporter(view: RunView, terminal: Terminal, paint: Paint, cl
         line: (text) => draw(`quorate: ${printable(text)}\n`),
         warn: (text) => draw(`${paint.warn("warning")}: ${printable(text)}\n`),
         draw: () => draw(),
+        counts: (counts) => void (latest = { counts, at: clock.monotonic() }),
     };
 }
 

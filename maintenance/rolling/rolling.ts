@@ -51,7 +51,8 @@ export function rollingAction(
             const { finished, left } = action.words;
             if (outcome.kind !== "finished") {
                 const hosts = shortList([...new Set(outcome.left.map(subjectOf))]);
-                return `${outcome.why}; nothing is left half done; ${hosts && `${left}: ${hosts}; `}\`${RESUME}\` continues`;
+                const next = outcome.isForBudget ? "" : `; \`${RESUME}\` continues`;
+                return `${outcome.why}; nothing is left half done${hosts && `; ${left}: ${hosts}`}${next}`;
             }
             const skipped = outcome.skipped.length === 0 ? "" : `; skipped: ${outcome.skipped.join(", ")}`;
             const unhealthy = `; the cluster is not healthy afterwards: ${outcome.unwell}; see \`quorate status\``;

@@ -12,10 +12,11 @@ import { ingressTargets, type ProbePlan } from "../../probe/clusterTargets";
 import { type IngressRequests, readBody } from "../../probe/ingressRequests";
 import { BUDGET_QUERY, exceededSoFar } from "../../probe/interimBudget";
 import { preciseNow } from "../../probe/preciseClock";
-import { parseEvents, type MaintenanceEvents } from "../../probe/maintenanceEvents";
+import { followPhases, parseEvents } from "../../probe/maintenanceEvents";
 import { probe } from "../../probe/probe";
 import { probeReport } from "../../probe/probeReport";
 import type { ProbeReport } from "../../probe/reportShape";
+import { COUNTS_REPORT, requestCounter } from "../../probe/requestCounts";
 import { openSampleLog, type SampleLog } from "../../probe/sampleLog";
 import { suggestApplication } from "../../probe/suggestApplication";
 import type { Target } from "../../probe/target";
@@ -74,7 +75,7 @@ async function measure(options: ProbeOptions, io: Io): Promise<ProbeReport> {
         log,
         stop: stop.signal,
         started(targets) {
-            if (options.untilInputEnds) answerBudgetQueries(targets, log, options, io);
+            if (options.untilInputEnds) reportToRun(targets, log, options, io);
             io.stderr.write(`quorate: ${startLine(targets, options)}\n`);
         },
         warn: (line) => io.stderr.write(`quorate: warning: ${printable(line)}\n`),
@@ -82,7 +83,7 @@ async function measure(options: ProbeOptions, io: Io): Promise<ProbeReport> {
     const suggestedApplication =
         access && plan.ingressUrl === undefined && (await suggestApplication(outputs.inventory, access));
     const report = {
-        ...probeReport({ ...measured, events: readEvents(events) }, budgetOf(options)),
+        ...probeReport({ ...measured, events: parseEvents(eventsText(events)) }, budgetOf(options)),
         ...(suggestedApplication && { suggestedApplication }),
     };
     if (out !== undefined) writeReport(out, report);
@@ -100,9 +101,15 @@ function endWithInput(stop: AbortController, io: Io): void {
     io.onInterrupt?.(leaveIt, leaveIt);
 }
 
-function answerBudgetQueries(targets: readonly Target[], { samples }: SampleLog, options: ProbeOptions, io: Io): void {
+/** Keeps the run that has started this prober informed, until the process exits. */
+function reportToRun(targets: readonly Target[], { samples }: SampleLog, options: ProbeOptions, io: Io): void {
+    const phases = followPhases(() => eventsText(options.events));
+    const count = requestCounter({ targets, samples }, options.budgetFailed, phases);
+    const reportCounts = () => io.stderr.write(`${COUNTS_REPORT.prefix} ${JSON.stringify(count())}\n`);
+    setInterval(reportCounts, COUNTS_REPORT.everyMilliseconds).unref();
     process.on(BUDGET_QUERY.signal, () => {
-        const soFar = { targets, samples, events: readEvents(options.events), end: preciseNow() };
+        reportCounts();
+        const soFar = { targets, samples, phases: phases(), end: preciseNow() };
         io.stderr.write(`${BUDGET_QUERY.prefix} ${exceededSoFar(soFar, budgetOf(options)).join("; ")}\n`);
     });
 }
@@ -154,9 +161,9 @@ function startLine(targets: readonly Target[], { duration }: ProbeOptions): stri
 }
 
 /** The file may be written by another process meanwhile, or come to nothing when nothing was done. */
-function readEvents(path: string | undefined): MaintenanceEvents {
-    if (path === undefined || !existsSync(path)) return parseEvents("");
-    return parseEvents(readTextFile(path, { source: "--events", maxMiB: 256, lenient: true }));
+function eventsText(path: string | undefined): string {
+    if (path === undefined || !existsSync(path)) return "";
+    return readTextFile(path, { source: "--events", maxMiB: 256, lenient: true });
 }
 
 function makeFolder(path: string): void {

@@ -13,7 +13,12 @@ export interface BudgetOptions {
 /** The options for it: the same, with the same defaults, for `quorate probe` and for the runs that start it. */
 export function budgetOptions(): Option[] {
     return [
-        numberOption("--budget-failed <count>", "failed requests allowed", { whole: true }, 0),
+        numberOption(
+            "--budget-failed <count>",
+            "failed requests allowed; above this, a run starts no further host",
+            { whole: true },
+            0,
+        ),
         durationOption(
             "--budget-outage <duration>",
             "longest time allowed from a failure to the next success, for each target",

@@ -1,5 +1,6 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { Duration } from "../../../model/duration";
+import { shellQuote } from "../../../steps/shellQuote";
 import { parseNewWindow } from "../../base/window";
 import type { Notifier } from "../../engine/notifier";
 import type { Supervisor } from "../../engine/unattended/supervisor";
@@ -109,6 +110,19 @@ const PROBER_OPTIONS: readonly Option[] = [
     limitOption("--probe-timeout <duration>", `timeout for each of its requests (default: ${PROBER_DEFAULTS.timeout})`),
     ...budgetOptions(),
 ].map((option) => option.conflicts("probe"));
+
+/** The prober's options that differ from their defaults, as a shell takes them. A URL that may hold a secret is replaced by `URL`. */
+export function proberOptionsOf(options: Partial<RunOptions>): string[] {
+    // Any other list is that of a repeated option.
+    const values: Readonly<Record<string, unknown>> = { ...options, probeMethod: options.probeMethod?.join(",") };
+    return PROBER_OPTIONS.flatMap((option) =>
+        [values[option.attributeName()] ?? []]
+            .flat()
+            .map(String)
+            .filter((value) => value !== String(option.defaultValue))
+            .map((value) => `--${option.name()} ${/:\/\/.*[@?]/.test(value) ? "URL" : shellQuote(value)}`),
+    );
+}
 
 /** What resumed and aborted runs take as well. */
 export const RUN_OPTIONS: readonly Option[] = [

@@ -17,7 +17,6 @@ import type { Journal } from "../journal/journal";
 import { hostsIn } from "../journal/runState";
 import { type Plan, plannedHosts } from "../plan";
 import type { Stopped } from "../action";
-import type { Prober } from "../prober";
 import type { OwnRuns } from "./ownRuns";
 
 /** For an API server that restarts. */
@@ -71,20 +70,15 @@ export class Supervisor {
     }
 
     /** Between hosts: why no other may start. */
-    async objection(prober: Prober | undefined): Promise<Stopped | undefined> {
+    async objection(): Promise<Stopped | undefined> {
         try {
-            const exceeded = await prober?.exceededSoFar?.();
-            if (exceeded && this.run) this.fail(this.run.runId, exceeded);
             await this.checkRebooted();
             const state = await this.reportWithRetries();
             if (state.fault) return { kind: "refused", why: `unattended runs are ${faultText(state.fault)}` };
             const pause = activePause(state, this.ports.clock.now());
             return pause && { kind: "window-closed", why: `unattended runs are ${pauseText(pause)}` };
         } catch (error) {
-            return {
-                kind: "refused",
-                why: `could not check the error budget and \`quorate pause\`: ${errorLine(error)}`,
-            };
+            return { kind: "refused", why: `could not check \`quorate pause\`: ${errorLine(error)}` };
         }
     }
 

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
-import { execFileSync, spawn } from "node:child_process";
+import childProcess, { execFileSync, spawn } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { mock } from "node:test";
 import { Command } from "commander";
 import { ingressOptions } from "../../../maintenance/cli/options/runOptions";
 import { readStackOutputs } from "../../../maintenance/adapters/pulumi/stackOutputs";
@@ -128,6 +129,41 @@ describe("the prober beside a run", function () {
         assert.equal(code, 1);
         assert.match(exceeded, /failed requests/);
         await assert.rejects(prober.exceededSoFar(), /has exited/);
+    });
+
+    it("reports its counts by itself, and they agree with its verdict", async () => {
+        const prober = await started(40);
+        let counts = { requests: 0, failed: 0 };
+        prober.onCounts((latest) => (counts = latest));
+        while (counts.requests < 20) await pause(20);
+        assert.equal(counts.failed, 0);
+        let failures = 0;
+        cluster.web.manner = (exchange) =>
+            failures++ < 30 ? badGateway(exchange) : void exchange.response.end();
+        while (failures <= 30 || counts.failed === 0) await pause(20);
+        await untilMeasured();
+        await prober.exceededSoFar();
+        const { failed } = counts;
+        assert.match((await prober.stop()).summary, new RegExp(`^Application: ${failed} of `));
+    });
+
+    it("is given up, and then killed, if it hangs", async () => {
+        const { mock: spawned } = mock.method(childProcess, "spawn");
+        const prober = await started(40).finally(() => spawned.restore());
+        const [child] = spawned.calls.map(({ result }) => result);
+        child.kill("SIGSTOP");
+        mock.timers.enable({ apis: ["setTimeout"] });
+        try {
+            const [query, stopped] = [prober.exceededSoFar(), prober.stop()];
+            mock.timers.tick(120_000);
+            await assert.rejects(query, /did not respond within 30s/);
+            const { code, summary } = await stopped;
+            assert.deepEqual([code, child.signalCode], [-1, "SIGKILL"]);
+            assert.match(summary, /^Availability is unknown/);
+        } finally {
+            mock.timers.reset();
+            child.kill("SIGKILL");
+        }
     });
 
     it("ends with 2 when it proves nothing", async () => {

@@ -23,7 +23,8 @@ describe("an application without preStop or PDB, on quorate's cluster", function
     it("fails no request in a reboot", () => withoutFailure(lab, lab));
 
     it("fails requests without the SIGTERM delay", async () => {
-        const { stdout, stderr } = await reboot(lab, lab, "--role", "worker", "--sigterm-delay", "0s");
+        const options = ["--role", "worker", "--sigterm-delay", "0s", "--budget-failed", "100000"];
+        const { stdout, stderr } = await reboot(lab, lab, ...options);
         assert.ok(countedInRun(lab).failed > 0, stderr + stdout);
     });
 

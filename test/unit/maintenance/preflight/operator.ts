@@ -32,8 +32,11 @@ export class Operator {
     private readonly faults = [];
     private readonly home = mkdtempSync(join(tmpdir(), "quorate-operator-"));
 
-    /** @param shape as for {@link shapedWorld} */
-    constructor(shape = "lb1 lb2 cp1* cp2* cp3* w1+ w2+ w3+", inventory = {}) {
+    /** Sends the current command a signal. */
+    interrupt = () => undefined;
+
+    /** @param shape as for {@link shapedWorld} @param options `probe` needs a `SimProber` */
+    constructor(shape = "lb1 lb2 cp1* cp2* cp3* w1+ w2+ w3+", inventory = {}, private readonly options = { probe: false }) {
         const world = shapedWorld(shape);
         const healthChecks = [{ name: "alerts", alertmanager: { url: "http://127.0.0.1:9093" } }];
         this.world = { ...world, inventory: { ...world.inventory, release: OLD_RELEASE, healthChecks, ...inventory } };
@@ -49,10 +52,10 @@ export class Operator {
     /** `error` is the message that the command exits with, and `text` all that it has printed. */
     async quorate(line: string) {
         const [verb, ...words] = line.split(" ");
-        const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: this.home } });
+        const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: this.home }, onInterrupt: (stop) => void (this.interrupt = stop) });
         const top = program(io).commands.find((each) => each.name() === verb)!;
         const command = top.commands.find((each) => each.name() === words[0]) ?? top;
-        const [host] = command.parseOptions([...words, "--no-probe"]).operands;
+        const [host] = command.parseOptions(this.options.probe ? words : [...words, "--no-probe"]).operands;
         const ports = () => {
             const opened = simPorts(this.world, random(1), () => undefined);
             this.faults.forEach((fault) => fault(opened));

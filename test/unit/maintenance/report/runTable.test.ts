@@ -105,7 +105,7 @@ describe("the table of a run", () => {
         reporter.draw();
         terminal.columns = 50;
         reporter.draw();
-        assert.ok(written.startsWith("\r\u001b[6A\u001b[J"), JSON.stringify(written));
+        assert.ok(written.startsWith("\r\u001b[7A\u001b[J"), JSON.stringify(written));
         assert.ok(written.split("\n").every((line) => line.length <= 50 + "\r\u001b[6A\u001b[J".length));
         terminal.rows = 4;
         reporter.draw();
@@ -118,6 +118,6 @@ describe("the table of a run", () => {
         const reporter = liveReporter(emptyView(HOSTS), terminal, noColours, fakeClock());
         reporter.draw();
         reporter.line("a line");
-        assert.ok(written.includes("\u001b[5A\u001b[Jquorate: a line\n"));
+        assert.ok(written.includes("\u001b[6A\u001b[Jquorate: a line\n"));
     });
 });

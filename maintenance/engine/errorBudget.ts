@@ -1,0 +1,93 @@
+import { errorLine } from "../base/errorLine";
+import type { Context } from "../phases/hostScope";
+import type { RequestCounts } from "../probe/requestCounts";
+import { type PlanRun, RESUME, type Stopped } from "./action";
+import { plannedOutages } from "./downtime";
+import type { JournalEntry } from "./journal/journal";
+import { plannedHosts } from "./plan";
+import { hostsLeft } from "./runPlan";
+import type { Measured, Prober } from "./prober";
+import type { Session } from "./session";
+
+/** Ends the reason for such a stop. Stored in journals. */
+const CONSEQUENCE = ", so no further host starts";
+
+/**
+ * Why no further host may start: the error budget is exceeded, or the prober cannot say whether it is. An inconclusive measurement stops
+ * nothing by itself.
+ */
+export async function budgetObjection<C extends Context>(
+    run: PlanRun<C>,
+    prober: Prober | undefined,
+    { supervisor }: Session,
+): Promise<Stopped | undefined> {
+    if ((supervisor === undefined && expectsFailures(run)) || hostsLeft(run).length === 0) return undefined;
+    const stopped = (reason: string): Stopped => ({ kind: "refused", why: reason + CONSEQUENCE, isForBudget: true });
+    try {
+        const exceeded = await prober?.exceededSoFar?.();
+        if (exceeded) supervisor?.fail(run.runId, exceeded);
+        return exceeded ? stopped(exceeded) : undefined;
+    } catch (error) {
+        return stopped(`could not check the error budget: ${errorLine(error)}`);
+    }
+}
+
+/**
+ * An operator who selects a single host may be curing the failures, as with `quorate undrain`. An outage that needs no `--accept-downtime`
+ * is announced by the plan, and fails requests that the prober does not excuse.
+ */
+function expectsFailures<C extends Context>(run: PlanRun<C>): boolean {
+    const { downtime } = run.action;
+    if (new Set(plannedHosts(run.plan)).size === 1) return true;
+    return downtime?.isAccepted(run) === false && plannedOutages(run).some(({ part }) => part === downtime.implied);
+}
+
+/** Whether {@link budgetObjection} has ended the last attempt of a run. */
+export function hasStoppedForBudget(entries: readonly JournalEntry[]): boolean {
+    const last = entries.at(-1);
+    return last?.kind === "end" && last.detail?.endsWith(CONSEQUENCE) === true;
+}
+
+/** One invocation of a run. */
+interface Attempt {
+    readonly measured: Measured | undefined;
+    readonly counts: RequestCounts | undefined;
+    /** How many hosts were left at its start. */
+    readonly leftAtStart: number;
+}
+
+/** The ways to continue after {@link budgetObjection}, as lines. */
+export function budgetAdvice<C extends Context>(
+    run: PlanRun<C>,
+    { proberOptions = [] }: Session,
+    { measured, counts, leftAtStart }: Attempt,
+): string[] {
+    const left = hostsLeft(run).length;
+    const allowance = allowanceFor(counts, left / Math.max(1, leftAtStart - left));
+    const isResumable = run.action.goOn === RESUME;
+    const resume = (options: readonly string[]) => `\`${[RESUME, ...options].join(" ")}\``;
+    const others = proberOptions.filter((option) => !option.startsWith("--budget-"));
+    const hasOutageBudget = proberOptions.some((option) => option.startsWith("--budget-outage"));
+    const again = isResumable ? resume(proberOptions) : "the same command";
+    const accepting = isResumable
+        ? resume([...others, `--budget-failed ${allowance}`])
+        : `the same command with \`--budget-failed ${allowance}\`${hasOutageBudget ? " and without --budget-outage" : ""}`;
+    return [
+        ...(measured?.exceeded
+            ? [
+                  "requests are counted from 0 again when the run continues; the report and `quorate doctor` show why they failed",
+                  `  after a fix, run ${again}`,
+                  `  to accept more failed requests, run ${accepting}`,
+              ]
+            : [`to continue, run ${again}`]),
+        ...(isResumable ? ["  to end the run here, run `quorate abort --no-probe`"] : []),
+    ];
+}
+
+/** Twice what the remaining hosts would fail at the same rate, rounded up to one digit. @param ratio of remaining to measured hosts */
+function allowanceFor(counts: RequestCounts | undefined, ratio: number): number {
+    const { failed = 0, accepted = 0, allowed = 0 } = counts ?? {};
+    const expected = Math.max(10, 2 * Math.max(failed - accepted, allowed) * Math.max(1, ratio));
+    const unit = 10 ** Math.floor(Math.log10(expected));
+    return Math.ceil(expected / unit) * unit;
+}

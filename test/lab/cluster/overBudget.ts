@@ -1,0 +1,69 @@
+import assert from "node:assert/strict";
+import { ORDINARY, ordinaryObjects } from "../../../lab/cluster/ordinaryApplication";
+import { labNetwork } from "../../../lab/topology";
+import { type ClusterLab, untilPrinted } from "../clusterLab";
+import { RATE, ROUTE, underLoad } from "../probing";
+import { Beside } from "./beside";
+import { applyObjects, kubectlOk } from "./pods";
+import { journal } from "./runFolders";
+import { bootIds, HOSTS, lockHolder, nothingLeft } from "./traces";
+
+const FAILING = { namespace: ORDINARY.namespace, name: "failing", host: "failing.lab.test" };
+const IN_NAMESPACE = ["--namespace", FAILING.namespace];
+/** Leaves the Service without endpoints. */
+const BREAK = `kubectl set selector ${IN_NAMESPACE.join(" ")} service ${FAILING.name} app=none`;
+/** From the end of that command, through the ingress controller's next poll, to the run's output. */
+const SHOWN_WITHIN_MS = 15_000;
+
+/** Needs a healthy default lab, and leaves it so. Reboots one worker. */
+export function overBudget(lab: ClusterLab): void {
+    it("shows the failures of an application that fails from the first host on, and starts no second host", async () => {
+        const before = await bootIds(lab);
+        let run: Beside | undefined;
+        try {
+            await serveUnderSecondName(lab);
+            const options = [...ROUTE, ...underLoad(RATE.light, FAILING.host), "--hook-before", BREAK];
+            run = new Beside(lab.startQuorate("reboot", "--role", "worker", ...options));
+            const [, first] = await run.untilSaid(/^(\w+): cordon: /m);
+            await run.untilSaid(/elapsed, [1-9]\d* of \d+ requests failed: over the error budget of 0/);
+            const hook = journal(lab).findLast((entry) => entry.kind === "phase" && entry.phase === "hook-before")!;
+            const shownAfter = Date.now() - Date.parse(hook.time);
+            console.log(`      the failures were shown after ${shownAfter} ms at most`);
+            assert.ok(shownAfter < SHOWN_WITHIN_MS, run.said);
+
+            assert.equal(await run.ended, 4, run.said);
+            assert.match(run.said, /so no further host starts; nothing is left half done; not rebooted: w\d, w\d\n/);
+            assert.match(run.said, /^Application: [1-9]\d* of \d+ requests failed.*\n.*\nMeasured both .*budget/m);
+
+            const unmeasured = await lab.quorate("resume");
+            assert.equal(unmeasured.status, 2, unmeasured.stderr);
+            const [, advice] = /to end the run here, run `quorate ([^`]+)`/.exec(run.said)!;
+            const aborted = await lab.quorate(...advice.split(" "));
+            assert.equal(aborted.status, 0, aborted.stderr);
+
+            const entries = journal(lab);
+            assert.equal(entries.at(-1)!.outcome, "aborted");
+            assert.deepEqual([...new Set(entries.flatMap(({ host }) => host ?? []))], [first]);
+            const after = await bootIds(lab);
+            const rebooted = HOSTS.filter((host) => before.get(host) !== after.get(host));
+            assert.deepEqual(rebooted, [first]);
+            assert.equal(await lockHolder(lab), "");
+            await nothingLeft(lab);
+        } finally {
+            run?.signal("SIGTERM");
+            await run?.ended;
+            await kubectlOk(lab, ...IN_NAMESPACE, "delete", "service,ingress", FAILING.name, "--ignore-not-found");
+        }
+    });
+}
+
+/** Adds a Service and an Ingress for the pods of the ordinary application, and waits until every ingress host serves them. */
+async function serveUnderSecondName(lab: ClusterLab): Promise<void> {
+    const [, , service, ingress] = ordinaryObjects(FAILING);
+    await applyObjects(lab, [{ ...service, spec: { ...service.spec, selector: { app: ORDINARY.name } } }, ingress]);
+    const curl = ["curl", "--silent", "--noproxy", "*", "--max-time", "5", "--output", "/dev/null"];
+    const headers = ["--header", `Host: ${FAILING.host}`, "--header", "Connection: close"];
+    const url = `http://${labNetwork.virtualAddress}/hostname?[1-12]`;
+    const statuses = () => lab.program(...curl, ...headers, "--write-out", "%{http_code} ", url);
+    await untilPrinted("the route to be served", 60_000, statuses, /^(200 ?){12}$/);
+}
