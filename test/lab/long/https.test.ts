@@ -5,6 +5,9 @@ import { ORDINARY } from "../../../lab/cluster/ordinaryApplication";
 import { GETS_AND_POSTS } from "../../../lab/cluster/quorate";
 import { labCaPath } from "../../../lab/cluster/tls";
 import { findHost, labNetwork } from "../../../lab/topology";
+import { Beside } from "../cluster/beside";
+import { overBudget } from "../cluster/overBudget";
+import { nothingLeft } from "../cluster/traces";
 import { newestRun } from "../cluster/runFolders";
 import { applyObjects, kubectlOk } from "../cluster/pods";
 import { type ClusterLab, describeProfile, suiteCluster, untilPrinted } from "../clusterLab";
@@ -27,6 +30,41 @@ describeProfile("default", 20 * 60_000, () => {
     before(() => installApplications(lab, workers, software.image));
 
     rebootCases(lab, software, { workers, port: 443, owner: () => lab });
+
+    describe("a run over its error budget", () => overBudget(lab));
+
+    for (const command of ["abort", "resume"])
+        describe(`quorate ${command} after SIGKILL`, () => {
+            /** Kills a reboot of the host as soon as a command prints something that matches. */
+            async function interrupt(host: string, observe, pattern: RegExp): Promise<void> {
+                const run = new Beside(lab.startQuorate("reboot", host, "--no-probe", ...ROUTE));
+                try {
+                    await untilPrinted(`the step (${pattern})`, 180_000, observe, pattern);
+                } finally {
+                    run.signal("SIGKILL");
+                    await run.ended;
+                }
+                const { status, stderr } = await lab.quorate(command, "--no-probe");
+                assert.equal(status, 0, run.said + stderr);
+                await nothingLeft(lab);
+            }
+
+            it("leaves no pod marked unready", async () => {
+                const ready = '--output=jsonpath={.items[*].status.conditions[?(@.type=="Ready")].status}';
+                const pods = () => lab.kubectl("-n", TRAFFIC, "get", "pods", "--selector=app=daemon", ready);
+                await interrupt("w3", pods, /False/);
+                assert.equal((await pods()).stdout, "True True True");
+            });
+
+            it("leaves no forwarding rule, and fails no request", async () => {
+                const owner = (await lab.on("lb1", "ip -o address")).includes(VIP) ? "lb1" : "lb2";
+                const closing = () => lab.login("root", owner, "systemctl list-units 'quorate-end-connections*'");
+                const stop = startPosts(lab, software.vegeta, { url: workUrl(443), rate: PACE.calm, http2: false });
+                let seen;
+                await interrupt(owner, closing, /running/).finally(async () => (seen = await stop()));
+                assert.deepEqual(seen.errors, []);
+            });
+        });
 });
 
 describeProfile("kubeadm", 20 * 60_000, () => {
@@ -167,8 +205,10 @@ function rebootCases(lab: ClusterLab, software, { workers, port, owner, options 
             assert.ok(sent >= 40, `only ${sent} connections, so not every session has reconnected`);
         });
         it("fails no DNS lookup or new connection of a pod", () => {
-            assert.deepEqual([inside.dns.failed, inside.new.failed], [[], []]);
-            assert.ok(inside.dns.sent > 1000 && inside.new.sent > 1000);
+            for (const kind of ["dns", "dns-one-socket", "new"]) {
+                assert.deepEqual(inside[kind].failed, []);
+                assert.ok(inside[kind].sent > 1000, kind);
+            }
         });
     });
 }

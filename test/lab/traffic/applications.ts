@@ -62,7 +62,7 @@ export interface Attempts {
 export async function startClients(
     lab: ClusterLab,
     workers: readonly string[],
-): Promise<() => Promise<Record<"dns" | "new" | "keep-alive", Attempts>>> {
+): Promise<() => Promise<Record<string, Attempts>>> {
     const labels = { app: "client" };
     const container = {
         name: "client",
@@ -87,6 +87,6 @@ export async function startClients(
             const all = lines.filter((line) => line.startsWith(`${kind} `));
             return { sent: all.length, failed: all.filter((line) => line.split(" ")[2] !== "ok") };
         };
-        return { dns: attempts("dns"), new: attempts("new"), "keep-alive": attempts("keep-alive") };
+        return Object.fromEntries(["dns", "dns-one-socket", "new", "keep-alive"].map((kind) => [kind, attempts(kind)]));
     };
 }

@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/signal"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -82,6 +83,7 @@ func client(address string, file string) {
 		}
 	}
 	go repeat("dns", lookUp)
+	go repeat("dns-one-socket", queryFromOneSocket())
 	go repeat("new", post(false))
 	go repeat("keep-alive", post(true))
 }
@@ -98,4 +100,25 @@ func lookUp() error {
 		return fmt.Errorf("needed %d queries", queries)
 	}
 	return err
+}
+
+// As nginx and c-ares do. All queries then share one conntrack entry, and so one CoreDNS pod.
+func queryFromOneSocket() func() error {
+	socket, err := net.Dial("udp", "10.96.0.10:53")
+	if err != nil {
+		log.Fatal(err)
+	}
+	header, question := "\x00\x01\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00", "\x00\x00\x01\x00\x01"
+	query := header + "\x0akubernetes\x07default\x03svc\x07cluster\x05local" + question
+	var lock sync.Mutex
+	return func() error {
+		lock.Lock()
+		defer lock.Unlock()
+		socket.SetDeadline(time.Now().Add(5 * time.Second))
+		if _, err := io.WriteString(socket, query); err != nil {
+			return err
+		}
+		_, err := socket.Read(make([]byte, 512))
+		return err
+	}
 }
