@@ -19,6 +19,6 @@ export interface AcceptRequest {
     /** Digest of the shared scripts that the steps refer to. */
     readonly scripts: string;
     readonly proxy?: { readonly host: string; readonly port: number; readonly user: string; readonly hostKey: string };
-    /** The SSH agent signs without it. */
+    /** If omitted, the SSH agent is used. */
     readonly privateKey?: string;
 }

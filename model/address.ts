@@ -37,14 +37,17 @@ export class Cidr {
         return this.contains(other.network.toString()) || other.contains(this.network.toString());
     }
 
-    /** The address `offset` places after the network's own; kubeadm gives the API service offset 1. */
+    /** The network address plus `offset`. kubeadm gives the `kubernetes` Service offset 1. */
     addressAt(offset: number): string {
         const bytes = this.network.toByteArray();
         const value = bytes.reduce((sum, byte) => sum * 256 + byte, 0) + offset;
         return [24, 16, 8, 0].map((shift) => Math.floor(value / 2 ** shift) % 256).join(".");
     }
 
-    /** Whether an address is one of the two that no machine can have; networks of one or two addresses have none (RFC 3021). */
+    /**
+     * Whether an address is the network address (`first`) or the broadcast address (`last`), which no host can have. A
+     * /31 or /32 has neither (RFC 3021).
+     */
     edge(address: string): "first" | "last" | undefined {
         if (this.prefix > 30) return undefined;
         if (address === this.addressAt(0)) return "first";

@@ -120,16 +120,16 @@ const fields = z.strictObject({
         description: "Lets `quorate drill` inject faults into this cluster's hosts. Off by default.",
         later: "yes",
     }),
-    /** Off because an eviction storm must not reach them (TRAPS 24). */
+    /** Off by default, so that a mass eviction from the workers cannot overload the control planes (TRAPS 24). */
     schedulePodsOnControlPlanes: z.boolean().default(false).meta({
         description: "Lets ordinary pods run on control planes.",
         later: "yes",
     }),
 });
 
-/** A cluster as its owner declares it, checked as a whole, with every default filled in. */
+/** A cluster's validated configuration, with every default filled in. */
 export type ClusterConfig = z.output<typeof fields>;
-/** The same before defaults: what stands in `Pulumi.<stack>.yaml` under `quorate:cluster`. */
+/** The configuration before defaults, as it is written in `Pulumi.<stack>.yaml` under `quorate:cluster`. */
 export type ClusterConfigInput = z.input<typeof fields>;
 export type { PoolConfig } from "./pool";
 export { balancerHosts, etcdHosts, hostsWithRole, ingressHosts, nodeHosts } from "./hosts";
@@ -139,7 +139,7 @@ export type HealthCheck = ClusterConfig["endpoint"]["apiCheck"];
 export type Ingress = ClusterConfig["endpoint"]["ingress"][number];
 
 /**
- * Checks a cluster's configuration, shape and meaning, and fills in the defaults.
+ * Validates a cluster's configuration, including the rules between fields, and fills in the defaults.
  * @throws ConfigError with every problem at once, each with its key path and what to write instead
  */
 export function parseClusterConfig(input: unknown, subject = "quorate:cluster"): ClusterConfig {
@@ -147,8 +147,9 @@ export function parseClusterConfig(input: unknown, subject = "quorate:cluster"):
 }
 
 /**
- * The same for a configuration that has NaN at some paths, for values that are not known yet. It reports what is wrong whatever
- * they are. In the result, they and the sections around them may be left unparsed.
+ * Like {@link parseClusterConfig}, for a preview in which NaN replaces the unknown values at the given paths. It
+ * reports only problems that do not depend on those values. In the result, they and their enclosing sections may be
+ * left unparsed.
  */
 export function parseKnownConfig(input: unknown, unknown: readonly string[]): ClusterConfig {
     if (unknown.length === 0) return parseClusterConfig(input);
@@ -169,12 +170,15 @@ export function parseKnownConfig(input: unknown, unknown: readonly string[]): Cl
     }
 }
 
-/** The number of hosts of each role is always known, and so are the keys. */
+/**
+ * Whether a problem is independent of unknown values. The number of hosts of each role and the keys' names are always
+ * known.
+ */
 function hasOwnProblem(path: string, message: string): boolean {
     return path === "hosts" || message.startsWith('unknown "');
 }
 
-/** The rules between fields; they also look at what is right beside a field that is wrong. */
+/** The rules between fields. They run even if some fields are invalid, so that all problems are reported at once. */
 const rules = z.check<ClusterConfig>((payload) => {
     const wrongPaths = payload.issues.map((issue) => keyPath(issue.path ?? []));
     for (const { path, message } of crossFieldProblems(payload.value, wrongPaths)) {

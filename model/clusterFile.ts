@@ -172,7 +172,11 @@ export function defaultMember({ name, address }: Pick<HostInput, "name" | "addre
     return { name, clientUrl: `https://${address}:2379`, peerUrl: `https://${address}:2380` };
 }
 
-/** What every command works with. Each host has a layout, which marks it as another installer's. @throws ConfigError */
+/**
+ * Converts a cluster file to the inventory that every command uses. Each host gets a `layout`, which marks it as set up
+ * by another installer.
+ * @throws ConfigError
+ */
 export function clusterFileInventory(file: ClusterFile, subject: string): ClusterInventory {
     const isExternal = file.hosts.some(({ role }) => role === "etcd");
     const members = file.hosts

@@ -36,8 +36,9 @@ import { separateIssuers } from "./cluster/serviceAccounts";
 import { Version } from "./version";
 
 /**
- * Everything that is wrong between the fields of a configuration.
- * @param wrongPaths fields that are wrong in themselves: what rules say of those, or cannot say, is left for the next round
+ * Runs every rule that compares fields of a configuration.
+ * @param wrongPaths fields that are already invalid. Problems about them, and rules that throw because of them, are
+ * skipped until the user has corrected them.
  */
 export function crossFieldProblems(config: ClusterConfig, wrongPaths: readonly string[]): ConfigProblem[] {
     const problems = RULES.flatMap((rule) => {
@@ -78,23 +79,23 @@ const RULES: readonly Rule[] = [
     knownIngressHosts,
     onlyWorkersOutOfService,
     ingressInService,
-    shutdownOutlastsChecks,
-    streamsOutlastPings,
+    shutdownDelayProblems,
+    streamTimeoutProblems,
     leaseTimes,
     graceOutlastsReports,
     evictionOutlastsReturn,
     minimumVersions,
     freePorts,
     frontendNames,
-    electionOutlastsHeartbeats,
-    proxyForSomething,
+    electionTimeoutProblems,
+    noProxyNeedsProxy,
     registryProblems,
     uniqueIssuers,
     separateIssuers,
     extraFilesExist,
     metricsFromVerifiedKubelets,
     oneAdmissionConfiguration,
-    hostShutdownEndsPods,
+    nodeShutdownProblems,
     uniqueStores,
     alarmOutlastsInterval,
     recipientsForStores,
@@ -150,15 +151,15 @@ function ingressInService(config: ClusterConfig): ConfigProblem[] {
     return [problem("endpoint.ingressHosts", "all of these hosts are out of service; add a node that is in service")];
 }
 
-/** TRAPS 18: the balancer must have seen `/readyz` fail before the API server stops accepting. */
-function shutdownOutlastsChecks({ endpoint, apiServer }: ClusterConfig): ConfigProblem[] {
-    const noticed = noticesWithin(endpoint.apiCheck);
+/** The load balancer must see `/readyz` fail before the API server stops accepting connections (TRAPS 18). */
+function shutdownDelayProblems({ endpoint, apiServer }: ClusterConfig): ConfigProblem[] {
+    const detectionTime = noticesWithin(endpoint.apiCheck);
     const problems: ConfigProblem[] = [];
-    if (!apiServer.shutdownDelay.isLongerThan(noticed)) {
+    if (!apiServer.shutdownDelay.isLongerThan(detectionTime)) {
         problems.push(
             problem(
                 "apiServer.shutdownDelay",
-                `${apiServer.shutdownDelay} is not longer than the ${noticed} that a load balancer needs to ` +
+                `${apiServer.shutdownDelay} is not longer than the ${detectionTime} that a load balancer needs to ` +
                     "detect a shutdown (fall x (interval + timeout)); increase it",
             ),
         );
@@ -175,10 +176,10 @@ function shutdownOutlastsChecks({ endpoint, apiServer }: ClusterConfig): ConfigP
     return problems;
 }
 
-/** client-go asks on an idle connection after 30 s, and gives it up 15 s later (TRAPS 22). */
+/** client-go pings a connection that has been idle for 30 s, and closes it 15 s later without a response (TRAPS 22). */
 const CLIENT_PING = Duration.seconds(45);
 
-function streamsOutlastPings({ endpoint: { streamTimeout } }: ClusterConfig): ConfigProblem[] {
+function streamTimeoutProblems({ endpoint: { streamTimeout } }: ClusterConfig): ConfigProblem[] {
     if (!CLIENT_PING.isLongerThan(streamTimeout)) return [];
     return [
         problem(
@@ -241,7 +242,7 @@ function oneAdmissionConfiguration({ apiServer, security }: ClusterConfig): Conf
     return [problem(`apiServer.extraArgs.${flag}`, message)];
 }
 
-/** Kubernetes has one taint for a key and an effect. */
+/** A node can have only one taint with the same key and effect. */
 function uniqueTaints({ pools }: ClusterConfig): ConfigProblem[] {
     return pools.flatMap(({ taints }, pool) =>
         taints.flatMap(({ key, effect }, index) => {
@@ -255,8 +256,8 @@ function uniqueTaints({ pools }: ClusterConfig): ConfigProblem[] {
     );
 }
 
-/** etcd refuses anything else at start. */
-function electionOutlastsHeartbeats({ etcd }: ClusterConfig): ConfigProblem[] {
+/** etcd does not start with an election timeout below five heartbeat intervals. */
+function electionTimeoutProblems({ etcd }: ClusterConfig): ConfigProblem[] {
     const least = etcd.heartbeatInterval.times(5);
     if (!least.isLongerThan(etcd.electionTimeout)) return [];
     return [
@@ -267,17 +268,18 @@ function electionOutlastsHeartbeats({ etcd }: ClusterConfig): ConfigProblem[] {
     ];
 }
 
-function proxyForSomething({ proxy }: ClusterConfig): ConfigProblem[] {
+function noProxyNeedsProxy({ proxy }: ClusterConfig): ConfigProblem[] {
     if (proxy.none.length === 0 || proxy.http !== undefined || proxy.https !== undefined) return [];
     return [problem("proxy.none", "no proxy is configured; set proxy.https, or remove this key")];
 }
 
 /**
- * A host that shuts down ends its ordinary pods first and the critical ones after them, the API server among them. Whoever
- * needs longer than the group has is killed (TRAPS 40; kubernetes.io/docs/concepts/cluster-administration/node-shutdown).
+ * In a graceful node shutdown, kubelet terminates ordinary pods first, then critical pods such as the API server. A pod
+ * that needs longer than its group's share of the grace period is killed (TRAPS 40;
+ * kubernetes.io/docs/concepts/cluster-administration/node-shutdown).
  */
-function hostShutdownEndsPods({ apiServer, kubelet }: ClusterConfig): ConfigProblem[] {
-    const { shutdownGracePeriod: whole, shutdownGracePeriodCriticalPods: critical } = kubelet;
+function nodeShutdownProblems({ apiServer, kubelet }: ClusterConfig): ConfigProblem[] {
+    const { shutdownGracePeriod: total, shutdownGracePeriodCriticalPods: critical } = kubelet;
     const problems: ConfigProblem[] = [];
     if (apiServer.terminationGracePeriod.isLongerThan(critical)) {
         problems.push(
@@ -288,11 +290,11 @@ function hostShutdownEndsPods({ apiServer, kubelet }: ClusterConfig): ConfigProb
         );
     }
     const least = critical.plus(POD_GRACE);
-    if (least.isLongerThan(whole)) {
+    if (least.isLongerThan(total)) {
         problems.push(
             problem(
                 "kubelet.shutdownGracePeriod",
-                `${whole} leaves ordinary pods less than ${POD_GRACE} before the ${critical} for critical ` +
+                `${total} leaves ordinary pods less than ${POD_GRACE} before the ${critical} for critical ` +
                     `pods; write ${least} or more`,
             ),
         );

@@ -48,7 +48,7 @@ export function keyPath(path: readonly PropertyKey[]): string {
     }, "");
 }
 
-/** Whether a key path is another one or lies below it. */
+/** Whether a key path equals `above` or is nested in it. */
 export function isWithin(path: string, above: string): boolean {
     return path === above || path.startsWith(`${above}.`) || path.startsWith(`${above}[`);
 }

@@ -1,6 +1,6 @@
 import { z } from "zod";
 
-/** Milliseconds by the names of a unit. Lower case only: elsewhere `M` is a month. */
+/** Milliseconds by the names of a unit. Lower case only, because other tools read `M` as a month. */
 const UNITS: readonly (readonly [names: string, milliseconds: number])[] = [
     ["ms", 1],
     ["seconds?|secs?|s", 1000],
@@ -44,7 +44,7 @@ export class Duration {
         return Duration.milliseconds(Math.round(sum));
     }
 
-    /** Whole seconds, rounded up: for settings that know no smaller unit. */
+    /** Whole seconds, rounded up, for settings that have no smaller unit. */
     get wholeSeconds(): number {
         return Math.ceil(this.milliseconds / 1000);
     }
@@ -76,10 +76,10 @@ function millisecondsOf(unit: string): number {
     return UNITS.find(([names]) => new RegExp(`^(${names})$`).test(unit))?.[1] ?? NaN;
 }
 
-/** HAProxy counts no more milliseconds than fit into 31 bits: 24 days. */
+/** HAProxy stores timeouts as 31-bit milliseconds, which is about 24 days. */
 const LONGEST = Duration.parse("576h");
 
-/** What editors know of it. */
+/** The string form, with the pattern that editors use for validation. */
 const textSchema = z
     .string({
         error: ({ input }) => (typeof input === "number" ? `${input} has no unit; write ${EXAMPLES}` : undefined),
@@ -102,31 +102,30 @@ export const durationSchema = textSchema.transform((text, context) => {
 /** A duration setting that may be left out. */
 export const durationWithDefault = (text: string) => textSchema.default(text).pipe(durationSchema);
 
-const LONGER_THAN_NOTHING = { error: "must be longer than 0s; write for example 1s" };
-const isSomething = ({ milliseconds }: Duration) => milliseconds > 0;
+const NOT_POSITIVE = { error: "must be longer than 0s; write for example 1s" };
+const isPositive = ({ milliseconds }: Duration) => milliseconds > 0;
 
-/** The same for settings that must be longer than nothing: intervals and time-outs. */
-export const positiveDurationWithDefault = (text: string) =>
-    durationWithDefault(text).refine(isSomething, LONGER_THAN_NOTHING);
+/** An optional duration setting that must be greater than zero, such as an interval or a timeout. */
+export const positiveDurationWithDefault = (text: string) => durationWithDefault(text).refine(isPositive, NOT_POSITIVE);
 
 /**
- * One that may be left out, where another setting says what holds then.
- * @param usual what mostly does: editors and the reference show it as the default
+ * An optional, positive duration whose default comes from another setting, such as a preset.
+ * @param shownDefault the usual default, which editors and the reference show
  */
-export const optionalDuration = (usual: Duration) => written(usual).optional();
+export const optionalDuration = (shownDefault: Duration) => withShownDefault(shownDefault).optional();
 
-/** The same for programs that count whole seconds. */
-export const optionalSeconds = (usual: Duration) =>
-    written(usual)
+/** Like {@link optionalDuration}, in whole seconds. */
+export const optionalSeconds = (shownDefault: Duration) =>
+    withShownDefault(shownDefault)
         .refine(({ milliseconds }) => milliseconds % 1000 === 0, {
             error: ({ input }) => `${String(input)} is not a whole number of seconds; round it`,
         })
         .optional();
 
-const written = (usual: Duration) =>
-    textSchema.meta({ default: usual.toString() }).pipe(durationSchema).refine(isSomething, LONGER_THAN_NOTHING);
+const withShownDefault = (shownDefault: Duration) =>
+    textSchema.meta({ default: shownDefault.toString() }).pipe(durationSchema).refine(isPositive, NOT_POSITIVE);
 
-/** For `check` of a setting: the shortest that makes sense. One that is left out is never too short. */
+/** A `check` for a duration's minimum. An omitted value passes. */
 export const atLeast = (text: string) => {
     const least = Duration.parse(text);
     return z.refine<Duration | undefined>((duration) => duration === undefined || !least.isLongerThan(duration), {
@@ -134,7 +133,7 @@ export const atLeast = (text: string) => {
     });
 };
 
-/** The same for the longest. */
+/** A `check` for a duration's maximum. */
 export const atMost = (text: string) => {
     const most = Duration.parse(text);
     return z.refine<Duration>((duration) => !duration.isLongerThan(most), {
@@ -142,7 +141,7 @@ export const atMost = (text: string) => {
     });
 };
 
-/** The same for programs that count in steps of so much. */
+/** A `check` that a duration is a multiple of the given one. */
 export const inStepsOf = (text: string) => {
     const step = Duration.parse(text);
     return z.refine<Duration>(({ milliseconds }) => milliseconds % step.milliseconds === 0, {

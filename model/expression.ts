@@ -4,7 +4,7 @@ import type { ASTNode, Environment } from "@marcbachmann/cel-js";
 export type Fields = Readonly<Record<string, unknown>>;
 
 const VARIABLES = ["object", "metadata", "spec", "status"];
-/** Of a value in a message. */
+/** The maximum length of a value that a message quotes. */
 const MAX_LENGTH = 200;
 
 const MATCHES = "matchesRe2";
@@ -94,7 +94,8 @@ export function compileCondition(text: string): (object: Fields) => string | und
 }
 
 /**
- * A field for a message; undefined if it is missing. Of a map it has only the keys: annotations and specs may hold secrets.
+ * A field's value for a message; undefined if it is missing. A map shows only its keys, because annotations and specs
+ * may hold secrets.
  * @param path for example `status.phase`
  */
 export function fieldText(object: Fields, path: string): string | undefined {

@@ -4,7 +4,9 @@ import type { ConfigProblem } from "./configError";
 import { Duration } from "./duration";
 import { problem } from "./rule";
 
-/** client-go refuses anything else at start, on every control plane at once. */
+/**
+ * Checks the constraints of client-go's leader election. A violation would stop the component on every control plane.
+ */
 export function leaseTimes(config: ClusterConfig): ConfigProblem[] {
     const { leaseDuration, renewDeadline, retryPeriod } = leaderTimes(config);
     const problems: ConfigProblem[] = [];
@@ -27,48 +29,51 @@ export function leaseTimes(config: ClusterConfig): ConfigProblem[] {
     return problems;
 }
 
-/** A kubelet has so many tries, as with its lease, which it renews after a quarter (`nodeLeaseRenewIntervalFraction`). */
-const TRIES = 4;
+/**
+ * Status updates that must fit into the grace period. kubelet also renews its Lease four times in each lease duration
+ * (`nodeLeaseRenewIntervalFraction`).
+ */
+const STATUS_ATTEMPTS = 4;
 
 /**
- * What of a kubelet's times does not fit into a grace period, each with its key. A node that lives must never count as failed: its
- * pods would leave their Services. What is needed for that stands beside the grace period in kubernetes
- * (pkg/controller/nodelifecycle, "There are several constraints"; TRAPS 22).
+ * Lists the kubelet timings that do not fit into a node grace period, each with its key. A healthy node must never be
+ * marked NotReady, because its pods would be removed from their Services. Kubernetes documents the constraints in
+ * pkg/controller/nodelifecycle ("There are several constraints"); see also TRAPS 22.
  */
 export function tooLongFor(grace: Duration, times: NodeTimes): readonly string[] {
     const needed: readonly (readonly [key: string, time: Duration])[] = [
         ["nodeLeaseDuration", times.nodeLeaseDuration],
-        [`${TRIES} x nodeStatusInterval`, times.nodeStatusInterval.times(TRIES)],
+        [`${STATUS_ATTEMPTS} x nodeStatusInterval`, times.nodeStatusInterval.times(STATUS_ATTEMPTS)],
         ["connectionTimeout", times.connectionTimeout],
     ];
     return needed.filter(([, time]) => !grace.isLongerThan(time)).map(([key, time]) => `${key}, ${time}`);
 }
 
-/** A host that was installed anew waits so long for its old node to be given up (steps/workers/join.sh). */
+/** How long a reinstalled host waits for its old Node to become NotReady (steps/workers/join.sh). */
 const LONGEST_GRACE = Duration.seconds(120);
 
-/** Kubelets have the time that they need to be heard, and nobody waits for ever. */
+/** The node grace period must be longer than the kubelet's timings, and no longer than a reinstalled host waits. */
 export function graceOutlastsReports(config: ClusterConfig): ConfigProblem[] {
     const times = nodeTimes(config);
     if (times === undefined) return [];
     const { nodeGracePeriod: grace } = times;
-    const wrong = (message: string) => problem("failureDetection.nodeGracePeriod", `${grace} is ${message}`);
+    const graceProblem = (message: string) => problem("failureDetection.nodeGracePeriod", `${grace} is ${message}`);
     const short = tooLongFor(grace, times).map((time) =>
-        wrong(`not longer than ${time}; increase it, or reduce that setting`),
+        graceProblem(`not longer than ${time}; increase it, or reduce that setting`),
     );
     if (!grace.isLongerThan(LONGEST_GRACE)) return short;
-    return [...short, wrong(`longer than reinstalled hosts wait; write ${LONGEST_GRACE} or less`)];
+    return [...short, graceProblem(`longer than reinstalled hosts wait; write ${LONGEST_GRACE} or less`)];
 }
 
-/** kube-controller-manager looks at nodes so often (`--node-monitor-period`). */
-const LOOKS = Duration.seconds(5);
+/** How often kube-controller-manager checks the nodes (`--node-monitor-period`). */
+const NODE_MONITOR_PERIOD = Duration.seconds(5);
 
-/** A node that is back keeps its pods: it says so, and that is seen, before they are evicted. */
+/** A node that recovers must have time to report its status, and to be marked Ready, before its pods are evicted. */
 export function evictionOutlastsReturn(config: ClusterConfig): ConfigProblem[] {
     const times = nodeTimes(config);
     if (times === undefined) return [];
     const { evictAfter, nodeStatusInterval } = times;
-    const least = nodeStatusInterval.plus(LOOKS);
+    const least = nodeStatusInterval.plus(NODE_MONITOR_PERIOD);
     if (!least.isLongerThan(evictAfter)) return [];
     const message =
         `${evictAfter} is shorter than the ${least} that a recovered node needs to be marked Ready; write ` +

@@ -11,18 +11,18 @@ export const nameSchema = z.string().regex(LABEL, {
 
 export const portSchema = z.number().int().min(1).max(65535);
 
-/** Who logs in. */
+/** An SSH user name. */
 export const userSchema = z.string().regex(/^[A-Za-z0-9_][A-Za-z0-9_.@-]*$/, {
     error: 'is not a valid user name; write letters, digits, "_", ".", "@" and "-"',
 });
 
-/** What a machine outside of the cluster is reached by: a name in DNS, or an address. */
+/** The DNS name or IP address of a machine outside the cluster. */
 export const machineSchema = z.string().regex(/^[A-Za-z0-9:][A-Za-z0-9.:-]*$/, {
     error: ({ input }) =>
         `${JSON.stringify(input)} is not the name or address of a host; write for example bastion.example`,
 });
 
-/** Whether a text is a name in DNS as Kubernetes takes it (RFC 1123 subdomain): labels with dots between. */
+/** Whether a text is a DNS name that Kubernetes accepts (RFC 1123 subdomain). */
 export function isDomain(text: string): boolean {
     return text.length <= LONGEST_DOMAIN && text.split(".").every((label) => LABEL.test(label));
 }
@@ -33,18 +33,18 @@ export const domainSchema = z.string().refine(isDomain, {
         `${JSON.stringify(input)} is not a domain; write lower-case letters, digits, "-" and single dots between, for example cluster.local`,
 });
 
-/** The name by which people dial the API; an address would pass for a domain of numbers. */
+/** The DNS name of the API endpoint. An IPv4 address is rejected explicitly, because it is also a valid domain. */
 export const endpointNameSchema = domainSchema.refine((text) => isIP(text) !== 4, {
     error: ({ input }) =>
         `"${String(input)}" is an IP address; set it as endpoint.address, and use a DNS name here or omit the key`,
 });
 
-/** What clients ask an ingress for: a domain, or `*.` and one. */
+/** A host name of an Ingress, optionally with a leading `*.`. */
 export const servedNameSchema = z.string().refine((text) => isDomain(text.replace(/^\*\./, "")), {
     error: ({ input }) => `${JSON.stringify(input)} is not a DNS name; write for example shop.example.org`,
 });
 
-/** A name or an address in a certificate, as kubeadm takes it. */
+/** A subject alternative name (SAN) that kubeadm accepts: a DNS name or an IP address. */
 export const certificateNameSchema = z
     .string()
     .refine((text) => isDomain(text.replace(/^\*\./, "")) || (isIP(text) !== 0 && !text.includes("%")), {
@@ -52,14 +52,16 @@ export const certificateNameSchema = z
             `${JSON.stringify(input)} is neither a name nor an address; write for example k8s.example.org, without https:// and port`,
     });
 
-/** The path of a URL (RFC 3986, 3.3 and 3.4); without quotes, which HAProxy would read as its own. */
+/**
+ * The path of a URL (RFC 3986, 3.3 and 3.4). Quotes are excluded, because HAProxy's configuration would interpret them.
+ */
 export const httpPathSchema = z.string().regex(/^\/([\w.~!$&()*+,;=:@/?-]|%[0-9A-Fa-f]{2})*$/, {
     error: ({ input }) =>
         `${JSON.stringify(input)} is not a URL path; start it with "/" and percent-encode special ` +
         "characters, for example /up or /a%20b",
 });
 
-/** A URL of such a form. Its port, for example, may still be none, which only reading it tells. */
+/** A URL that matches `form` and also parses. The pattern alone would accept an invalid port, for example. */
 export function urlLike(form: RegExp, error: (issue: { readonly input?: unknown }) => string) {
     return z
         .string()
@@ -74,7 +76,7 @@ export const issuerUrlSchema = urlLike(
     () => "is not an HTTPS URL without user and query; write for example https://login.example.org/realms/main",
 ).refine((url) => !url.includes("/.well-known/"), { error: "is the discovery URL; omit /.well-known/ and the rest" });
 
-/** The beginning of addresses that files are downloaded from. */
+/** The base URL of a download mirror. */
 export const urlSchema = urlLike(/^https?:\/\/[\w.~!$&()*+,;=:%-]+(\/[\w.~!$&()*+,;=:@%/-]*)?$/, ({ input }) =>
     // Without the value: it may hold a password.
     /^\w+:\/\/[^/]*@/.test(String(input))
@@ -83,20 +85,20 @@ export const urlSchema = urlLike(/^https?:\/\/[\w.~!$&()*+,;=:%-]+(\/[\w.~!$&()*
         : `${JSON.stringify(input)} is not a mirror URL; write for example https://mirror.example.org`,
 );
 
-/** A whole path without characters that nobody sees. */
-const WHOLE_PATH = /^\/[^\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]*$/u;
+/** An absolute path without control characters or other invisible characters. */
+const ABSOLUTE_PATH = /^\/[^\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]*$/u;
 
-/** A program on the operator's machine. */
-export const programSchema = z.string().regex(WHOLE_PATH, {
+/** An executable on the operator's machine. */
+export const programSchema = z.string().regex(ABSOLUTE_PATH, {
     error: ({ input }) => `${JSON.stringify(input)} is not the absolute path of an executable; start it with "/"`,
 });
 
-/** A folder on a host. */
-export const folderSchema = z.string().regex(WHOLE_PATH, {
+/** A directory on a host. */
+export const folderSchema = z.string().regex(ABSOLUTE_PATH, {
     error: ({ input }) => `${JSON.stringify(input)} is not the absolute path of a directory; start it with "/"`,
 });
 
-/** An argument of a program: any text but the character 0, which ends it there. */
+/** A command-line argument: any text without a NUL character, which would truncate it. */
 export const argumentSchema = z.string().refine((text) => !text.includes("\0"), {
     error: ({ input }) =>
         `${JSON.stringify(input)} contains a NUL character, which an argument cannot contain; remove it`,

@@ -1,7 +1,10 @@
 import type { HealthCheck } from "./clusterConfig";
 import type { Duration } from "./duration";
 
-/** The longest time until a server is out: the first check that fails may be a whole interval away, and each may take its time-out. */
+/**
+ * The longest time until a load balancer takes a failed server out of rotation. Each failing check may start a whole
+ * interval later, and may last until its timeout.
+ */
 export function noticesWithin({
     interval,
     timeout,

@@ -1,7 +1,10 @@
 import { createHash } from "node:crypto";
 import { z } from "zod";
 
-/** What stands behind the type in a public key, as lengths in bytes where they are fixed (RFC 4253, 5656 and 8709). */
+/**
+ * The fields that follow the type in an SSH public key, as lengths in bytes; undefined for a variable length (RFC 4253,
+ * 5656 and 8709).
+ */
 const FIELDS: Readonly<Record<string, readonly (number | undefined)[]>> = {
     "ssh-ed25519": [32],
     "ssh-rsa": [undefined, undefined],
@@ -26,7 +29,7 @@ export const hostKeySchema = z
     })
     .meta({ pattern: String.raw`(ssh|ecdsa)-[a-z0-9-]+\s+[A-Za-z0-9+/]{40}` });
 
-/** A public key as OpenSSH shows it to people: `SHA256:` and its digest. */
+/** A public key's fingerprint, as OpenSSH prints it: `SHA256:` and the digest. */
 export function fingerprint(key: Buffer): string {
     return `SHA256:${createHash("sha256").update(key).digest("base64").replace(/=+$/, "")}`;
 }
@@ -59,15 +62,15 @@ function problemOf(line: string): string | undefined {
     const [, type = "", key = ""] = LINE.exec(line) ?? [];
     const lengths = FIELDS[type];
     if (lengths === undefined) return "the host's public key is needed";
-    const [inside, ...rest] = fieldsOf(Buffer.from(key, "base64"));
-    const said = inside?.toString("latin1") ?? "";
-    if (said !== type && said in FIELDS) return `is labelled ${type}, but is ${said}`;
-    const isWhole =
+    const [typeField, ...rest] = fieldsOf(Buffer.from(key, "base64"));
+    const embeddedType = typeField?.toString("latin1") ?? "";
+    if (embeddedType !== type && embeddedType in FIELDS) return `is labelled ${type}, but is ${embeddedType}`;
+    const isComplete =
         key.length % 4 === 0 &&
-        said === type &&
+        embeddedType === type &&
         rest.length === lengths.length &&
         rest.every((field, index) => field.length === (lengths[index] ?? field.length));
-    return isWhole ? undefined : "is truncated or incompletely copied";
+    return isComplete ? undefined : "is truncated or incompletely copied";
 }
 
 /** Splits SSH wire data into its length-prefixed strings. If the data is truncated, returns at most the first. */

@@ -16,7 +16,7 @@ export function nodeHosts({ hosts }: Pick<ClusterConfig, "hosts">): readonly Hos
     return hosts.filter(isNode);
 }
 
-/** Whether `pulumi up` may connect to a host, and count on it. */
+/** Whether `pulumi up` may connect to a host and rely on it. */
 export function isInService({ outOfService }: Pick<HostConfig, "outOfService">): boolean {
     return outOfService !== true;
 }
@@ -31,12 +31,12 @@ export function outOfServiceNames({ hosts }: Pick<ClusterConfig, "hosts">): stri
     return hosts.filter((host) => !isInService(host)).map(({ name }) => name);
 }
 
-/** The role of the hosts that run a load balancer of the cluster. */
+/** The role of the hosts that run the managed load balancers. */
 export function balancerRole({ endpoint: { kind, placement } }: ClusterConfig): Role {
     return kind === "haproxy" && placement === "control-planes" ? "control-plane" : "load-balancer";
 }
 
-/** Hosts that run a load balancer of the cluster, in the order of the configuration. */
+/** Hosts that run a managed load balancer, in the order of the configuration. */
 export function balancerHosts(config: ClusterConfig): readonly HostConfig[] {
     return hostsWithRole(config, balancerRole(config));
 }
@@ -51,7 +51,7 @@ export function etcdHosts(config: ClusterConfig): readonly HostConfig[] {
     return hostsWithRole(config, etcdRole(config));
 }
 
-/** Hosts that carry the ingress proxy: those named, or the control planes as in the default topology. */
+/** Hosts that run the ingress controller: those in `endpoint.ingressHosts`, or by default the control planes. */
 export function ingressHosts(config: ClusterConfig): readonly HostConfig[] {
     const named = config.endpoint.ingressHosts;
     if (named.length === 0) return hostsWithRole(config, "control-plane");

@@ -1,33 +1,32 @@
 import { z } from "zod";
 
-/** The parts of an image's reference (distribution/reference, its grammar). */
+/** The grammar of an image reference, from distribution/reference. */
 const HOST_LABEL = /^[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?$/;
 const PATH_PART = /^[a-z0-9]+((\.|__?|-+)[a-z0-9]+)*$/;
 const TAG = /^\w[\w.-]{0,127}$/;
 const DIGEST = /^sha256:[0-9a-f]{64}$/;
 const LONGEST_NAME = 255;
 
-/** An image's name with its registry, tag and digest, where it has them. */
 interface ImageParts {
     readonly tag?: string | undefined;
     readonly digest?: string | undefined;
 }
 
-/** The version in a reference; undefined when the text is no reference of an image. */
+/** The tag and digest of an image reference; undefined if the text is not a valid reference. */
 function partsOf(reference: string): ImageParts | undefined {
     const [tagged = "", digest, ...more] = reference.split("@");
     const colon = tagged.indexOf(":", tagged.lastIndexOf("/") + 1);
     const name = colon === -1 ? tagged : tagged.slice(0, colon);
     const tag = colon === -1 ? undefined : tagged.slice(colon + 1);
-    const isWhole =
+    const isValid =
         more.length === 0 &&
         isRepository(name) &&
         (tag === undefined || TAG.test(tag)) &&
         (digest === undefined || DIGEST.test(digest));
-    return isWhole ? { tag, digest } : undefined;
+    return isValid ? { tag, digest } : undefined;
 }
 
-/** A registry is told from the first part of a path by its dot or its port, or is `localhost`. */
+/** The first part of a name is a registry if it has a dot or a port, or is `localhost`. */
 function isRepository(name: string): boolean {
     if (name.length > LONGEST_NAME) return false;
     const [first = "", ...rest] = name.split("/");
@@ -45,13 +44,15 @@ function isHost(text: string): boolean {
     );
 }
 
-/** Any image, by whatever tag or digest. */
+/** An image reference with any tag or digest, or with neither. */
 export const imageReferenceSchema = z.string().refine((text) => partsOf(text) !== undefined, {
     error: ({ input }) =>
         `${JSON.stringify(input)} is not an image reference; write for example registry.example.org/shop:1.4.2`,
 });
 
-/** An image with a version: what a moving tag means when a node pulls it again is not what was tested. */
+/**
+ * An image that is pinned to a version or digest. With a mutable tag, a node could pull an image that was never tested.
+ */
 export const imageSchema = z.string().superRefine((image, context) => {
     const parts = partsOf(image);
     if (parts?.digest !== undefined || (parts?.tag !== undefined && parts.tag !== "latest")) return;
@@ -70,7 +71,7 @@ export const imageTagSchema = z.string().regex(TAG, {
     error: ({ input }) => `${JSON.stringify(input)} is not an image tag; write for example 3.10.2`,
 });
 
-/** A registry, and if need be a path in it, which stand in for another registry. */
+/** A registry, with an optional path, that replaces another registry. */
 export const registrySchema = z.string().refine(isRegistry, {
     error: ({ input }) =>
         String(input).includes("@")

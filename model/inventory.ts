@@ -31,7 +31,7 @@ import { Version } from "./version";
  */
 export const INVENTORY_SCHEMA_VERSION = STORED_FORMATS.inventory.version;
 
-/** Where in the cluster the last `pulumi up` has left its inventory: a ConfigMap, and the key in it. */
+/** The ConfigMap, and the key in it, where `pulumi up` stores the inventory in the cluster. */
 export const INVENTORY_RECORD = { namespace: "kube-system", name: "quorate-inventory", key: "inventory" } as const;
 
 const role = z.enum(ROLES);
@@ -49,7 +49,7 @@ const host = z.object({
     ssh: z.object({ user: storedUser, port: storedPort, hostKey: storedHostKey, address: storedMachine }).partial(),
     zone: storedName.optional(),
     pool: storedName.optional(),
-    /** True for hosts that carry the ingress proxy and stand in the balancers' ingress backends. */
+    /** True for hosts that run the ingress controller, and so are servers of the load balancers' ingress backends. */
     ingress: z.boolean(),
     /** Only for hosts that another installer has set up; read it with `layoutOf`. */
     layout: hostLayoutSchema.optional(),
@@ -63,19 +63,26 @@ const server = z.object({
     addresses: z.array(z.union([z.ipv4(), z.ipv6()])).optional(),
 });
 
-/** Keys with a default came later than the first inventories, which must stay readable. */
+/** Keys with a default were added later. Older inventories lack them, and must stay readable. */
 const backend = z.object({
     name: storedProxyName,
-    /** `api` leaves by `/readyz`; `ingress` is set to maint around maintenance. */
+    /**
+     * An `api` server leaves rotation when `/readyz` fails. An `ingress` server is set to `maint` during maintenance.
+     */
     purpose: z.enum(["api", "ingress"]),
-    /** `http`: the balancers read requests; `tcp`: bytes pass untouched, TLS ends at the server. */
+    /**
+     * `http`: the load balancers parse requests. `tcp`: they forward bytes unchanged, and the server terminates TLS.
+     */
     protocol: z.enum(["http", "tcp"]).default("tcp"),
     /** Whether the servers expect a PROXY header. */
     proxyProtocol: z.boolean().optional(),
     /** Its servers may not speak plain HTTP or HTTPS, so the ingress verification skips them. */
     unprobed: z.boolean().optional(),
     servers: z.array(server),
-    /** Milliseconds until the balancer takes out a server that fails its checks; those of the default checks. */
+    /**
+     * Milliseconds until a server that fails its health checks is out of rotation. The default matches the default
+     * checks.
+     */
     noticesWithinMs: z.number().default(4000),
 });
 
@@ -88,7 +95,7 @@ const balancerParts = {
 
 const loadBalancer = z.discriminatedUnion("kind", [
     z.object({ ...balancerParts, kind: z.literal("haproxy"), adminSocket: socketPath }),
-    /** Pound has the servers of HTTP ingress, HAProxy on the same host all others. */
+    /** Pound forwards HTTP ingress; HAProxy on the same host forwards everything else. */
     z.object({ ...balancerParts, kind: z.literal("pound"), adminSocket: socketPath, controlSocket: socketPath }),
     /** HAProxy and keepalived that others have configured. Servers have their nodes' names here, whatever HAProxy calls them. */
     z.object({
@@ -135,12 +142,12 @@ const schema = z.object({
     endpoint: z.object({
         kind: z.enum(["haproxy", "pound", "keepalived", "external", "kube-vip"]),
         address: storedAddress,
-        /** What people dial in place of the address; hosts never do. */
+        /** The DNS name for external clients. Hosts always connect to `address`. */
         name: storedDomain.optional(),
         port: storedPort,
-        /** Milliseconds between two VRRP advertisements of the balancer that has the address; those of the default. */
+        /** Milliseconds between two VRRP advertisements of the load balancer that holds the VIP. */
         advertIntervalMs: z.number().default(500),
-        /** On 127.0.0.1 of every node, where its own load balancer listens; missing where nodes have none. */
+        /** The port of the node-local load balancer on 127.0.0.1; missing if the nodes have none. */
         localBalancerPort: storedPort.optional(),
     }),
     hosts: z.array(host),
@@ -149,7 +156,10 @@ const schema = z.object({
     /** The bastion in front of every host, if there is one. */
     proxy: z.object({ host: storedMachine, port: storedPort, user: storedUser, hostKey: storedHostKey }).optional(),
     loadBalancers: z.array(loadBalancer),
-    /** What takes servers out of a balancer of the user's own: a program on the operator's machine, and what that balancer sends where. */
+    /**
+     * For an external load balancer: the executable on the operator's machine that takes servers out of rotation, and
+     * the backends that it controls.
+     */
     balancerHook: z.object({ program: storedProgram, backends: z.array(backend) }).optional(),
     /** Only for another installer's cluster: which addresses kube-vip announces in ARP mode. */
     kubeVip: z.object({ controlPlane: z.boolean(), services: z.boolean() }).optional(),
@@ -166,15 +176,23 @@ const schema = z.object({
     }),
     /** Hash of the cluster CA's public key, in kubeadm's notation `sha256:...`; empty after an `up --target` without it. */
     caHash: storedText("a hash as in sha256:...", (text) => /^(sha256:[0-9a-f]+)?$/.test(text)),
-    /** The cluster's own id, as in the mark of its hosts; clusters that an earlier version made have none until they have marks. */
+    /**
+     * The cluster ID, as in the hosts' ownership markers. A cluster from an earlier quorate has none until its hosts
+     * have markers.
+     */
     foundingId: storedText("a number in hex digits", (text) => /^[0-9a-f]+$/.test(text)).optional(),
-    /** How often the stack's kubeconfig was read anew, because its certificate was about to end. */
+    /** How often the stack's kubeconfig was fetched again because its certificate was about to expire. */
     kubeconfigEdition: z.number().int().positive().optional(),
-    /** Stands for what the last `pulumi up` that finished has done on load balancers and control planes. */
+    /** Identifies the steps that the last successful `pulumi up` ran on load balancers and control planes. */
     turn: z.string().optional(),
-    /** The quorate version of the last `pulumi up` that finished; missing for 0.1.0. Steps store the inventory without it. */
+    /**
+     * The quorate version of the last successful `pulumi up`; missing for 0.1.0. Steps store the inventory without it.
+     */
     appliedBy: version.optional(),
-    /** Milliseconds for which a node may be silent until it counts as failed; missing where Kubernetes' own time holds. */
+    /**
+     * Milliseconds for which a node may be unreachable before it counts as failed; missing if Kubernetes' default
+     * applies.
+     */
     nodeGracePeriodMs: z.number().positive().optional(),
     /** Only for another installer's cluster, which has no policy: the age public keys of its on-demand snapshots. */
     snapshotRecipients: z.array(storedText("an age public key", (text) => /^age1[a-z0-9]+$/.test(text))).optional(),
@@ -184,9 +202,9 @@ const schema = z.object({
     snapshotPolicy: z
         .object({
             intervalMs: z.number().positive(),
-            /** From this age of the newest one on it is a problem. */
+            /** The age at which the newest snapshot is reported as overdue. */
             alarmAgeMs: z.number().positive(),
-            /** Names of the stores; none: every member's host keeps its own. */
+            /** Names of the stores. If empty, each member's host keeps its own snapshots. */
             stores: z.array(storedName),
         })
         .nullable(),
@@ -212,7 +230,7 @@ export interface DrainedHost {
     readonly duties: readonly ("control plane" | "etcd member" | "load balancer")[];
 }
 
-/** The contract between the stack that creates a cluster and the program that keeps it alive. Holds no secret. */
+/** The contract between the stack that creates a cluster and the CLI that maintains it. Holds no secret. */
 export type ClusterInventory = z.output<typeof schema> & {
     /** Added by commands, and never stored. These hosts are also in `outOfService`, whatever their role. */
     drained?: readonly DrainedHost[];

@@ -1,10 +1,10 @@
 import { z } from "zod";
 import { isDomain } from "./fields";
 
-/** What names of labels and taints, and values of both, are made of (Kubernetes: "Labels and selectors", syntax). */
+/** The syntax of names and values of labels and taints (Kubernetes: "Labels and selectors"). */
 const WORD = /^[A-Za-z0-9]([A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$/;
 
-/** Key of a label, taint or annotation: a name, if need be behind the domain of whoever gives it its meaning. */
+/** The key of a label, taint or annotation: a name with an optional domain prefix. */
 export const labelKeySchema = z.string().refine(isLabelKey, {
     error: ({ input }) =>
         `${JSON.stringify(input)} is not a valid key; use at most 63 letters, digits, "-", "_" and ".", ` +

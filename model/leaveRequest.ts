@@ -4,10 +4,10 @@ import { ConfigError, keyPath } from "./configError";
 import { refuseNewerFormat } from "./storedFormat";
 import { storedUser } from "./storedValues";
 
-/** Names go into kubectl's arguments on the hosts, so they are nothing but RFC 1123 labels. */
+/** Only RFC 1123 labels, because names become arguments of kubectl on the hosts. */
 const nameSchema = z.string().regex(/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/);
 
-/** Its message leaves the value out, like every other one about a request. */
+/** The error omits the value, like every other error about a request. */
 const userSchema = z.string().refine((text) => storedUser.safeParse(text).success, "is not a valid user name");
 
 const hostSchema = z.object({
@@ -25,7 +25,7 @@ const hostSchema = z.object({
 const clusterSchema = z.object({ name: nameSchema, foundingId: z.string() });
 
 const accessShape = {
-    /** Whose hosts these are, as their marks say it; requests that an earlier version wrote do not tell. */
+    /** The cluster that the hosts' ownership markers must name. Missing in requests from earlier versions. */
     cluster: clusterSchema.optional(),
     /** The bastion in front of every host, if there is one. */
     proxy: z
@@ -42,35 +42,35 @@ const accessShape = {
 
 const leaveSchema = z.object({
     ...accessShape,
-    /** One host goes, the cluster stays. */
+    /** Removes one host from a cluster that keeps running. */
     purpose: z.literal("leave"),
     host: hostSchema,
-    /** All control planes; whether the leaving host is among them does not matter. */
+    /** All control planes, with or without the host that is removed. */
     controlPlanes: z.array(hostSchema).min(1),
-    /** True when the host is known to be gone for good: it is not dialled. */
+    /** True if the host is permanently lost, so quorate does not connect to it. */
     gone: z.boolean().default(false),
-    /** True for a worker that is out of service: it is not dialled, but may be running. */
+    /** True for a worker that is out of service. quorate does not connect to it, but it may be running. */
     outOfService: z.boolean().optional(),
 });
 
 const destroySchema = z.object({
     ...accessShape,
-    /** The whole cluster goes: no drain, no gates. */
+    /** Tears down the whole cluster, without drains or gates. */
     purpose: z.literal("destroy"),
     hosts: z.array(hostSchema).min(1),
-    /** Names of workers that are not among the hosts, and stay as they are. */
+    /** Names of workers that are omitted from `hosts`, and are not reset. */
     outOfService: z.array(nameSchema).optional(),
 });
 
 const changeSchema = z.object({
     ...accessShape,
     cluster: clusterSchema,
-    /** Nobody goes yet: balancers or control planes are about to be changed. */
+    /** Load balancers or control planes are about to be changed. No host is removed yet. */
     purpose: z.literal("change"),
     controlPlanes: z.array(hostSchema).min(1),
-    /** Where etcd has hosts of its own. */
+    /** Only for external etcd. */
     etcdHosts: z.array(hostSchema).default([]),
-    /** Names of all that are configured. */
+    /** Names of all configured load balancers. */
     loadBalancers: z.array(nameSchema),
 });
 

@@ -4,7 +4,7 @@ import { isSimilarKey } from "./similarKey";
 /** Advice for an unknown key of a section, such as `pools[0]`; undefined if there is none. */
 export type KeyAdvice = (section: string, key: string) => string | undefined;
 
-/** More suggestions than this help nobody. */
+/** With more matches than this, no suggestion is made. */
 const MAX_SUGGESTIONS = 4;
 
 /** The parts of zod's definitions that hold other schemas. */

@@ -20,7 +20,10 @@ function namedNetworks({ network }: ClusterConfig): (NamedNetwork & { readonly k
     return [named("hosts"), ...additional, named("pods"), named("services")];
 }
 
-/** Hosts and a VIP have addresses of the hosts' network, each its own. */
+/**
+ * Checks that every host and the VIP have a usable address in the hosts' network, and that the VIP is not a host's
+ * address.
+ */
 export function addressesInHostNetwork(config: ClusterConfig): ConfigProblem[] {
     const { network, endpoint, hosts } = config;
     const balancers = new Set(balancerHosts(config));
@@ -33,7 +36,7 @@ export function addressesInHostNetwork(config: ClusterConfig): ConfigProblem[] {
         const why = own === undefined ? "" : "; a load balancer must be in the network of the VIP";
         return [problem(path, `${host.address} is outside network.hosts ${network.hosts}${why}`)];
     });
-    if (endpoint.kind === "external") return [...outside, ...addressOfOwnBalancer({ network, endpoint })];
+    if (endpoint.kind === "external") return [...outside, ...externalBalancerProblems({ network, endpoint })];
     const same = hosts.findIndex((host) => host.address === endpoint.address);
     if (same >= 0) {
         outside.push(
@@ -54,30 +57,31 @@ export function addressesInHostNetwork(config: ClusterConfig): ConfigProblem[] {
 
 const LOOPBACK = Cidr.parse("127.0.0.0/8");
 
-/** It may stand in any network but those that mean something else on a node. */
-function addressOfOwnBalancer({ network, endpoint: { address } }: Pick<ClusterConfig, "network" | "endpoint">) {
-    const wrong = (what: string) => [
+/** An external load balancer may be in any network except the loopback, pod and Service networks. */
+function externalBalancerProblems({ network, endpoint: { address } }: Pick<ClusterConfig, "network" | "endpoint">) {
+    const invalid = (what: string) => [
         problem("endpoint.address", `${address} ${what}; write the address of your load balancer`),
     ];
-    if (address === "0.0.0.0" || LOOPBACK.contains(address)) return wrong("is a loopback or unspecified address");
+    if (address === "0.0.0.0" || LOOPBACK.contains(address)) return invalid("is a loopback or unspecified address");
     const inside = (["pods", "services"] as const).find((name) => network[name].contains(address));
-    return inside === undefined ? [] : wrong(`is inside network.${inside} ${network[inside]}`);
+    return inside === undefined ? [] : invalid(`is inside network.${inside} ${network[inside]}`);
 }
 
-/** A name that leads to the endpoint, and to nothing else. */
+/** The endpoint's name must not be a host's name, or be inside the cluster domain. */
 export function nameOfTheEndpoint({ network, endpoint: { name }, hosts }: ClusterConfig): ConfigProblem[] {
     if (name === undefined) return [];
-    const wrong = (message: string) => [problem("endpoint.name", message)];
+    const invalid = (message: string) => [problem("endpoint.name", message)];
     const same = hosts.findIndex((host) => host.name === name);
-    if (same >= 0) return wrong(`${name} is also hosts[${same}]; write a name that resolves to the endpoint's address`);
+    if (same >= 0)
+        return invalid(`${name} is also hosts[${same}]; write a name that resolves to the endpoint's address`);
     if (name !== network.domain && !name.endsWith(`.${network.domain}`)) return [];
-    return wrong(
+    return invalid(
         `${name} is inside network.domain ${network.domain}, which the cluster DNS serves; use a name ` +
             "outside that domain",
     );
 }
 
-/** The first address of a network is its own name, the last one speaks to all. */
+/** No host can have the network address or the broadcast address. */
 function unusable(path: string, address: string, network: NamedNetwork): ConfigProblem[] {
     const place = network.cidr.edge(address);
     if (place === undefined) return [];
@@ -87,7 +91,7 @@ function unusable(path: string, address: string, network: NamedNetwork): ConfigP
     return [problem(path, message)];
 }
 
-/** No address means two things. */
+/** The host, pod and Service networks must not overlap. */
 export function separateNetworks(config: ClusterConfig): ConfigProblem[] {
     const named = namedNetworks(config);
     return named.flatMap(({ path, cidr }, index) =>
@@ -100,7 +104,7 @@ export function separateNetworks(config: ClusterConfig): ConfigProblem[] {
     );
 }
 
-/** With `host-gw`, nodes send the packets of pods directly to each other. */
+/** With `host-gw`, nodes route pod traffic directly to each other, so they must all be in one network. */
 export function nodesOnOneLink(config: ClusterConfig): ConfigProblem[] {
     const nodes = nodeHosts(config);
     const used = hostNetworks(config).filter((cidr) => nodes.some(({ address }) => cidr.contains(address)));
@@ -113,7 +117,7 @@ export function nodesOnOneLink(config: ClusterConfig): ConfigProblem[] {
     ];
 }
 
-/** What no machine, pod or Service can have (RFC 6890), and the API refuses as an endpoint. */
+/** Special-purpose ranges (RFC 6890). No host, pod or Service can use them, and the API rejects them as endpoints. */
 const SPECIAL = [
     ["0.0.0.0/8", "a reserved network"],
     ["127.0.0.0/8", "the loopback network"],
@@ -122,7 +126,7 @@ const SPECIAL = [
 ] as const;
 const EXAMPLES = { hosts: "10.0.0.0/24", pods: "10.244.0.0/16", services: "10.96.0.0/12" } as const;
 
-/** Addresses that lead to one machine. */
+/** No configured network may overlap a special-purpose range. */
 export function ordinaryNetworks(config: ClusterConfig): ConfigProblem[] {
     return namedNetworks(config).flatMap(({ key, path, cidr }) => {
         const special = SPECIAL.find(([range]) => Cidr.parse(range).overlaps(cidr));
@@ -132,36 +136,42 @@ export function ordinaryNetworks(config: ClusterConfig): ConfigProblem[] {
     });
 }
 
-/** Bits of the network of pods that kube-controller-manager gives each node (--node-cidr-mask-size-ipv4, its default). */
+/** The prefix length of each node's pod subnet: the default of kube-controller-manager's --node-cidr-mask-size-ipv4. */
 export const NODE_PREFIX = 24;
-/** It counts at most 2^16 nodes; kubeadm refuses what is bigger (cmd/kubeadm, ValidatePodSubnetNodeMask). */
+/**
+ * kube-controller-manager allocates at most 2^16 subnets, so kubeadm rejects a larger pod network (cmd/kubeadm,
+ * ValidatePodSubnetNodeMask).
+ */
 const WIDEST_PODS = 8;
 
-/** The prefix length of the smallest pod network that has a subnet for each of so many nodes. */
+/** The prefix length of the smallest pod network that has a subnet for each of `nodes` nodes. */
 export function podPrefixFor(nodes: number): number {
     return NODE_PREFIX - Math.ceil(Math.log2(Math.max(nodes, 1)));
 }
 
-/** Every node gets addresses for its pods. A pod network of one's own may give out others. */
+/** The pod network needs a subnet for every node, unless the user's own CNI plugin allocates the addresses. */
 export function roomForNodes({ network: { pods, mode }, hosts }: ClusterConfig): ConfigProblem[] {
-    const wrong = (message: string) => [problem("network.pods", `${pods} ${message}`)];
+    const invalid = (message: string) => [problem("network.pods", `${pods} ${message}`)];
     if (pods.prefix < WIDEST_PODS)
-        return wrong(`is larger than Kubernetes can allocate; write a /${WIDEST_PODS} or smaller`);
+        return invalid(`is larger than Kubernetes can allocate; write a /${WIDEST_PODS} or smaller`);
     const nodes = nodeHosts({ hosts }).length;
     const needed = podPrefixFor(nodes);
     if (pods.prefix > NODE_PREFIX) {
-        return wrong(`is smaller than the /${NODE_PREFIX} that each node needs; write a /${needed} or bigger`);
+        return invalid(`is smaller than the /${NODE_PREFIX} that each node needs; write a /${needed} or bigger`);
     }
-    const room = 2 ** (NODE_PREFIX - pods.prefix);
-    if (mode === "none" || nodes <= room) return [];
-    return wrong(
-        `has capacity for ${room} node${room === 1 ? "" : "s"}, at a /${NODE_PREFIX} each, but there are ` +
+    const capacity = 2 ** (NODE_PREFIX - pods.prefix);
+    if (mode === "none" || nodes <= capacity) return [];
+    return invalid(
+        `has capacity for ${capacity} node${capacity === 1 ? "" : "s"}, at a /${NODE_PREFIX} each, but there are ` +
             `${nodes}; write a /${needed} or bigger; in an existing cluster, where it cannot change, remove ` +
-            `${nodes - room} node${nodes - room === 1 ? "" : "s"}`,
+            `${nodes - capacity} node${nodes - capacity === 1 ? "" : "s"}`,
     );
 }
 
-/** CoreDNS has the tenth address, and kubeadm takes at most 2^20 (cmd/kubeadm, ValidateServiceSubnetSize). */
+/**
+ * The Service network needs a tenth address for CoreDNS, and kubeadm accepts at most 2^20 addresses (cmd/kubeadm,
+ * ValidateServiceSubnetSize).
+ */
 export function roomForServices({ network: { services } }: ClusterConfig): ConfigProblem[] {
     if (services.prefix > 28) {
         const message = `${services} has no tenth address, which CoreDNS needs; write a /28 or bigger, for example 10.96.0.0/16`;

@@ -1,9 +1,11 @@
 import { Duration } from "./duration";
 
 /**
- * How a pod of a web application ends unless it is told otherwise: it serves on while the others forget it, its application
- * is told to stop, and what is left after that is for signals and exit handlers. Endpoints, kube-proxy and ingress proxies
- * need 2 to 4 s to send no more requests (measured, TRAPS 65); 8 s is twice that.
+ * The default termination timings of a web application's pod:
+ * - `preStop`: it keeps serving while its endpoints are removed. Endpoints, kube-proxy and ingress controllers were
+ *   measured to need 2 to 4 s to stop sending requests (TRAPS 65); 8 s is twice that.
+ * - `app`: the time for the application to shut down after SIGTERM.
+ * - `margin`: the time for signals and exit handlers.
  */
 export const POD_END = {
     preStop: Duration.seconds(8),
@@ -11,5 +13,5 @@ export const POD_END = {
     margin: Duration.seconds(5),
 } as const;
 
-/** All of it: what a host that shuts down must leave ordinary pods. */
+/** The total, which a graceful node shutdown must allow for ordinary pods. */
 export const POD_GRACE = POD_END.preStop.plus(POD_END.app).plus(POD_END.margin);

@@ -5,27 +5,27 @@ import { nodeSettingsSchema } from "./cluster/nodeSettings";
 import { nameSchema } from "./fields";
 import { labelKeySchema, labelValueSchema } from "./labels";
 
-/** Domain of labels and taints that quorate gives a meaning. */
-const OWN_DOMAIN = "quorate.dev/";
+/** The prefix of the labels and taints that are reserved for quorate. */
+const QUORATE_PREFIX = "quorate.dev/";
 
-/** Taints that Kubernetes puts on nodes and takes away by itself (its reference, "Well-known labels, annotations and taints"). */
+/** Taints that Kubernetes adds and removes itself ("Well-known labels, annotations and taints"). */
 const SET_BY_KUBERNETES = [
     ...["unschedulable", "not-ready", "unreachable", "network-unavailable", "out-of-service"],
     ...["memory-pressure", "disk-pressure", "pid-pressure"],
 ].map((name) => `node.kubernetes.io/${name}`);
 
-/** Labels that say something else of each node, or by which the cluster knows what a node is for. */
-const SAID_OF_EACH_NODE = [
+/** Labels whose value is specific to each node, or that identify a node's role. */
+const RESERVED_NODE_LABELS = [
     ...["hostname", "arch", "os"].map((name) => `kubernetes.io/${name}`),
     ...["control-plane", "ingress"].map((name) => `node-role.kubernetes.io/${name}`),
 ];
 
-const ownKeySchema = labelKeySchema.refine((key) => !key.startsWith(OWN_DOMAIN), {
+const userKeySchema = labelKeySchema.refine((key) => !key.startsWith(QUORATE_PREFIX), {
     error: ({ input }) => `${String(input)} is reserved for quorate; choose another key`,
 });
 
 const notAmong = (keys: readonly string[]) =>
-    ownKeySchema.refine((key) => !keys.includes(key), {
+    userKeySchema.refine((key) => !keys.includes(key), {
         error: ({ input }) => `${String(input)} is set by the cluster itself; choose another key`,
     });
 
@@ -50,7 +50,7 @@ export const poolSchema = z.strictObject({
         later: "yes",
     }),
     labels: z
-        .record(notAmong(SAID_OF_EACH_NODE), labelValueSchema)
+        .record(notAmong(RESERVED_NODE_LABELS), labelValueSchema)
         .default({})
         .meta({
             description:

@@ -4,42 +4,47 @@ import { balancerHosts, balancerRole, ingressHosts, isNode, nodeHosts, sshLogin 
 import { STATUS_PORT, programPorts } from "./ports";
 import { problem } from "./rule";
 
-/** What HAProxy has beside ingress: the API, its own status, and hosts that it looks at. */
-const OWN_NAMES = ["k8s-api", "status", "hosts"];
-/** Ends of the names of backends that stand beside others. */
-const BESIDE = ["-reads", "-unchecked", "-certified"];
+/**
+ * Names that quorate's HAProxy configuration already uses: for the API, the status page and the hosts' health checks.
+ */
+const RESERVED_NAMES = ["k8s-api", "status", "hosts"];
+/** Suffixes of the auxiliary backends that quorate generates. */
+const RESERVED_SUFFIXES = ["-reads", "-unchecked", "-certified"];
 
-/** Every frontend and backend of HAProxy has a name of its own. */
+/** Every HAProxy frontend and backend needs a unique name. */
 export function frontendNames({ endpoint: { ingress } }: ClusterConfig): ConfigProblem[] {
     return ingress.flatMap(({ name }, index) => {
         const path = `endpoint.ingress[${index}].name`;
-        const others = [...OWN_NAMES, ...ingress.slice(0, index).map((other) => other.name)];
+        const others = [...RESERVED_NAMES, ...ingress.slice(0, index).map((other) => other.name)];
         if (others.includes(name)) return [problem(path, `"${name}" is used by another frontend; choose another name`)];
-        const end = BESIDE.find((one) => name.endsWith(one));
-        return end === undefined
+        const suffix = RESERVED_SUFFIXES.find((one) => name.endsWith(one));
+        return suffix === undefined
             ? []
-            : [problem(path, `"${name}" has a suffix that is reserved for quorate's backends; remove "${end}"`)];
+            : [problem(path, `"${name}" has a suffix that is reserved for quorate's backends; remove "${suffix}"`)];
     });
 }
 
-/** Every port has one listener: a frontend, the hosts' SSH, or a program of the cluster. What is told first is enough. */
+/**
+ * Reports port conflicts between frontends, SSH and the cluster's components. Only the first conflict of each key is
+ * reported.
+ */
 export function freePorts(config: ClusterConfig): ConfigProblem[] {
     const found = [
-        ...takenFromSsh(config),
-        ...takenOnLoopback(config),
-        ...takenByFrontends(config),
-        ...takenOnBalancers(config),
-        ...takenByBalancers(config),
-        ...takenOnNodes(config),
+        ...sshPortConflicts(config),
+        ...localBalancerConflicts(config),
+        ...duplicateFrontendPorts(config),
+        ...frontendConflicts(config),
+        ...targetPortFrontendConflicts(config),
+        ...targetPortNodeConflicts(config),
     ];
     return found.filter(({ path }, index) => found.findIndex((other) => other.path === path) === index);
 }
 
-/** What load balancers listen on for clients. */
+/** The ports on which the load balancers accept clients. */
 const frontendPorts = ({ port, ingress }: ClusterConfig["endpoint"]) => [port, ...ingress.map((one) => one.port)];
 
-/** SSH was there first: a program of the cluster would not start. */
-function takenFromSsh(config: ClusterConfig): ConfigProblem[] {
+/** sshd already listens on its port, so a cluster component with the same port would not start. */
+function sshPortConflicts(config: ClusterConfig): ConfigProblem[] {
     return config.hosts.flatMap((host, index) => {
         const { port } = sshLogin(config, host);
         if (isLocalBalancer(config.endpoint, port) || !programPorts(config, host).includes(port)) return [];
@@ -50,8 +55,11 @@ function takenFromSsh(config: ClusterConfig): ConfigProblem[] {
     });
 }
 
-/** A program that listens on all addresses has the port of a local load balancer, too. So have the others, where they run on nodes. */
-function takenOnLoopback(config: ClusterConfig): ConfigProblem[] {
+/**
+ * The node-local load balancer listens on 127.0.0.1, so it conflicts with any process that listens on all addresses of
+ * the node. That includes the cluster's load balancers, if they run on nodes.
+ */
+function localBalancerConflicts(config: ClusterConfig): ConfigProblem[] {
     const { localBalancer, localBalancerPort: port } = config.endpoint;
     if (!localBalancer) return [];
     const frontends = (host: HostConfig) => (host.role === balancerRole(config) ? frontendPorts(config.endpoint) : []);
@@ -63,7 +71,7 @@ function takenOnLoopback(config: ClusterConfig): ConfigProblem[] {
     return [problem("endpoint.localBalancerPort", message)];
 }
 
-function takenByFrontends({ endpoint }: ClusterConfig): ConfigProblem[] {
+function duplicateFrontendPorts({ endpoint }: ClusterConfig): ConfigProblem[] {
     return endpoint.ingress.flatMap(({ port }, index) => {
         const others = [endpoint.port, STATUS_PORT, ...endpoint.ingress.slice(0, index).map((other) => other.port)];
         if (!others.includes(port)) return [];
@@ -76,7 +84,7 @@ function takenByFrontends({ endpoint }: ClusterConfig): ConfigProblem[] {
     });
 }
 
-function takenOnBalancers(config: ClusterConfig): ConfigProblem[] {
+function frontendConflicts(config: ClusterConfig): ConfigProblem[] {
     const { endpoint } = config;
     const [balancer] = balancerHosts(config);
     if (endpoint.kind === "external" || balancer === undefined) return [];
@@ -94,13 +102,13 @@ function takenOnBalancers(config: ClusterConfig): ConfigProblem[] {
         .map(({ path, port }) => problem(path, `${port} is in use on the load balancers, by ${by}; write ${instead}`));
 }
 
-/** Whose port is another one's is told where that port stands. */
+/** A conflict with this port is reported only once, for the key `endpoint.localBalancerPort`. */
 function isLocalBalancer({ localBalancer, localBalancerPort }: ClusterConfig["endpoint"], port: number): boolean {
     return localBalancer && port === localBalancerPort;
 }
 
-/** Where the balancers run on hosts with the ingress proxy, that one listens elsewhere. */
-function takenByBalancers(config: ClusterConfig): ConfigProblem[] {
+/** If load balancers run on ingress hosts, the ingress controller must not listen on a frontend's port. */
+function targetPortFrontendConflicts(config: ClusterConfig): ConfigProblem[] {
     const { endpoint } = config;
     const ports = frontendPorts(endpoint);
     const balancers = balancerHosts(config);
@@ -118,7 +126,7 @@ function takenByBalancers(config: ClusterConfig): ConfigProblem[] {
     );
 }
 
-function takenOnNodes(config: ClusterConfig): ConfigProblem[] {
+function targetPortNodeConflicts(config: ClusterConfig): ConfigProblem[] {
     return config.endpoint.ingress.flatMap(({ port, targetPort }, index) => {
         const target = targetPort ?? port;
         const node = ingressHosts(config).find((host) =>

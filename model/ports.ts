@@ -1,7 +1,7 @@
 import type { ClusterConfig, HostConfig } from "./clusterConfig";
 import { balancerRole, etcdRole, isNode } from "./hosts";
 
-/** Ports of the cluster's own programs: what kubeadm, kubelet, etcd and kube-proxy listen on. HAProxy's are configured. */
+/** The fixed ports of the Kubernetes components and etcd. HAProxy's frontend ports are configurable. */
 export const PORTS = {
     apiServer: 6443,
     etcdClient: 2379,
@@ -15,10 +15,12 @@ export const PORTS = {
     proxyHealth: 10256,
 } as const;
 
-/** HAProxy's own health and metrics; keepalived asks it, monitoring may. */
+/** HAProxy's health and metrics endpoint. keepalived polls it, and monitoring may scrape it. */
 export const STATUS_PORT = 8404;
 
-/** What the cluster's programs listen on, on one host, besides frontends of load balancers and the ingress proxy. */
+/**
+ * The ports that the cluster's components use on one host, without load balancer frontends and the ingress controller.
+ */
 export function programPorts(config: ClusterConfig, host: HostConfig): readonly number[] {
     const when = (runs: boolean, ports: readonly number[]) => (runs ? ports : []);
     const isControlPlane = host.role === "control-plane";

@@ -1,5 +1,6 @@
 /**
- * On load balancers: keepalived adds the number in it, times 50, to the balancer's priority whenever it changes. `quorate`
- * writes -1 to move the virtual address away and 1 to take it; a boot clears it.
+ * A file on each load balancer. Whenever it changes, keepalived adds 50 times the number in it to the host's VRRP
+ * priority. `quorate` writes -1 to move the virtual IP (VIP) away from the host, and 1 to move it there. A reboot
+ * clears the file.
  */
 export const PREFERENCE_FILE = "/run/quorate-vrrp.preference";

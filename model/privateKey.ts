@@ -1,6 +1,6 @@
 import { utils } from "ssh2";
 
-/** What a text that the SSH library cannot use is, by the first pattern that matches. */
+/** Explanations for a key that the SSH library cannot parse. The first matching pattern applies. */
 const CAUSES: readonly (readonly [looks: RegExp, cause: string])[] = [
     [/^$/, "is empty"],
     [/^\[secret\]$/, "is Pulumi's placeholder for a secret"],

@@ -23,14 +23,17 @@ const FACTORS: Readonly<Record<string, number>> = {
 /** A number, and an exponent or a suffix: never both. */
 const QUANTITY = /^([+-]?(?:\d+(?:\.\d*)?|\.\d+))(?:([eE][+-]?\d+)|([numkMGTPE]|[KMGTPE]i))?$/;
 
-/** What a Kubernetes quantity such as `100m`, `1.5` or `16Mi` stands for, in its base unit; undefined when it is none. */
+/**
+ * The value of a Kubernetes quantity such as `100m`, `1.5` or `16Mi`, in its base unit; undefined if the text is not a
+ * quantity.
+ */
 export function amountOf(quantity: string): number | undefined {
     const [, number, exponent = "", suffix = ""] = QUANTITY.exec(quantity) ?? [];
     const factor = FACTORS[suffix];
     return number === undefined || factor === undefined ? undefined : Number(number + exponent) * factor;
 }
 
-/** The same for text that must be one. @throws RangeError naming the text */
+/** Like {@link amountOf}, for text that must be a quantity. @throws RangeError naming the text */
 export function parseQuantity(text: string): number {
     const amount = amountOf(text);
     if (amount !== undefined) return amount;
@@ -38,25 +41,25 @@ export function parseQuantity(text: string): number {
 }
 
 interface Kind {
-    /** The end of "... is no amount of". */
+    /** Completes the message "... is not a quantity of". */
     readonly what: string;
     isRight(amount: number): boolean;
 }
 
-/** Kubernetes counts thousandths. So many as `64Mi` no machine has: that is memory. */
+/** Kubernetes counts CPU in thousandths. The upper limit catches a memory value, such as `64Mi`. */
 const CPU: Kind = {
     what: "cpu; write for example 100m or 0.5",
     isRight: (amount) => amount >= 0.001 && amount < 100_000,
 };
 
-/** Less is a slip, such as `256m`, which is a quarter of a byte. */
+/** Less than 1Mi is a typo, such as `256m`, which is a quarter of a byte. */
 const MEMORY: Kind = { what: "memory; write for example 64Mi or 1Gi", isRight: (amount) => amount >= 2 ** 20 };
 
 /** An amount of CPU. */
 export const cpuSchema = amountSchema(CPU);
 /** An amount of memory, or of storage. */
 export const memorySchema = amountSchema(MEMORY);
-/** The same, or nothing. */
+/** Reserved amounts of CPU and memory, which may also be zero. */
 export const reservedCpuSchema = amountSchema(CPU, { orNothing: true });
 export const reservedMemorySchema = amountSchema(MEMORY, { orNothing: true });
 

@@ -5,7 +5,9 @@ import { Version } from "./version";
 const version = storedText("a version", (text) => /^\d/.test(text) && parses(() => Version.parse(text)));
 const word = storedText("a tag or a hash", (text) => /^\w[\w.-]*$/.test(text));
 
-/** Versions have no leading `v`. The two hashes stand for the settings that kubelets and etcd members read only at startup. */
+/**
+ * Versions have no leading `v`. The two hashes cover the settings that kubelets and etcd members read only at startup.
+ */
 export const releaseSchema = z.object({
     kubernetes: version,
     etcd: version,

@@ -41,7 +41,7 @@ export const QUORATE_REMEDIES = {
     restoreElsewhere: (cluster: string) => `run \`quorate restore NAME --from-cluster ${cluster}\``,
 };
 
-/** Every distribution words every remedy. */
+/** Each installer must provide every remedy. */
 export type Remedies = Readonly<typeof QUORATE_REMEDIES>;
 
 const ETCD_RECOVERY = "follow the disaster recovery guide at etcd.io";

@@ -1,9 +1,9 @@
 import type { ConfigProblem } from "./configError";
 
 /**
- * A problem for each value that stands in a list more than once, at its later places.
- * @param list how the configuration calls the list
- * @param next what to do about it
+ * Reports each item whose `key` duplicates that of an earlier item.
+ * @param list the list's path in the configuration
+ * @param next the advice that ends the message
  */
 export function repeated<T>(
     list: string,

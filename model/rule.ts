@@ -1,7 +1,7 @@
 import type { ClusterConfig } from "./clusterConfig";
 import type { ConfigProblem } from "./configError";
 
-/** Finds what is wrong between fields of a cluster's configuration that are right one by one. */
+/** Finds conflicts between fields of a cluster's configuration that are each valid on their own. */
 export type Rule = (config: ClusterConfig) => ConfigProblem[];
 
 /** One finding of a rule. */

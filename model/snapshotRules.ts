@@ -4,12 +4,12 @@ import type { ConfigProblem } from "./configError";
 import { repeated } from "./repeated";
 import { problem } from "./rule";
 
-/** Secrets and lists call a store by its name. */
+/** Store names must be unique, because secrets and listings refer to a store by name. */
 export function uniqueStores({ snapshots: { stores } }: ClusterConfig): ConfigProblem[] {
     return repeated("snapshots.stores", stores, "name");
 }
 
-/** A snapshot must not be late before the next one is due. */
+/** `alarmAge` must exceed the interval, or a snapshot would be reported as overdue before the next one is due. */
 export function alarmOutlastsInterval({ snapshots }: ClusterConfig): ConfigProblem[] {
     const age = alarmAge(snapshots);
     if (age.isLongerThan(snapshots.interval)) return [];

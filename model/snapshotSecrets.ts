@@ -3,10 +3,10 @@ import type { SnapshotsConfig } from "./cluster/snapshots";
 import { ConfigError, type ConfigProblem } from "./configError";
 import { parseConfig } from "./parseConfig";
 
-/** Where they stand in a stack. */
+/** The stack's configuration key for these secrets. */
 export const SNAPSHOT_SECRETS = "quorate:snapshotSecrets";
 
-const HOW = (path: string) => `pulumi config set --stack STACK --secret --path '${SNAPSHOT_SECRETS}.${path}'`;
+const setCommand = (path: string) => `pulumi config set --stack STACK --secret --path '${SNAPSHOT_SECRETS}.${path}'`;
 
 /** A secret access key, or a private key in PEM; no message repeats it. */
 export const secretSchema = z
@@ -18,14 +18,14 @@ export const secretSchema = z
 const secretsSchema = z.strictObject({
     /** By the store's name: the secret access key of `s3`, the private key of `sftp`. */
     stores: z.record(z.string(), secretSchema).optional(),
-    /** Gets a notice POSTed when a snapshot fails. */
+    /** A URL that receives a POST request when a snapshot fails. */
     webhook: z
         .string()
         .regex(/^https?:\/\/[!#-[\]-~]+$/, { error: "is not a URL; write for example https://hooks.example.org/..." })
         .optional(),
 });
 
-/** What stores and webhook ask for; it stands in the stack's encrypted configuration. */
+/** The stores' credentials and the webhook URL, from the stack's encrypted configuration. */
 export type SnapshotSecrets = z.output<typeof secretsSchema>;
 
 /**
@@ -41,7 +41,7 @@ export function parseSnapshotSecrets({ stores }: SnapshotsConfig, input: unknown
             .filter(({ name }) => !given.includes(name))
             .map(({ name, kind }) => ({
                 path: `stores.${name}`,
-                message: `is missing: ${kind === "s3" ? "the secret access key" : "the private SSH key"} of that store; run: ${HOW(`stores.${name}`)}`,
+                message: `is missing: ${kind === "s3" ? "the secret access key" : "the private SSH key"} of that store; run: ${setCommand(`stores.${name}`)}`,
             })),
         ...given
             .filter((name) => !names.includes(name))

@@ -4,10 +4,7 @@ const HOSTNAME = "kubernetes.io/hostname";
 /** The node label that names a failure zone. */
 export const ZONE_LABEL = "topology.kubernetes.io/zone";
 
-/**
- * Where replicas may stand. `required`: one node never has two more than another, and a replica waits rather than break
- * that. `preferred`: the same as a wish.
- */
+/** How replicas are spread across nodes and zones. The argument is the default of `nodes`. */
 export const spreadSchema = (nodes: "required" | "preferred") =>
     z
         .strictObject({
@@ -35,7 +32,7 @@ export function spreadRules(
     matchLabels: Readonly<Record<string, string>>,
     revisionLabels: readonly string[],
 ) {
-    const whom = {
+    const selector = {
         labelSelector: { matchLabels },
         ...(revisionLabels.length > 0 && { matchLabelKeys: [...revisionLabels] }),
     };
@@ -44,7 +41,7 @@ export function spreadRules(
         topologyKey,
         whenUnsatisfiable,
         nodeTaintsPolicy: "Honor",
-        ...whom,
+        ...selector,
     });
     return {
         topologySpreadConstraints: [
@@ -54,7 +51,7 @@ export function spreadRules(
         affinity: {
             podAntiAffinity: {
                 preferredDuringSchedulingIgnoredDuringExecution: [
-                    { weight: 100, podAffinityTerm: { topologyKey: HOSTNAME, ...whom } },
+                    { weight: 100, podAffinityTerm: { topologyKey: HOSTNAME, ...selector } },
                 ],
             },
         },

@@ -5,7 +5,7 @@ interface StoredFormat {
     readonly field: string;
     /** The newest version that this quorate reads. */
     readonly version: number;
-    /** What to do about a newer version, if there is more to say than the default. */
+    /** Advice for a newer version, if the default advice is not enough. */
     readonly next?: string;
 }
 

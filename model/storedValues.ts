@@ -3,8 +3,9 @@ import { z } from "zod";
 import { Duration } from "./duration";
 
 /**
- * Validation of values that quorate has stored. It is deliberately separate from the validation of new input: that may get stricter,
- * this never does. Many of these values reach commands that root runs on hosts, so each is still limited to safe characters.
+ * Validates values that quorate has stored. This is deliberately separate from the validation of new input, which may
+ * get stricter; these rules never do. Many of the values reach commands that root runs on hosts, so each is still
+ * limited to safe characters.
  */
 
 /** A string that passes a test. @param what completes "is not ..." */

@@ -3,7 +3,10 @@ import type { ConfigProblem } from "./configError";
 import { balancerHosts, etcdHosts, hostsWithRole } from "./hosts";
 import { problem } from "./rule";
 
-/** An even member adds a voter that can fail but no failure that can be survived (etcd FAQ). */
+/**
+ * etcd needs an odd number of voting members. An even number adds a member that can fail, but tolerates no more
+ * failures (etcd FAQ).
+ */
 export function oddVoters(config: ClusterConfig): ConfigProblem[] {
     const controlPlanes = hostsWithRole(config, "control-plane").length;
     if (controlPlanes === 0) return [problem("hosts", "no host has role control-plane; write 3 of them")];
@@ -24,7 +27,7 @@ export function oddVoters(config: ClusterConfig): ConfigProblem[] {
     ];
 }
 
-/** A host with a role that the topology has no use for would stand idle. */
+/** Reports hosts whose role is unused in the configured topology. */
 export function rolesInUse({ hosts, etcd, endpoint }: ClusterConfig): ConfigProblem[] {
     return hosts.flatMap(({ name, role }, index) => {
         if (role === "etcd" && etcd.topology === "stacked") {
@@ -63,7 +66,7 @@ export function twoLoadBalancers(config: ClusterConfig): ConfigProblem[] {
     return [problem("hosts", `${found}, or set endpoint.allowSingleLoadBalancer: true if this is intended`)];
 }
 
-/** Its sockets and certificates are for hosts that run nothing else. */
+/** Pound needs dedicated hosts: its sockets and certificates assume that nothing else runs there. */
 export function placementOfPound({ endpoint: { kind, placement } }: ClusterConfig): ConfigProblem[] {
     if (kind !== "pound" || placement === "own-hosts") return [];
     return [
@@ -74,7 +77,10 @@ export function placementOfPound({ endpoint: { kind, placement } }: ClusterConfi
     ];
 }
 
-/** Beside Pound, HAProxy forwards the `tcp` ports. */
+/**
+ * Pound cannot send the PROXY protocol. It forwards only `http` ports; HAProxy on the same host forwards the `tcp`
+ * ports.
+ */
 export function proxyProtocolOfPound({ endpoint: { kind, ingress } }: ClusterConfig): ConfigProblem[] {
     const message = "Pound cannot send the PROXY protocol; remove it and read X-Forwarded-For, or write protocol: tcp";
     return ingress.flatMap(({ protocol, proxyProtocol }, index) =>

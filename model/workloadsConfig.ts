@@ -70,7 +70,7 @@ const resourcesSchema = z.strictObject({
     }),
 });
 
-/** A web application in few words; what it says is checked as the arguments of HaWorkload. */
+/** A short form of a web application. It is validated again as the arguments of HaWorkload. */
 const applicationSchema = z.strictObject({
     name: nameSchema.meta({ description: "Name of the Deployment, the Service and the other objects." }),
     namespace: nameSchema.default("default").meta({ description: "An existing namespace." }),
@@ -96,21 +96,24 @@ const applicationSchema = z.strictObject({
         }),
 });
 
-/** Two of one name are one object, and requests for a host that two have reach either. */
-function onlyOnce(applications: readonly z.output<typeof applicationSchema>[], context: z.RefinementCtx): void {
+/**
+ * Two applications with the same name would be one object, and requests for a shared host name would reach either of
+ * them.
+ */
+function rejectDuplicates(applications: readonly z.output<typeof applicationSchema>[], context: z.RefinementCtx): void {
     const names = applications.map(({ namespace, name }) => `${namespace}/${name}`);
     const hosts = applications.map(({ host }) => host);
-    for (const [key, claims] of Object.entries({ name: names, host: hosts })) {
-        claims.forEach((claim, index) => {
-            const first = claims.indexOf(claim);
+    for (const [key, values] of Object.entries({ name: names, host: hosts })) {
+        values.forEach((value, index) => {
+            const first = values.indexOf(value);
             if (first === index) return;
-            const message = `${claim} is already applications[${first}]; each needs its own`;
+            const message = `${value} is already applications[${first}]; each needs its own`;
             context.addIssue({ code: "custom", path: [index, key], message });
         });
     }
 }
 
-/** Pulumi's names of stacks, alone or behind organization and project. */
+/** A Pulumi stack name: `STACK` or `ORGANIZATION/PROJECT/STACK`. */
 const stackSchema = z.string().regex(/^([\w.-]{1,100}\/[\w.-]{1,100}\/)?[\w.-]{1,100}$/, {
     error: ({ input }) =>
         `${JSON.stringify(input)} is not a stack name; write for example prod, or ORGANIZATION/PROJECT/STACK`,
@@ -123,7 +126,7 @@ const ingressSchema = z.discriminatedUnion("controller", [
     }),
 ]);
 
-/** Backups in few words; what it says is checked as the arguments of VeleroBackups. */
+/** A short form of the backup settings. It is validated again as the arguments of VeleroBackups. */
 const backupsSchema = z.strictObject({
     store: nameSchema.meta({
         description: "Name of an `s3` store in the cluster's `snapshots.stores`.",
@@ -157,7 +160,7 @@ export const workloadsSchema = z.strictObject({
     }),
     applications: z
         .array(applicationSchema)
-        .superRefine(onlyOnce)
+        .superRefine(rejectDuplicates)
         .default([])
         .meta({ description: "Each becomes an HaWorkload." }),
     backups: backupsSchema.optional().meta({
@@ -165,9 +168,9 @@ export const workloadsSchema = z.strictObject({
     }),
 });
 
-/** What stands on a cluster: its ingress controller and web applications, with every default filled in. */
+/** The ingress controller and web applications that run on a cluster, with every default filled in. */
 export type WorkloadsConfig = z.output<typeof workloadsSchema>;
-/** The same before defaults: what stands in `Pulumi.<stack>.yaml` under `quorate:workloads`. */
+/** The configuration before defaults, as it is written in `Pulumi.<stack>.yaml` under `quorate:workloads`. */
 export type WorkloadsConfigInput = z.input<typeof workloadsSchema>;
 export type ApplicationConfig = WorkloadsConfig["applications"][number];
 export type SkipperConfig = z.output<typeof skipperSchema>;

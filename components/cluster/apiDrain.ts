@@ -6,8 +6,9 @@ import { quorateCommand, reachable } from "../command/quorateCommand";
 import type { TurnArgs } from "./turn";
 
 /**
- * Comes before a control plane's `member` step, and drains its API server if that step will restart it. It is a resource of its own
- * because a control plane cannot log in to the load balancers. There is none without managed load balancers or a second API server.
+ * Runs before a control plane's `member` step, and drains its API server if that step will restart it. It is a separate
+ * resource because a control plane cannot log in to the load balancers. It is omitted unless the cluster has managed
+ * load balancers and a second API server.
  */
 export function apiDrain(
     host: HostConfig,
@@ -22,7 +23,7 @@ export function apiDrain(
         backend: apiBackend(config).name,
         port: config.endpoint.port,
         configuration: configurationHash(config, host),
-        // Not read: it reruns the drain when a failed `pulumi up` is repeated.
+        // Never read. A new value reruns the drain when a failed `pulumi up` is repeated.
         turn,
     });
     return [quorateCommand(`${host.name}-api-drain`, { on: "create", request, hosts: [], cluster, access }, options)];

@@ -32,57 +32,63 @@ import { Snapshots } from "./snapshots";
 import { turnFor, turnOfUp } from "./turn";
 import { WorkerPool } from "./workerPool";
 
-/** What HaCluster gives out. */
+/** The outputs of HaCluster. */
 export interface ClusterOutputs {
     readonly inventory: pulumi.Output<StackInventory>;
     readonly kubeconfig: pulumi.Output<string>;
     readonly clusterIdentifier: pulumi.Output<string>;
 }
 
-/** The options of the component's children. */
-interface Below {
+/** Resource options for the component's children. */
+interface ChildOptions {
     readonly parent: pulumi.Resource;
 }
 
 /**
- * A whole cluster: hosts accepted and prepared in parallel, load balancers one after the other, control planes founded
- * together, workers joined once the cluster is formed, add-ons, and a verification before `up` ends. In a cluster that
- * stands already, load balancers come after the control planes that join and before those that were there; on control planes
- * always after those that join.
+ * Creates every resource of a cluster, in this order: preflight checks and preparation of all hosts in parallel; the
+ * load balancers, one at a time; the bootstrap of the control planes, in parallel; the workers' joins; the add-ons; and
+ * a final verification. In an existing cluster, the load balancers are updated after new control planes have joined,
+ * and before the existing control planes are updated. Load balancers that run on control planes always wait for the
+ * joins.
  *
- * A worker that is out of service keeps only the resources that act when they are deleted. Its other steps leave the state, which
- * does nothing on the host, and all run again when it returns. `ignoreChanges` would not stop a step that is new, or has failed.
+ * A worker that is out of service keeps only the resources that act on deletion. Its other steps are removed from the
+ * Pulumi state, which changes nothing on the host, and all run again when it returns. `ignoreChanges` would not be
+ * enough: it does not stop a step that is new or has failed.
  */
 export function clusterResources(name: string, given: HaClusterArgs, parent: pulumi.Resource): ClusterOutputs {
     const args = { ...given, config: withPresetOf(given.recorded, given.config) };
     const { config, access, first, recorded, joining, kubeconfigEdition = 0 } = args;
-    const below = { parent };
-    const foundingId = founding(`${name}-founding`, below);
+    const childOptions = { parent };
+    const foundingId = founding(`${name}-founding`, childOptions);
     const formed = formedCluster(recorded);
     const turn = canRender(access) ? turnFor(servingSteps(config, first, kubeconfigEdition), recorded?.turn) : "";
     const cluster = { name: config.name, foundingId };
-    const locked = turnOfUp(`${name}-turn`, { config, cluster, access, turn }, below);
+    const locked = turnOfUp(`${name}-turn`, { config, cluster, access, turn }, childOptions);
     const accepted = (host: string): pulumi.Resource | undefined => hosts.get(host)?.accepted;
     const replacing = replacement(
         `${name}-replace`,
         { config, recorded, cluster, access, turn: locked, accepted },
-        below,
+        childOptions,
     );
     const { admitted } = replacing;
-    const serves = (host: HostConfig) => host.role !== "worker" && isRecordedMachine(formed, host);
+    const isServing = (host: HostConfig) => host.role !== "worker" && isRecordedMachine(formed, host);
     const hosts: ReadonlyMap<string, Host> = new Map(
         config.hosts.filter(isInService).map((host) => {
-            const after = serves(host) ? [admitted] : replacing.before(host.name);
+            const after = isServing(host) ? [admitted] : replacing.before(host.name);
             const hostArgs = { host, access, config, founding: foundingId, recorded, after };
-            return [host.name, new Host(host.name, hostArgs, below)];
+            return [host.name, new Host(host.name, hostArgs, childOptions)];
         }),
     );
-    const departures = prepareDepartures(name, args, foundingId, hosts, replacing, below);
-    // On a node the steps take turns, and installing may last longer than a step waits for its turn. Control planes start without
-    // the endpoint.
-    const afterJoined = balancerHosts(config).some((host) => serves(host) || isNode(host));
-    const configured = runtimes({ ...args, admitted, hosts }, below);
-    const localBalancers = new LocalBalancers(name, { config, access, first, joining, admitted, departures }, below);
+    const departures = prepareDepartures(name, args, foundingId, hosts, replacing, childOptions);
+    // Steps on one node run under a lock, and an installation can take longer than another step waits for that lock.
+    // Control planes can start without the endpoint, so the load balancers can wait for them.
+    const balancersWaitForJoins = balancerHosts(config).some((host) => isServing(host) || isNode(host));
+    const configured = runtimes({ ...args, admitted, hosts }, childOptions);
+    const localBalancers = new LocalBalancers(
+        name,
+        { config, access, first, joining, admitted, departures },
+        childOptions,
+    );
     const ready = localBalancers.ofNewcomers(configured);
 
     const controlPlane = new ControlPlane(
@@ -97,37 +103,37 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
             recordedCaHash: formed?.caHash,
             kubeconfigEdition,
             runtimes: ready,
-            keepEtcd: (identity) => etcdMembers(name, args, hosts, identity, below),
+            keepEtcd: (identity) => etcdMembers(name, args, hosts, identity, childOptions),
             balance: (joined, certificates) =>
-                balancersInTurn(args, certificates, hosts, serves, {
-                    ...below,
-                    dependsOn: [...(formed ? [admitted] : []), ...(afterJoined ? joined : [])],
+                sequentialBalancers(args, certificates, hosts, isServing, {
+                    ...childOptions,
+                    dependsOn: [...(formed ? [admitted] : []), ...(balancersWaitForJoins ? joined : [])],
                 }),
         },
-        below,
+        childOptions,
     );
-    const workers = joinWorkers(name, args, controlPlane, hosts, ready, below);
+    const workers = joinWorkers(name, args, controlPlane, hosts, ready, childOptions);
     const { members } = controlPlane;
     const balancing = localBalancers.ofOthers(members);
     const network = new Network(
         `${name}-network`,
         { host: first, access, config },
-        { ...below, dependsOn: [controlPlane.formed, ...balancing] },
+        { ...childOptions, dependsOn: [controlPlane.formed, ...balancing] },
     );
     const nodes = hostCommand(
         `${name}-nodes`,
         { host: first, access, script: () => renderNodes(config) },
-        { ...below, dependsOn: [...members, ...workers] },
+        { ...childOptions, dependsOn: [...members, ...workers] },
     );
-    const dialled = localBalancers.dialled([...members, ...balancing], nodes);
-    const verified = verification(name, args, [nodes, network, ...dialled], below);
+    const clientsConfigured = localBalancers.dialled([...members, ...balancing], nodes);
+    const verified = verification(name, args, [nodes, network, ...clientsConfigured], childOptions);
     const outOfService = outOfServiceNames(config);
     const inventory = secretIfAnyIs(
         access,
         rendered(access, () =>
-            pulumi.all([controlPlane.caHash, foundingId, answer(verified)]).apply(([caHash, id, said]) => ({
-                ...clusterInventory(verifiedConfig(config, said, formed), caHash, id),
-                // Also those that have not finished joining: they may have a Node.
+            pulumi.all([controlPlane.caHash, foundingId, answer(verified)]).apply(([caHash, id, stdout]) => ({
+                ...clusterInventory(verifiedConfig(config, stdout, formed), caHash, id),
+                // Includes workers that have not finished joining, because they may already have a Node.
                 ...(outOfService.length > 0 && { outOfService }),
                 ...(kubeconfigEdition > 0 && { kubeconfigEdition }),
             })),
@@ -136,38 +142,40 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
     hostCommand(
         `${name}-inventory`,
         { host: first, access, script: () => inventory.apply(renderInventoryRecord) },
-        below,
+        childOptions,
     );
     if (takesSnapshots(config)) {
         const secrets = args.snapshotSecrets ?? {};
-        new Snapshots(`${name}-snapshots`, { config, access, inventory, verified, secrets }, below);
+        new Snapshots(`${name}-snapshots`, { config, access, inventory, verified, secrets }, childOptions);
     }
     return {
-        // Added last, so that neither reruns the steps that store the inventory.
-        inventory: inventory.apply((made) => ({ ...made, turn, appliedBy: QUORATE_VERSION })),
+        // `turn` and `appliedBy` are added last, so that a change to either does not rerun the steps that store the
+        // inventory.
+        inventory: inventory.apply((created) => ({ ...created, turn, appliedBy: QUORATE_VERSION })),
         kubeconfig: controlPlane.kubeconfig,
-        // A provider that has it is deleted, with its objects, before the hosts are reset.
+        // Depends on the cluster's teardown, so that Pulumi deletes a provider that uses this output, and the
+        // provider's objects, before it resets the hosts.
         clusterIdentifier: pulumi.all([foundingId, departures.whole.urn]).apply(([id]) => id),
     };
 }
 
-/** Joins new workers with a token that is withdrawn afterwards. Returns the steps after which all workers are nodes. */
+/** Joins new workers with a bootstrap token that is deleted afterwards. Returns the workers' join steps. */
 function joinWorkers(
     name: string,
     { config, access, first, joining }: HaClusterArgs,
     controlPlane: ControlPlane,
     hosts: ReadonlyMap<string, Host>,
     ready: ReadonlyMap<string, pulumi.Resource>,
-    below: Below,
+    childOptions: ChildOptions,
 ): pulumi.Resource[] {
     const newWorkers = hostsWithRole(config, "worker").filter((host) => joining.has(host.name));
     const needed = newWorkers.length > 0;
     const token = joinToken(
         `${name}-join-token`,
         { host: first, access, needed },
-        // On their hosts, so that --target-dependents of a worker's machine includes it.
+        // Depends on the workers' hosts, so that --target-dependents of a worker's machine includes the token.
         {
-            ...below,
+            ...childOptions,
             dependsOn: [controlPlane.formed, ...newWorkers.flatMap(({ name }) => hosts.get(name)?.accepted ?? [])],
         },
     );
@@ -188,41 +196,42 @@ function joinWorkers(
                     runtimes: ready,
                     formed: controlPlane.formed,
                 },
-                below,
+                childOptions,
             ),
     );
     const joined = pools.flatMap((pool) => pool.joined);
     withdrawnTokens(
         `${name}-withdraw-tokens`,
         { host: first, access, needed },
-        { ...below, dependsOn: [token, ...joined] },
+        { ...childOptions, dependsOn: [token, ...joined] },
     );
     return joined;
 }
 
-/** Verifies the cluster, and then each node. Returns the cluster's step. */
+/** Verifies the cluster, and then each node. Returns the step that verifies the cluster. */
 function verification(
     name: string,
     { config, access, first, recorded }: HaClusterArgs,
     dependsOn: pulumi.Resource[],
-    below: Below,
+    childOptions: ChildOptions,
 ) {
     const verified = hostCommand(
         `${name}-verify`,
         { host: first, access, script: () => renderVerify(config, formedCluster(recorded)) },
-        { ...below, dependsOn },
+        { ...childOptions, dependsOn },
     );
     for (const host of nodesInService(config)) {
         const script = (): HostScript => renderVerifyNode(config);
-        hostCommand(`${host.name}-verify-node`, { host, access, script }, { ...below, dependsOn: verified });
+        hostCommand(`${host.name}-verify-node`, { host, access, script }, { ...childOptions, dependsOn: verified });
     }
     return verified;
 }
 
 /**
- * What runs when hosts, or all of it, go; nothing runs now. When the cluster goes, its own departure resets every host
- * and those of the hosts are left out. A host that was never accepted never leaves. The cluster's departure waits for
- * none of them, so that it is there when one is refused: it looks for the marks itself.
+ * Creates the resources that remove a host, or tear down the cluster, when Pulumi deletes them. Creating them runs
+ * nothing. When the cluster is destroyed, its teardown resets every host, and the removals of single hosts are skipped.
+ * A host that never passed the preflight checks gets no removal. The teardown depends on no host, so it exists even if
+ * a host is refused; it checks each host's ownership marker itself.
  */
 function prepareDepartures(
     name: string,
@@ -230,7 +239,7 @@ function prepareDepartures(
     foundingId: pulumi.Output<string>,
     hosts: ReadonlyMap<string, Host>,
     replacing: Replacing,
-    { parent }: Below,
+    { parent }: ChildOptions,
 ): Departures {
     const controlPlanes = hostsWithRole(config, "control-plane");
     const cluster = { name: config.name, foundingId };
@@ -238,7 +247,7 @@ function prepareDepartures(
         parent,
         protect: config.protect,
     });
-    const leaves = (host: HostConfig, dependsOn: pulumi.Resource[]) =>
+    const hostDeparture = (host: HostConfig, dependsOn: pulumi.Resource[]) =>
         departure(
             `${host.name}-departure`,
             { host, cluster, controlPlanes, access },
@@ -250,27 +259,30 @@ function prepareDepartures(
                 deletedWith: whole,
             },
         );
-    // Hosts with an etcd member or an API server leave one at a time. Each depends on all earlier ones, because a chain through a
-    // host that stays would order nothing. Other hosts leave in any order.
-    const own = new Map<string, pulumi.Resource>();
+    // Hosts with an etcd member or an API server are removed one at a time. Each removal depends on all earlier ones,
+    // because a chain through a host that is not removed would impose no order. Other hosts are removed in any order.
+    const byHost = new Map<string, pulumi.Resource>();
     for (const host of [...controlPlanes, ...hostsWithRole(config, "etcd")]) {
-        own.set(host.name, leaves(host, [...own.values()]));
+        byHost.set(host.name, hostDeparture(host, [...byHost.values()]));
     }
-    for (const host of config.hosts) if (!own.has(host.name)) own.set(host.name, leaves(host, []));
-    return { whole, hosts: own };
+    for (const host of config.hosts) if (!byHost.has(host.name)) byHost.set(host.name, hostDeparture(host, []));
+    return { whole, hosts: byHost };
 }
 
-/** Those that serve come first: a new one takes the virtual address unless they tell it who has it. */
-function balancersInTurn(
+/**
+ * Configures the load balancers one at a time, existing ones first: a new load balancer claims the virtual IP (VIP)
+ * unless the existing ones already send it their VRRP advertisements.
+ */
+function sequentialBalancers(
     { config, access }: HaClusterArgs,
     certificates: pulumi.Output<string> | undefined,
     hosts: ReadonlyMap<string, Host>,
-    serves: (host: HostConfig) => boolean,
-    { parent, dependsOn: first }: Below & { readonly dependsOn: readonly pulumi.Resource[] },
+    isServing: (host: HostConfig) => boolean,
+    { parent, dependsOn: first }: ChildOptions & { readonly dependsOn: readonly pulumi.Resource[] },
 ): pulumi.Resource[] {
     const balancers = balancerHosts(config);
-    const inTurn = [...balancers.filter(serves), ...balancers.filter((host) => !serves(host))];
-    return inTurn.reduce<pulumi.Resource[]>((before, host) => {
+    const ordered = [...balancers.filter(isServing), ...balancers.filter((host) => !isServing(host))];
+    return ordered.reduce<pulumi.Resource[]>((before, host) => {
         const dependsOn = [...first, hosts.get(host.name)?.prepared, ...before.slice(-1)].filter(
             (item) => item !== undefined,
         );
@@ -288,7 +300,7 @@ function etcdMembers(
     { config, access, joining }: HaClusterArgs,
     hosts: ReadonlyMap<string, Host>,
     identity: pulumi.Output<string>,
-    { parent }: Below,
+    { parent }: ChildOptions,
 ): readonly pulumi.Resource[] {
     if (config.etcd.topology === "stacked") return [];
     const prepared = new Map([...hosts].map(([host, { prepared }]) => [host, prepared]));

@@ -20,22 +20,24 @@ import { apiDrain } from "./apiDrain";
 import type { TurnArgs } from "./turn";
 
 export interface ControlPlaneArgs extends TurnArgs {
-    /** The control plane that keeps the cluster's identity: a member since before this run, or the first of a new cluster. */
+    /**
+     * The control plane that holds the cluster's CAs and keys: an existing member, or the first host of a new cluster.
+     */
     readonly first: HostConfig;
-    /** Names of the hosts that have still to join: only they are given what the identity's step prints now. */
+    /** Names of the hosts that have not joined yet. Only they receive the current output of the PKI step. */
     readonly joining: ReadonlySet<string>;
-    /** The CA that the last `up` that finished has recorded; none for a new cluster. */
+    /** The CA hash that the last successful `pulumi up` recorded; undefined for a new cluster. */
     readonly recordedCaHash: string | undefined;
-    /** Counts up when the administrator's kubeconfig is to be read anew. */
+    /** A counter. Incrementing it fetches the admin kubeconfig from its host again. */
     readonly kubeconfigEdition: number;
     /** Container runtime of each control plane, by host name. */
     readonly runtimes: ReadonlyMap<string, pulumi.Resource>;
-    /**
-     * Makes the members of etcd that have hosts of their own, once, from what those are given of the identity. None where every
-     * control plane has its member.
-     */
+    /** Creates the external etcd members from their share of the PKI. Called once; returns nothing for stacked etcd. */
     readonly keepEtcd: (identity: pulumi.Output<string>) => readonly pulumi.Resource[];
-    /** Makes the load balancers, once, with their certificates if they end TLS. Those that serve already wait for what is given: control planes that have joined. */
+    /**
+     * Creates the load balancers, with certificates if they terminate TLS. Called once. Existing load balancers wait
+     * for `joined`, the join steps of the new control planes.
+     */
     readonly balance: (
         joined: readonly pulumi.Resource[],
         certificates: pulumi.Output<string> | undefined,
@@ -45,21 +47,21 @@ export interface ControlPlaneArgs extends TurnArgs {
 type Steps = ReadonlyMap<string, remote.Command>;
 
 /**
- * API servers, controller managers and schedulers on all control planes, and etcd unless that has hosts of its own.
+ * The API server, controller manager and scheduler on every control plane, and etcd unless it is external.
  *
- * Founding members start at the same time, from shared CAs and a static member list; the result is an ordinary kubeadm
- * cluster. Control planes added later join one after the other as learners, through the same resources.
+ * The initial members start in parallel, with shared CAs and a static member list; the result is an ordinary kubeadm
+ * cluster. Control planes that are added later use the same resources, and join one at a time as learners.
  */
 export class ControlPlane extends pulumi.ComponentResource {
-    /** The CA's certificate, as workers are told it. */
+    /** The CA certificate, in the form that the workers' join step reads. */
     readonly authority: pulumi.Output<string>;
     /** `sha256:...` of the CA's public key. */
     readonly caHash: pulumi.Output<string>;
     /** The administrator's kubeconfig; secret. */
     readonly kubeconfig: pulumi.Output<string>;
-    /** The API answers through the endpoint and hosts may join. */
+    /** Done when the API responds through the endpoint, so that hosts can join. */
     readonly formed: remote.Command;
-    /** Every control plane is a member and finished. */
+    /** The last step of each control plane. */
     readonly members: readonly remote.Command[];
 
     constructor(name: string, args: ControlPlaneArgs, options?: pulumi.ComponentResourceOptions) {
@@ -71,22 +73,23 @@ export class ControlPlane extends pulumi.ComponentResource {
             { host: first, access, script: () => renderPki(config, first), secretOutput: true },
             { parent: this, dependsOn: runtimeOf(first, args), protect: config.protect },
         );
-        const checked = answer(pki).apply((text) => ({ text, caHash: caHashOf(text, recordedCaHash, first.name) }));
-        this.caHash = pulumi.unsecret(checked.caHash);
-        this.authority = pulumi.secret(checked.apply(({ text }) => onlyFields(text, ["authority"])));
+        const verifiedPki = answer(pki).apply((text) => ({ text, caHash: caHashOf(text, recordedCaHash, first.name) }));
+        this.caHash = pulumi.unsecret(verifiedPki.caHash);
+        this.authority = pulumi.secret(verifiedPki.apply(({ text }) => onlyFields(text, ["authority"])));
 
-        const identity = pulumi.secret(checked.apply(({ text }) => identityOf(text, recordedCaHash)));
-        const etcdIdentity = checked.apply(({ text }) => identityOf(text, recordedCaHash, "etcd-identity"));
+        const identity = pulumi.secret(verifiedPki.apply(({ text }) => identityOf(text, recordedCaHash)));
+        const etcdIdentity = verifiedPki.apply(({ text }) => identityOf(text, recordedCaHash, "etcd-identity"));
         const etcdMembers = args.keepEtcd(pulumi.secret(etcdIdentity));
-        const founded = this.found(hosts, pki, identity, args);
-        // HAProxy takes a new server for good until its first check, so balancers hear of one when it is there. The others
-        // restart their API servers for changed settings after that, when all that serve are known.
-        const newcomers = hosts.filter((host) => joining.has(host.name));
-        const joined = this.turns(newcomers, founded, args, etcdMembers);
+        const bootstrapped = this.found(hosts, pki, identity, args);
+        // HAProxy treats a new server as healthy until its first check, so a control plane is added to the load
+        // balancers only after it has joined. The existing control planes restart their API servers for changed
+        // settings after that, when the load balancers know every server.
+        const newHosts = hosts.filter((host) => joining.has(host.name));
+        const joined = this.turns(newHosts, bootstrapped, args, etcdMembers);
         const loadBalancers = args.balance([...joined.values()], this.balancerCertificates(name, pki, args));
         const members = hosts.filter((host) => !joining.has(host.name));
         const before = [...[...joined.values()].slice(-1), ...loadBalancers, ...etcdMembers];
-        const turns = new Map([...joined, ...this.turns(members, founded, args, before)]);
+        const memberSteps = new Map([...joined, ...this.turns(members, bootstrapped, args, before)]);
         this.formed = hostCommand(
             `${name}-initialise`,
             {
@@ -97,16 +100,19 @@ export class ControlPlane extends pulumi.ComponentResource {
             },
             {
                 parent: this,
-                // After the first host's own turn, because both work on that host and this one waits there for the API.
-                dependsOn: [...founded.values(), ...of(turns, first), ...loadBalancers],
+                // Waits for the first host's `member` step: both steps run on that host, and this one waits there for
+                // the API.
+                dependsOn: [...bootstrapped.values(), ...stepOf(memberSteps, first), ...loadBalancers],
             },
         );
-        // Whoever is given a new name may dial any API server by it: all of them have their certificates then.
-        const named = config.endpoint.name === undefined ? [] : [...turns.values()].map(({ urn }) => urn);
+        // A client can reach any API server through a new endpoint name, so the kubeconfig waits until every API server
+        // has that name in its certificate.
+        const certificateSteps =
+            config.endpoint.name === undefined ? [] : [...memberSteps.values()].map(({ urn }) => urn);
         this.kubeconfig = pulumi.secret(
             rendered(access, () =>
                 pulumi
-                    .all([answer(this.formed), ...named])
+                    .all([answer(this.formed), ...certificateSteps])
                     .apply(([text = ""]) =>
                         operatorKubeconfig(Buffer.from(text, "base64").toString(), config.endpoint),
                     ),
@@ -116,7 +122,7 @@ export class ControlPlane extends pulumi.ComponentResource {
             hostCommand(
                 `${host.name}-finalize`,
                 { host, access, script: () => renderFinalize(config, host.name === first.name) },
-                { parent: this, dependsOn: [this.formed, ...of(turns, host)] },
+                { parent: this, dependsOn: [this.formed, ...stepOf(memberSteps, host)] },
             ),
         );
         if (config.etcd.topology === "external") this.watchEtcd(hosts, args);
@@ -129,14 +135,14 @@ export class ControlPlane extends pulumi.ComponentResource {
         for (const host of hosts) hostCommand(`${host.name}-etcd-watchdog`, { host, access, script }, options);
     }
 
-    /** A secret. */
+    /** The TLS certificates for Pound, as a secret; undefined for other load balancers. */
     private balancerCertificates(
         name: string,
         pki: remote.Command,
         { config, access, first, kubeconfigEdition }: ControlPlaneArgs,
     ): pulumi.Output<string> | undefined {
         if (config.endpoint.kind !== "pound") return undefined;
-        const made = hostCommand(
+        const generate = hostCommand(
             `${name}-balancer-certificates`,
             {
                 host: first,
@@ -146,10 +152,13 @@ export class ControlPlane extends pulumi.ComponentResource {
             },
             { parent: this, dependsOn: pki },
         );
-        return pulumi.secret(answer(made));
+        return pulumi.secret(answer(generate));
     }
 
-    /** All at the same time. The identity comes by a step of its own, so that what founds a member can be read in previews. */
+    /**
+     * Bootstraps the hosts in parallel. A separate step copies the secret PKI, so that previews can show the bootstrap
+     * script.
+     */
     private found(
         hosts: readonly HostConfig[],
         pki: remote.Command,
@@ -159,7 +168,7 @@ export class ControlPlane extends pulumi.ComponentResource {
         const { access, config, joining } = args;
         return new Map(
             hosts.map((host) => {
-                const given = hostCommand(
+                const identityStep = hostCommand(
                     `${host.name}-identity`,
                     {
                         host,
@@ -170,34 +179,34 @@ export class ControlPlane extends pulumi.ComponentResource {
                     },
                     { parent: this, dependsOn: [pki, ...runtimeOf(host, args)] },
                 );
-                const founded = hostCommand(
+                const bootstrapped = hostCommand(
                     `${host.name}-found`,
                     { host, access, script: () => renderFound(config, host) },
-                    { parent: this, dependsOn: [given] },
+                    { parent: this, dependsOn: [identityStep] },
                 );
-                return [host.name, founded];
+                return [host.name, bootstrapped];
             }),
         );
     }
 
-    /** One change of membership at a time (TRAPS 1): each host's turn begins when the one before it is done. */
+    /** Chains the hosts' `member` steps, so that etcd has one membership change at a time (TRAPS 1). */
     private turns(
         hosts: readonly HostConfig[],
-        founded: Steps,
+        bootstrapped: Steps,
         args: ControlPlaneArgs,
         before: readonly pulumi.Resource[],
     ): Steps {
         const { config, access } = args;
-        return hosts.reduce<Steps>((turns, host) => {
-            const previous = turns.size === 0 ? before : [...turns.values()].slice(-1);
-            const dependsOn = [...of(founded, host), ...previous];
+        return hosts.reduce<Steps>((memberSteps, host) => {
+            const previous = memberSteps.size === 0 ? before : [...memberSteps.values()].slice(-1);
+            const dependsOn = [...stepOf(bootstrapped, host), ...previous];
             const drained = apiDrain(host, args, { parent: this, dependsOn });
-            const turn = hostCommand(
+            const memberStep = hostCommand(
                 `${host.name}-member`,
                 { host, access, script: () => renderMember(config, host) },
                 { parent: this, dependsOn: [...dependsOn, ...drained] },
             );
-            return new Map([...turns, [host.name, turn]]);
+            return new Map([...memberSteps, [host.name, memberStep]]);
         }, new Map());
     }
 }
@@ -206,6 +215,6 @@ function runtimeOf(host: HostConfig, { runtimes }: ControlPlaneArgs): pulumi.Res
     return [runtimes.get(host.name)].filter((runtime) => runtime !== undefined);
 }
 
-function of(steps: Steps, host: HostConfig): readonly remote.Command[] {
+function stepOf(steps: Steps, host: HostConfig): readonly remote.Command[] {
     return [steps.get(host.name)].filter((step) => step !== undefined);
 }

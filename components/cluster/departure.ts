@@ -13,9 +13,9 @@ export interface DepartureArgs {
 }
 
 /**
- * What happens when a host leaves the configuration: `quorate leave` drains it, takes it out of etcd behind the quorum
- * gates, and resets it. It runs on the operator's machine, because a command on the host itself could only fail when the
- * host is gone (pulumi-command issue 104). Nothing happens when it is created.
+ * Removes a host when it is deleted from the configuration: `quorate leave` drains it, removes its etcd member if
+ * quorum allows, and resets it. This runs on the operator's machine, because a remote command would always fail for a
+ * host that no longer exists (pulumi-command issue 104). Creating the resource does nothing.
  */
 export function departure(name: string, args: DepartureArgs, options: pulumi.CustomResourceOptions): local.Command {
     const { host, controlPlanes, cluster, access } = args;
@@ -29,8 +29,8 @@ export function departure(name: string, args: DepartureArgs, options: pulumi.Cus
 }
 
 /**
- * What happens when the whole cluster is destroyed: every host is reset at once, without drains and gates (TRAPS 58). The
- * hosts' own departures are deleted with it.
+ * Tears down the cluster when it is destroyed: resets every host in parallel, without drains or gates (TRAPS 58). The
+ * removals of single hosts are then skipped.
  */
 export function clusterDeparture(
     name: string,

@@ -8,33 +8,33 @@ import { type ClusterAccess, hostCommand } from "../command/hostCommand";
 export interface EtcdArgs {
     readonly config: ClusterConfig;
     readonly access: ClusterAccess;
-    /** What its hosts are given of the cluster's identity; secret. */
+    /** The certificates and keys that etcd hosts need; secret. */
     readonly identity: pulumi.Output<string>;
-    /** Names of the hosts that have still to join: only they are given what `identity` is now. */
+    /** Names of the hosts that have not joined yet. Only they receive the current value of `identity`. */
     readonly joining: ReadonlySet<string>;
-    /** From when on there may be anything on a host, by its name. */
+    /** The preparation step of each host, by host name. Every other step on the host waits for it. */
     readonly prepared: ReadonlyMap<string, pulumi.Resource>;
 }
 
 /**
- * etcd on hosts of its own. Founding members start at the same time with a static list of them all; later ones join one after the
- * other as learners, through the same resources.
+ * External etcd. The initial members start in parallel, with a static member list. Members that are added later use the
+ * same resources, and join one at a time as learners.
  */
 export class Etcd extends pulumi.ComponentResource {
-    /** Each is a voter and answers, in turn. */
+    /** One step for each member, run one at a time. A step is done when its member is a voting member and responds. */
     readonly members: readonly remote.Command[];
 
     constructor(name: string, args: EtcdArgs, options?: pulumi.ComponentResourceOptions) {
         super("quorate:index:Etcd", name, {}, options);
         const { config, access } = args;
         const hosts = etcdHosts(config);
-        const founded = hosts.map((host) => this.found(host, args));
-        // One change of membership at a time (TRAPS 1).
-        this.members = hosts.reduce<readonly remote.Command[]>((turns, host) => {
+        const bootstrapped = hosts.map((host) => this.found(host, args));
+        // One membership change at a time (TRAPS 1).
+        this.members = hosts.reduce<readonly remote.Command[]>((memberSteps, host) => {
             const script = (): HostScript => renderEtcdTurn(config, host);
-            const dependsOn = [...founded, ...turns.slice(-1)];
+            const dependsOn = [...bootstrapped, ...memberSteps.slice(-1)];
             return [
-                ...turns,
+                ...memberSteps,
                 hostCommand(`${host.name}-member`, { host, access, script }, { parent: this, dependsOn }),
             ];
         }, []);
@@ -43,7 +43,7 @@ export class Etcd extends pulumi.ComponentResource {
 
     private found(host: HostConfig, { config, access, identity, joining, prepared }: EtcdArgs): remote.Command {
         const ready = [prepared.get(host.name)].filter((step) => step !== undefined);
-        const given = hostCommand(
+        const identityStep = hostCommand(
             `${host.name}-identity`,
             {
                 host,
@@ -57,7 +57,7 @@ export class Etcd extends pulumi.ComponentResource {
         return hostCommand(
             `${host.name}-found`,
             { host, access, script: () => renderEtcdFound(config, host) },
-            { parent: this, dependsOn: given },
+            { parent: this, dependsOn: identityStep },
         );
     }
 }

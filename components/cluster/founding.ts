@@ -1,19 +1,20 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 
-/** Node runs this program, so it is there; `-p` prints what it evaluates. */
+/** Uses Node.js, which is certain to be installed because it runs this program. `-p` prints the result. */
 const MAKE_ID = `node -p "require('crypto').randomBytes(8).toString('hex')"`;
 
 /**
- * The cluster's own id, made once on the operator's machine and kept in the state: what tells it from an earlier cluster of
- * the same name. No secret. It is in the mark of every host and in the inventory.
+ * The cluster ID, which distinguishes this cluster from an earlier one with the same name. It is generated once on the
+ * operator's machine and kept in the Pulumi state. It is not a secret: every host's ownership marker and the inventory
+ * contain it.
  */
 export function founding(name: string, options: pulumi.CustomResourceOptions): pulumi.Output<string> {
-    const made = new local.Command(
+    const command = new local.Command(
         name,
         { create: MAKE_ID, addPreviousOutputInEnv: false, logging: "none" },
-        // Made again it would be another cluster's.
+        // Never rerun: a new ID would identify another cluster.
         { ...options, ignoreChanges: ["create"] },
     );
-    return made.stdout.apply((id: string | undefined) => (id ?? "").trim());
+    return command.stdout.apply((id: string | undefined) => (id ?? "").trim());
 }

@@ -20,8 +20,8 @@ export class HaCluster extends pulumi.ComponentResource {
     /** The admin kubeconfig; a secret. */
     readonly kubeconfig: pulumi.Output<string>;
     /**
-     * The same as long as the cluster lives. A kubernetes provider that gets it as its `clusterIdentifier` keeps all objects, whatever
-     * becomes of the kubeconfig.
+     * Constant for the lifetime of the cluster. Pass it as a Kubernetes provider's `clusterIdentifier`, so that a
+     * changed kubeconfig does not replace the provider's objects.
      */
     readonly clusterIdentifier: pulumi.Output<string>;
 
@@ -32,7 +32,7 @@ export class HaCluster extends pulumi.ComponentResource {
      * @throws RunError for a second cluster, and for an Output where a plain value is needed
      */
     constructor(name: string, args?: HaClusterSettings | HaClusterArgs, options?: pulumi.ComponentResourceOptions) {
-        refuseAtOnce(name, args);
+        validateSynchronously(name, args);
         super("quorate:index:HaCluster", name, {}, options);
         this.created = checkedArgs(this, name, args)
             .then((checked) => clusterResources(name, checked, this))
@@ -44,12 +44,16 @@ export class HaCluster extends pulumi.ComponentResource {
         this.clusterIdentifier = output("clusterIdentifier");
     }
 
-    /** `dependsOn` waits for it before it lists the children. The base constructor calls it, before `created` is set. */
+    /**
+     * `dependsOn` awaits this method before it lists the children. The base constructor calls it before `created` is
+     * set.
+     */
     protected override async initialize(): Promise<void> {
         await Promise.resolve();
         const outputs = { ...(await this.created) };
         const isKnown = (await resolveInputs(findInputs(outputs))).every((output) => output.isKnown);
-        // They are unknown after a step was skipped, as with --continue-on-error. The recorded ones then stay, as after a refusal.
+        // The outputs are unknown if a step was skipped, as with --continue-on-error. The recorded outputs are then
+        // kept, as they are when the configuration is refused.
         if (isKnown || pulumi.runtime.isDryRun()) super.registerOutputs(outputs);
     }
 
@@ -57,16 +61,16 @@ export class HaCluster extends pulumi.ComponentResource {
     protected override registerOutputs(_?: pulumi.Input<pulumi.Inputs>): void {}
 }
 
-function refuseAtOnce(name: string, args: HaClusterSettings | HaClusterArgs | undefined): void {
+function validateSynchronously(name: string, args: HaClusterSettings | HaClusterArgs | undefined): void {
     try {
         requireOneCluster("HaCluster", name);
-        if (args !== undefined && !isRead(args)) refuseOutputsInGraph(args);
+        if (args !== undefined && !isParsedArgs(args)) refuseOutputsInGraph(args);
     } catch (error) {
         throw programError(error);
     }
 }
 
-function isRead(args: HaClusterSettings | HaClusterArgs): args is HaClusterArgs {
+function isParsedArgs(args: HaClusterSettings | HaClusterArgs): args is HaClusterArgs {
     return "config" in args && "access" in args;
 }
 
@@ -75,7 +79,7 @@ async function checkedArgs(
     name: string,
     args: HaClusterSettings | HaClusterArgs | undefined,
 ): Promise<HaClusterArgs> {
-    if (args !== undefined && isRead(args)) {
+    if (args !== undefined && isParsedArgs(args)) {
         // `clusterArgs` has found no record if the program does not export `inventory`.
         const record = args.recorded === undefined ? await componentRecord(component) : undefined;
         return record?.inventory === undefined ? args : readAgain(record, args);

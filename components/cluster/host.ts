@@ -14,29 +14,36 @@ import { reachable } from "../command/quorateCommand";
 import { rendered, secretFor, secretIfAnyIs, secretOutputsIfAnyIs } from "../command/rendered";
 import { untraced } from "../command/untraced";
 
-/** About four minutes of a host that is still booting (TRAPS 61). */
+/** Enough connection attempts to wait about four minutes for a host that is still booting (TRAPS 61). */
 const FIRST_DIAL_ATTEMPTS = 60;
 
-/** Found like `quorate leave`, and the same on every machine and in every version. */
+/**
+ * Resolved by package name, so that the command in the Pulumi state is the same on every machine and in every version.
+ */
 const ACCEPT = `node -e "require('quorate/accept')"`;
 
 export interface HostArgs {
     readonly host: HostConfig;
     readonly access: ClusterAccess;
     readonly config: ClusterConfig;
-    /** The cluster's own id. */
+    /** The cluster ID. */
     readonly founding: pulumi.Output<string>;
-    /** What the last `up` that finished recorded; undefined for a new cluster. */
+    /** The inventory of the last successful `pulumi up`; undefined for a new cluster. */
     readonly recorded: ClusterInventory | undefined;
-    /** What has to be over before anything is changed on it. */
+    /** Resources that must finish before the host is prepared. */
     readonly after?: readonly pulumi.Resource[];
 }
 
-/** A machine with SSH, accepted as the cluster's and prepared for its role: the ground for every other step on it. */
+/**
+ * Runs the preflight checks on a machine, and prepares it for its role. Every other step on the host depends on this.
+ */
 export class Host extends pulumi.ComponentResource {
-    /** The host has the ownership marker and the shared scripts; whatever is done on it, or undone, waits for this. */
+    /**
+     * Done when the host has the ownership marker and the shared scripts. Every step on the host, and its removal,
+     * waits for it.
+     */
     readonly accepted: pulumi.Resource;
-    /** It has its packages and binaries. */
+    /** Done when the host has its packages and binaries. */
     readonly prepared: pulumi.Resource;
 
     constructor(name: string, args: HostArgs, options?: pulumi.ComponentResourceOptions) {
@@ -58,11 +65,12 @@ function installation(host: HostConfig, config: ClusterConfig): readonly HostScr
 }
 
 /**
- * Runs on the operator's machine, where the shared scripts are, so that they stay out of the state.
+ * The preflight checks. They are started from the operator's machine, which has the shared scripts, so that the scripts
+ * stay out of the Pulumi state.
  *
- * The settings of the preflight checks name other hosts, so they change with every host that comes or goes. They are frozen once
- * an `up` has recorded the machine, which may be off meanwhile. When its connection or the shared scripts change, the checks find
- * the ownership marker and stop there.
+ * The checks' settings name other hosts, so they change whenever a host is added or removed. Such changes are ignored
+ * once `pulumi up` has recorded the machine, which may be powered off at that time. If its connection or the shared
+ * scripts change, the checks rerun, find the ownership marker and stop there.
  */
 function accept(name: string, args: HostArgs, options: pulumi.CustomResourceOptions): pulumi.Resource {
     const { host, access, config, founding, recorded } = args;
@@ -84,7 +92,7 @@ function accept(name: string, args: HostArgs, options: pulumi.CustomResourceOpti
                 ...(access.ssh.proxy && { proxy: access.ssh.proxy }),
                 ...(privateKey !== undefined && { privateKey }),
             };
-            // Another instance ID reruns it.
+            // A new instance ID reruns the checks.
             return JSON.stringify({ ...request, instanceId: host.instanceId });
         }),
     );

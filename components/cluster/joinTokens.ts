@@ -7,22 +7,23 @@ import { renderJoinToken, renderWithdrawTokens } from "../../steps/workers/joinT
 import { type ClusterAccess, hostCommand } from "../command/hostCommand";
 
 export interface JoinTokenArgs {
-    /** The control plane that makes and withdraws tokens. */
+    /** The control plane that creates and deletes bootstrap tokens. */
     readonly host: HostConfig;
     readonly access: ClusterAccess;
-    /** Whether any worker has still to join, as far as the program knows. */
+    /** Whether any worker has not joined yet, according to the recorded inventory. */
     readonly needed: boolean;
 }
 
 /**
- * A token for the workers of this very run: a fresh one as long as any of them has still to join, also when the run before
- * failed a day ago. While none has, the step stays as it ran last and no preview shows it.
+ * Creates a bootstrap token for the workers that join in this `pulumi up`. Each attempt gets a new token, because the
+ * previous attempt may have failed a day ago. If no worker has to join, the step is unchanged and previews do not show
+ * it.
  */
 export function joinToken(name: string, args: JoinTokenArgs, options: pulumi.CustomResourceOptions): remote.Command {
     return onlyWhenNeeded(name, args, renderJoinToken(attempt(args)), options);
 }
 
-/** Takes the tokens back when all workers have joined. */
+/** Deletes the bootstrap tokens after all workers have joined. */
 export function withdrawnTokens(
     name: string,
     args: JoinTokenArgs,
@@ -42,7 +43,10 @@ function onlyWhenNeeded(
     return hostCommand(name, { host, access, script: () => script, secretOutput }, { ...options, ...frozen });
 }
 
-/** Another one for each run of the program; none when nobody joins, so that the text is the same then. */
+/**
+ * A new ID for each run of the program, which reruns the step. Empty if no worker joins, so that the script is
+ * unchanged.
+ */
 function attempt({ needed }: JoinTokenArgs): string {
     return needed ? randomUUID() : "";
 }

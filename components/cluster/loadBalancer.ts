@@ -9,18 +9,21 @@ export interface LoadBalancerArgs {
     readonly host: HostConfig;
     readonly access: ClusterAccess;
     readonly config: ClusterConfig;
-    /** For Pound, which ends TLS; a secret. */
+    /** For Pound, which terminates TLS; a secret. */
     readonly certificates?: pulumi.Output<string> | undefined;
 }
 
-/** HAProxy with keepalived on one host, and Pound before it where that is configured. Balancers must depend on each other in turn, so that one is changed at a time. */
+/**
+ * HAProxy and keepalived on one host, with Pound in front if it is configured. The caller must chain load balancers
+ * with `dependsOn`, so that only one changes at a time.
+ */
 export class LoadBalancer extends pulumi.ComponentResource {
     readonly ready: remote.Command;
 
     constructor(name: string, args: LoadBalancerArgs, options?: pulumi.ComponentResourceOptions) {
         super("quorate:index:LoadBalancer", name, {}, options);
         const { host, access, config, certificates } = args;
-        const given =
+        const certificateStep =
             certificates &&
             hostCommand(
                 `${name}-certificates`,
@@ -30,7 +33,7 @@ export class LoadBalancer extends pulumi.ComponentResource {
         this.ready = hostCommand(
             name,
             { host, access, script: () => renderLoadBalancer(host, config) },
-            { parent: this, ...(given && { dependsOn: given }) },
+            { parent: this, ...(certificateStep && { dependsOn: certificateStep }) },
         );
         this.registerOutputs({});
     }

@@ -10,10 +10,10 @@ import {
 } from "../../steps/localBalancer/localBalancerScripts";
 import { type ClusterAccess, hostCommand } from "../command/hostCommand";
 
-/** By the node's name. */
+/** By node name. */
 type Steps = ReadonlyMap<string, pulumi.Resource>;
 
-/** What happens when the whole cluster goes, and when a host does, by its name. */
+/** The resources that tear down the whole cluster, and that remove each host (by host name). */
 export interface Departures {
     readonly whole: pulumi.Resource;
     readonly hosts: Steps;
@@ -22,18 +22,18 @@ export interface Departures {
 export interface LocalBalancersArgs {
     readonly config: ClusterConfig;
     readonly access: ClusterAccess;
-    /** The control plane that holds the cluster's identity. */
+    /** The control plane that holds the cluster's CAs and keys. */
     readonly first: HostConfig;
-    /** Names of the nodes that have still to join. */
+    /** Names of the nodes that have not joined yet. */
     readonly joining: ReadonlySet<string>;
-    /** Comes before everything that is done on hosts that serve. */
+    /** Every step on a host of the running cluster depends on this resource. */
     readonly admitted: pulumi.Resource;
     readonly departures: Departures;
 }
 
 /**
- * A load balancer on every node for that node alone, where the configuration wants any. It serves before anybody is told to dial it,
- * and goes when nobody does.
+ * The node-local load balancers, if `endpoint.localBalancer` is set. Each one starts before any client is pointed at
+ * it, and is removed only after no client uses it.
  */
 export class LocalBalancers {
     private readonly nodes: readonly HostConfig[];
@@ -49,21 +49,22 @@ export class LocalBalancers {
     }
 
     /**
-     * Gives nodes that have still to join theirs: kube-proxy dials it from its first moment on. Returns what each node is ready by then.
-     * @param runtimes what it is ready by so far
+     * Installs the load balancer on new nodes before they join, because kube-proxy connects to it at startup. Returns
+     * the step that each node's join must wait for.
+     * @param runtimes each node's container runtime step
      */
     ofNewcomers(runtimes: Steps): Steps {
-        const newcomers = this.nodes.filter(({ name }) => this.args.joining.has(name));
-        const own = newcomers.map((host): [string, pulumi.Resource] => {
+        const newNodes = this.nodes.filter(({ name }) => this.args.joining.has(name));
+        const balancers = newNodes.map((host): [string, pulumi.Resource] => {
             const runtime = runtimes.get(host.name);
             return [host.name, this.balancer(host, runtime === undefined ? [] : [runtime])];
         });
-        return new Map([...runtimes, ...own]);
+        return new Map([...runtimes, ...balancers]);
     }
 
     /**
-     * Gives all other nodes theirs, one at a time. They hear of new control planes when these are there.
-     * @param members every control plane, finished
+     * Installs or updates the load balancer on existing nodes, one at a time, after new control planes have joined.
+     * @param members the last step of each control plane
      */
     ofOthers(members: readonly pulumi.Resource[]): readonly pulumi.Resource[] {
         return this.running().reduce<pulumi.Resource[]>((done, host) => {
@@ -73,10 +74,11 @@ export class LocalBalancers {
     }
 
     /**
-     * Tells kube-proxy and kubelets to dial them; kubelets that run already restart one after the other. Returns what all of that is
-     * done by.
-     * @param serving every control plane, finished, and what `ofOthers` returns
-     * @param joined comes after every node has joined; a single resource, because each kubelet's step lists it in the state
+     * Points kube-proxy and the kubelets at the node-local load balancers. Running kubelets restart one at a time.
+     * Returns all of these steps.
+     * @param serving the last step of each control plane, and the result of `ofOthers`
+     * @param joined done after every node has joined; a single resource, because each kubelet's step lists it in the
+     * state
      */
     dialled(serving: readonly pulumi.Resource[], joined: pulumi.Resource): readonly pulumi.Resource[] {
         const { config, access, first, joining } = this.args;
@@ -86,41 +88,43 @@ export class LocalBalancers {
             { host: first, access, script: () => renderProxyServer(config) },
             { ...this.options, dependsOn: [...serving] },
         );
-        const tell = (host: HostConfig, before: readonly pulumi.Resource[]) =>
+        const configureKubelet = (host: HostConfig, before: readonly pulumi.Resource[]) =>
             hostCommand(
                 `${host.name}-kubelet-server`,
                 { host, access, script: () => renderKubeletServer(config) },
                 { ...this.options, dependsOn: [joined, proxies, ...before] },
             );
-        const newcomers = this.nodes.filter((host) => joining.has(host.name)).map((host) => tell(host, []));
-        const inTurn = this.running().reduce<pulumi.Resource[]>(
-            (told, host) => [...told, tell(host, told.slice(-1))],
+        const newNodes = this.nodes.filter((host) => joining.has(host.name)).map((host) => configureKubelet(host, []));
+        const runningNodeSteps = this.running().reduce<pulumi.Resource[]>(
+            (steps, host) => [...steps, configureKubelet(host, steps.slice(-1))],
             [],
         );
-        return [proxies, ...newcomers, ...inTurn];
+        return [proxies, ...newNodes, ...runningNodeSteps];
     }
 
     /**
-     * What happens when nobody wants them any more: kube-proxy is told of the endpoint, then one node after the other lets go of its own.
-     * Nothing happens now. It is there before any of them, so the next `up` knows of it, however this one ends. Whoever is deleted last
-     * comes first. Nothing is done on a host that leaves.
+     * Creates the resources that uninstall the node-local load balancers when Pulumi deletes them: kube-proxy is
+     * pointed back at the endpoint, then the nodes remove their load balancers one at a time. Creating them runs
+     * nothing. They are created before any load balancer, so the next `pulumi up` has them even if this one fails.
+     * Pulumi deletes in reverse order, so the resource that must be deleted last is created first. Hosts that are being
+     * removed are skipped.
      */
     private prepareEnds(): pulumi.Resource {
         const { config, access, first, departures } = this.args;
-        // Also for workers that are out of service: without its resource, the step would run.
-        const ends = nodeHosts(config).reduce<pulumi.Resource[]>((later, host) => {
+        // Includes workers that are out of service: dropping a worker's resource would run its delete step.
+        const removals = nodeHosts(config).reduce<pulumi.Resource[]>((later, host) => {
             const deletedWith = departures.hosts.get(host.name) ?? departures.whole;
-            const end = hostCommand(
+            const removal = hostCommand(
                 `${host.name}-local-balancer-end`,
                 { host, access, script: () => renderEndLocalBalancer(config), on: "delete" },
                 { ...this.options, dependsOn: later.slice(-1), deletedWith },
             );
-            return [...later, end];
+            return [...later, removal];
         }, []);
         return hostCommand(
             `${this.name}-proxy-server-end`,
             { host: first, access, script: () => renderFormerProxyServer(config), on: "delete" },
-            { ...this.options, dependsOn: ends, deletedWith: departures.whole },
+            { ...this.options, dependsOn: removals, deletedWith: departures.whole },
         );
     }
 

@@ -11,17 +11,20 @@ export interface ReplacementArgs {
     readonly recorded: ClusterInventory | undefined;
     readonly cluster: ClusterIdentity;
     readonly access: ClusterAccess;
-    /** From `turnOfUp`. */
+    /** The step that checks that no maintenance is in progress; from `turnOfUp`. */
     readonly turn: pulumi.Resource;
     /** A host's preflight checks. Called after the caller has returned to the event loop, so hosts may be created later. */
     readonly accepted: (host: string) => pulumi.Resource | undefined;
 }
 
-/** What other steps wait for. */
+/** The resources that other steps must depend on. */
 export interface Replacing {
-    /** Takes the place of the turn for every step on a host that serves. */
+    /** Every step on a host of the running cluster depends on this, instead of on `turn`. */
     readonly admitted: pulumi.Resource;
-    /** What a host's preparation and its departure wait for. Until then, the stored departure names the previous machine. */
+    /**
+     * What a host's preparation and its removal resource must wait for. Until then, the stored removal names the
+     * previous machine.
+     */
     readonly before: (host: string) => pulumi.Resource[];
 }
 
@@ -41,7 +44,7 @@ export function replacement(name: string, args: ReplacementArgs, options: pulumi
             host: { name: before.name, address: before.address, role: before.role, ssh: before.ssh },
             successor: reachable(successor, access),
         })),
-        // Not read: it reruns the step in each attempt.
+        // Never read. A new value reruns the step in each attempt.
         ...(isNeeded && { attempt: randomUUID() }),
     });
     const preflights = successors.map((host) => Promise.resolve().then(() => accepted(host) ?? turn));

@@ -17,22 +17,22 @@ import type { Host } from "./host";
 export interface RuntimesArgs {
     readonly config: ClusterConfig;
     readonly access: ClusterAccess;
-    /** In the clear here, and a secret in every resource. */
+    /** Plain text here; every resource receives them as a secret. */
     readonly registryPasswords?: RegistryPasswords | undefined;
-    /** The control plane that holds the cluster's identity: all others wait for what it hands out. */
+    /** The control plane that holds the cluster's CAs and keys. All other hosts wait for its PKI step. */
     readonly first: HostConfig;
-    /** Names of the nodes that have still to join. */
+    /** Names of the nodes that have not joined yet. */
     readonly joining: ReadonlySet<string>;
-    /** Comes before everything that is done on hosts that serve. */
+    /** Every step on a host of the running cluster depends on this resource. */
     readonly admitted: pulumi.Resource;
     readonly hosts: ReadonlyMap<string, Host>;
 }
 
 /**
- * Gives each node containerd, its images, and the settings of the kernel and kubelet, and returns that step by the node's name. New nodes get it in
- * parallel. It may restart containerd and kubelet, so running nodes get it one at a time, workers first. The first control plane
- * comes last, so that no controller manager expects sooner reports, and no API server a signed certificate, before all kubelets
- * have them.
+ * Configures containerd, images, the kernel and kubelet on each node, and returns that step by node name. New nodes are
+ * configured in parallel. The step may restart containerd and kubelet, so running nodes are configured one at a time,
+ * workers first. The first control plane is last. This ensures that every kubelet has its new settings before a
+ * controller manager expects more frequent status reports, or an API server expects a signed serving certificate.
  */
 export function runtimes(
     args: RuntimesArgs,
@@ -40,7 +40,7 @@ export function runtimes(
 ): ReadonlyMap<string, pulumi.Resource> {
     const { config, access, registryPasswords = {}, first, joining, admitted, hosts } = args;
     const prepared = ({ name }: HostConfig): pulumi.Resource[] => [hosts.get(name)?.prepared ?? []].flat();
-    const below = ({ name }: HostConfig): pulumi.CustomResourceOptions => {
+    const optionsFor = ({ name }: HostConfig): pulumi.CustomResourceOptions => {
         const parent = hosts.get(name);
         return parent ? { parent } : options;
     };
@@ -56,7 +56,7 @@ export function runtimes(
         return hostCommand(
             `${host.name}-runtime-registries`,
             { host, access, script: () => renderRegistries(config), secretInput },
-            { ...below(host), dependsOn: prepared(host) },
+            { ...optionsFor(host), dependsOn: prepared(host) },
         );
     };
     const rank = ({ name, role }: HostConfig): number => Number(role !== "worker") + Number(name === first.name);
@@ -70,7 +70,7 @@ export function runtimes(
                 const step = hostCommand(
                     `${host.name}-runtime`,
                     { host, access, script: () => runtimeSteps(config, host) },
-                    { ...below(host), dependsOn: [...dependsOn, ...(isRunning ? previous : [])] },
+                    { ...optionsFor(host), dependsOn: [...dependsOn, ...(isRunning ? previous : [])] },
                 );
                 if (isRunning) previous = [step];
                 return [host.name, step];

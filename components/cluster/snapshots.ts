@@ -15,13 +15,13 @@ export interface SnapshotsArgs {
     readonly config: ClusterConfig;
     readonly access: ClusterAccess;
     readonly inventory: pulumi.Output<ClusterInventory>;
-    /** What tells that the hosts are the cluster's. */
+    /** The step that verifies the cluster. */
     readonly verified: pulumi.Resource;
-    /** In the clear here, and a secret in every resource. */
+    /** Plain text here; every resource receives them as a secret. */
     readonly secrets: SnapshotSecrets;
 }
 
-/** Snapshots of etcd: a timer on each control plane, one of which takes each snapshot. */
+/** Scheduled etcd snapshots. Every control plane has a timer, and one of them takes each snapshot. */
 export class Snapshots extends pulumi.ComponentResource {
     constructor(name: string, args: SnapshotsArgs, options?: pulumi.ComponentResourceOptions) {
         super("quorate:index:Snapshots", name, {}, options);

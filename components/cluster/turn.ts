@@ -9,14 +9,14 @@ export interface TurnArgs {
     readonly config: ClusterConfig;
     readonly cluster: ClusterIdentity;
     readonly access: ClusterAccess;
-    /** From `turnFor`. */
+    /** Identifies the pending change to load balancers and control planes; from {@link turnFor}. */
     readonly turn: string;
 }
 
 /**
- * Comes before all steps on load balancers and control planes that serve, and runs when one of them does. It fails while the cluster is
- * under maintenance, naming the run, so that nothing of them is touched. Load balancers that are to leave give the virtual address
- * away.
+ * The step that guards a running cluster's load balancers and control planes. It runs before their steps, whenever one
+ * of them changes. If a maintenance run is in progress, it fails and names the run, so that none of those hosts is
+ * changed. It also moves the virtual IP (VIP) away from load balancers that are about to be removed.
  */
 export function turnOfUp(
     name: string,
@@ -30,17 +30,17 @@ export function turnOfUp(
             etcdHosts: etcdHosts(config).map((host) => reachable(host, access)),
         }),
         loadBalancers: balancerHosts(config).map((host) => host.name),
-        // Nobody reads it: another one makes it run again.
+        // Never read. A new value reruns the step.
         turn,
     });
     return quorateCommand(name, { on: "create", request, hosts: [], cluster, access }, options);
 }
 
 /**
- * The same as long as there is nothing to do on those hosts. An `up` that has failed may have left some of it, so the next one
- * takes another turn, with the same steps too.
- * @param steps stands for the steps on them
- * @param recorded the turn of the last `up` that finished
+ * An ID that stays the same while the steps on load balancers and control planes are unchanged. A failed `pulumi up`
+ * may have left some of them undone, so the next attempt gets a new ID, even for the same steps.
+ * @param steps a digest of those steps
+ * @param recorded the ID of the last successful `pulumi up`
  */
 export function turnFor(steps: string, recorded: string | undefined): string {
     return recorded?.startsWith(`${steps}-`) ? recorded : `${steps}-${randomUUID()}`;

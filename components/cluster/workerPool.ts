@@ -11,14 +11,14 @@ export interface WorkerPoolArgs {
     readonly config: ClusterConfig;
     /** A token and the CA's certificate; secret. */
     readonly joinSecret: pulumi.Output<string>;
-    /** Names of the hosts that have still to join: only they need what `joinSecret` is now. */
+    /** Names of the hosts that have not joined yet. Only they need the current value of `joinSecret`. */
     readonly joining: ReadonlySet<string>;
     readonly runtimes: ReadonlyMap<string, pulumi.Resource>;
-    /** From when on hosts may join; a worker that waited by itself would only outlive a failed founding. */
+    /** Done when hosts can join. A worker that polled for this itself would keep waiting after a failed bootstrap. */
     readonly formed: pulumi.Resource;
 }
 
-/** Workers that share labels and taints; they come and go in parallel. */
+/** Workers that share labels and taints. They join and are removed in parallel. */
 export class WorkerPool extends pulumi.ComponentResource {
     readonly joined: readonly remote.Command[];
 

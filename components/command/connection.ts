@@ -6,12 +6,13 @@ import { sshAddressOf, sshLogin } from "../../model/hosts";
 export type Connection = types.input.remote.ConnectionArgs;
 
 /**
- * How quorate reaches one host. The only place that makes a connection: the plugin refuses stray properties and prints
- * the whole object when it does, private key included, so nothing is ever spread into it.
+ * The SSH connection settings for one host. Build connections only here, and never spread another object into one: the
+ * command plugin rejects unknown properties, and then prints the whole object, including the private key.
  *
- * The caller makes it a secret. The host key is always pinned (TRAPS 60). Without a private key the operator's SSH agent signs.
+ * The caller must mark the result as a secret. The host key is always pinned (TRAPS 60). Without a private key, the
+ * operator's SSH agent is used.
  *
- * @param attempts dials before giving up; each further one waits up to 5 s (TRAPS 61)
+ * @param attempts connection attempts before giving up; each retry waits up to 5 s (TRAPS 61)
  */
 export function connectionTo(
     host: Pick<HostConfig, "address" | "hostKey" | "sshAddress" | "sshUser" | "sshPort">,

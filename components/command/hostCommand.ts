@@ -12,10 +12,12 @@ import { untraced } from "./untraced";
 
 /** What every step on any host of a cluster needs to know. */
 export interface ClusterAccess extends SettingInputs {
-    /** Name of the cluster; a step does nothing on a host that is marked as another's, or as nobody's. */
+    /**
+     * Name of the cluster. A step does nothing on a host whose ownership marker is missing or names another cluster.
+     */
     readonly cluster: string;
     readonly ssh: ClusterConfig["ssh"];
-    /** Private key in OpenSSH form; the operator's agent is asked without it. */
+    /** Private key in OpenSSH format. Without it, the operator's SSH agent is used. */
     readonly privateKey?: pulumi.Output<string>;
     /** Only the command plugin can log in, so the shared scripts cannot be copied to the hosts. */
     readonly inlineScripts?: true;
@@ -26,19 +28,25 @@ export interface HostCommandArgs {
     readonly access: ClusterAccess;
     /** Not called while the settings are unknown. Several steps run in order, and take no secret input. */
     readonly script: () => HostScript | readonly HostScript[] | pulumi.Output<HostScript>;
-    /** `delete`: it runs when nobody wants it any more, with the connection of the last `up`, and not before. */
+    /**
+     * With `delete`, the script runs only when Pulumi deletes the resource, over the connection of the last `pulumi
+     * up`.
+     */
     readonly on?: "create" | "delete";
-    /** Reaches the script on standard input, the only way for secrets. The script is no longer shown in previews then. */
+    /**
+     * Passed to the script on standard input, the only channel for secrets. Previews then no longer show the script.
+     */
     readonly secretInput?: pulumi.Output<string>;
     /**
-     * The step is done once, when its host is new, and that was: neither another secret nor another script runs it again,
-     * because both travel together. It runs with the old one when its host gets another connection or user. For join tokens
-     * and the like, which only a host that joins reads, and for scripts that name other hosts.
+     * True for a one-time step that has already run on this host. Changes to the secret and to the script are then both
+     * ignored, because they share `stdin`. If the host's connection or user changes, the step reruns with its old
+     * input. Use it for secrets that only a joining host reads, such as join tokens, and for scripts that name other
+     * hosts.
      */
     readonly hasRun?: boolean;
     /** The script's output is a secret: not logged, encrypted in the state. */
     readonly secretOutput?: boolean;
-    /** For the first step of a host, which waits for the host to come up. */
+    /** SSH connection attempts. Raise it for a host's first step, which waits for the host to boot. */
     readonly dialAttempts?: number;
 }
 
@@ -47,11 +55,12 @@ const { Logging } = types.enums.remote;
 const DIAL_ATTEMPTS = 10;
 
 /**
- * One step on one host: the only place where quorate makes a `remote.Command` (TRAPS 56 to 61).
+ * One step on one host. This is the only place where quorate creates a `remote.Command` (TRAPS 56 to 61).
  *
- * The script is idempotent, so it serves for creating and for updating. What runs upon a deletion is left out when its host
- * leaves, because it would fail on one that is gone: leaving hosts are cleaned by cluster/departure.ts. The command is the same for
- * all steps; the step's settings and files are standard input, which previews show where no secret is in it.
+ * The script is idempotent, so it serves for both create and update. A delete step must be skipped when its host is
+ * removed, because it would fail on a host that no longer exists; cluster/departure.ts cleans up removed hosts. All
+ * steps use the same command. A step's settings and files are its standard input, which previews show unless it
+ * contains a secret.
  */
 export function hostCommand(
     name: string,
@@ -91,23 +100,24 @@ function scriptOf(
     { host, access, on }: HostCommandArgs,
 ): { readonly text: string; readonly isSecret: boolean } {
     const texts = steps.map((step) => renderHostScript(step, { cluster: access.cluster, host: host.name }));
-    // A deletion may come long after the last `up`, so it relies on nothing that was copied.
+    // A delete step may run long after the last `pulumi up`, so it must not rely on scripts that were copied to the
+    // host.
     const text = access.inlineScripts || on === "delete" ? inlineSteps(texts) : compactSteps(texts);
-    // Another instance ID reruns the step.
+    // A new instance ID reruns the step.
     const instance = host.instanceId === undefined ? "" : `# instance ${host.instanceId}\n`;
     return { text: instance + text, isSecret: texts.some(hasExtraFiles) };
 }
 
 /**
- * What a step has said, without what login shells say around it; empty when `pulumi up --target` left the step out. A secret
- * when the step's output is one.
- * @throws Error in the output, when a step that succeeded has not answered; it never holds what was said instead
+ * A step's result on standard output, without anything that the login shell printed around it. Empty if `pulumi up
+ * --target` skipped the step. It is a secret if the step's output is.
+ * @throws Error in the Output, if a successful step printed no result; the message never quotes the actual output
  */
 export function answer(step: remote.Command): pulumi.Output<string> {
     return pulumi.all([step.urn, step.stdout]).apply(([urn, stdout]: [string, string | undefined]) => {
         if (stdout === undefined) return "";
-        const said = answerOf(stdout);
-        if (said !== undefined) return said;
+        const result = answerOf(stdout);
+        if (result !== undefined) return result;
         throw new Error(
             `${urn.split("::").at(-1)}: succeeded, but printed ${stdout.length} characters of unexpected ` +
                 "output instead of its result; if an earlier version of quorate created it, run pulumi up " +

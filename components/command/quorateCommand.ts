@@ -7,29 +7,32 @@ import { rendered, secretFor, secretOutputsIfAnyIs } from "./rendered";
 import { untraced } from "./untraced";
 
 /**
- * `quorate leave`, found by the package's name from the folder of the Pulumi program, where the plugin runs local commands.
- * The text stays in the state: it is the same on every machine and in every version.
+ * Runs `quorate leave`. The package is resolved by name from the Pulumi program's directory, where the plugin runs
+ * local commands. This text is stored in the Pulumi state, so it must be the same on every machine and in every
+ * version.
  */
 const LEAVE = `node -e "require('quorate/leave')"`;
 
-/** What the mark of every host of the cluster says; nothing is done on a host without it. */
+/** The content of every host's ownership marker. quorate changes nothing on a host that lacks it. */
 export interface ClusterIdentity {
     readonly name: string;
     readonly foundingId: pulumi.Output<string>;
 }
 
 export interface QuorateCommandArgs {
-    /** When it runs: when it is new or another one, or when it is deleted. */
+    /** When the command runs: when the resource is created or changed, or when it is deleted. */
     readonly on: "create" | "delete";
-    /** What it is to do (model/leaveRequest.ts), but for the way to the hosts. */
+    /** The request (model/leaveRequest.ts), without the cluster's identity, the bastion and the private key. */
     readonly request: () => object;
-    /** Hosts whose machines must outlive it. */
+    /** Hosts whose machines Pulumi must delete only after this resource. */
     readonly hosts: readonly HostConfig[];
     readonly cluster: ClusterIdentity;
     readonly access: ClusterAccess;
 }
 
-/** Runs our own program on the operator's machine. The request comes on standard input, as it may hold the private key. */
+/**
+ * Runs quorate on the operator's machine. The request is passed on standard input, because it may hold the private key.
+ */
 export function quorateCommand(
     name: string,
     { on, request, hosts, cluster, access }: QuorateCommandArgs,
@@ -54,7 +57,7 @@ export function quorateCommand(
     );
 }
 
-/** A host as requests name it. */
+/** A host and its SSH settings, in the format of a request. */
 export function reachable(host: HostConfig, access: ClusterAccess) {
     const { name, address, role } = host;
     return { name, address, role, ssh: storedSsh(access, host) };

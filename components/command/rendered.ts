@@ -15,7 +15,9 @@ export interface SettingInputs {
 const UNKNOWN = "QuorateUnknown";
 const PLACEHOLDER = new RegExp(`\\b240\\.240\\.\\d+\\.\\d+\\b|${UNKNOWN}`);
 
-/** Stand for the values of a host that a preview does not know. No real host has them: 240.0.0.0/4 is reserved. */
+/**
+ * Placeholders for the values of a host that a preview does not know. No real host has them: 240.0.0.0/4 is reserved.
+ */
 export function placeholders(index: number): Readonly<Record<string, string>> {
     return {
         address: `240.240.${index >> 8}.${index & 255}`,
@@ -26,8 +28,8 @@ export function placeholders(index: number): Readonly<Record<string, string>> {
 }
 
 /**
- * Whether the settings are complete, apart from a preview's placeholders. If not, they only tell which resources there are. In an
- * update, a value is unknown if its resource was skipped.
+ * Whether the settings are complete, apart from a preview's placeholders. Incomplete settings only determine which
+ * resources exist. In an update, a value is unknown if its resource was skipped.
  */
 export function canRender({ inputs = [] }: SettingInputs): boolean {
     return inputs.every(({ isKnown, host }) => isKnown || (host !== undefined && pulumi.runtime.isDryRun()));
@@ -46,12 +48,15 @@ export function rendered<T>(settings: SettingInputs, render: () => T | pulumi.Ou
     return value.apply((known) => (PLACEHOLDER.test(JSON.stringify(known)) ? never() : value));
 }
 
-/** A secret if any setting is one: a step may have it quoted, encoded or hashed, so no search would find it. */
+/**
+ * Marks a value as secret if any setting is a secret. A step may contain the setting quoted, encoded or hashed, so
+ * searching the value for it would not be reliable.
+ */
 export function secretIfAnyIs<T>({ inputs = [] }: SettingInputs, value: pulumi.Output<T>): pulumi.Output<T> {
     return inputs.some(({ isSecret }) => isSecret) ? (pulumi.secret(value) as pulumi.Output<T>) : value;
 }
 
-/** The same for what a command prints. */
+/** Marks a command's stdout and stderr as secret if any setting is a secret. */
 export function secretOutputsIfAnyIs({ inputs = [] }: SettingInputs): pulumi.CustomResourceOptions {
     return inputs.some(({ isSecret }) => isSecret) ? { additionalSecretOutputs: ["stdout", "stderr"] } : {};
 }

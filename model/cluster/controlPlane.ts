@@ -25,11 +25,11 @@ export const etcdSchema = z.strictObject({
             unit: "bytes",
             later: "upgrade",
         }),
-    /** An election takes five of them. */
+    /** `electionTimeout` must be at least five times as long. */
     heartbeatInterval: positiveDurationWithDefault("100ms")
         .check(atMost("10s"))
         .meta({ description: "Interval between the leader's heartbeats; `10s` or less.", later: "upgrade" }),
-    /** etcd takes no more (server/embed, `maxElectionMs`). */
+    /** etcd accepts at most 50 s (server/embed, `maxElectionMs`). */
     electionTimeout: positiveDurationWithDefault("1s")
         .check(atMost("50s"))
         .meta({
@@ -46,14 +46,15 @@ export const controllerManagerSchema = z.strictObject(extraSettingsFields("contr
 export const schedulerSchema = z.strictObject(extraSettingsFields("scheduler"));
 
 export const apiServerSchema = z.strictObject({
-    /** TRAPS 18. */
+    /**
+     * Gives the load balancers time to see `/readyz` fail before the API server stops accepting requests (TRAPS 18).
+     */
     shutdownDelay: durationWithDefault("10s").meta({
         description:
             "How long a terminating API server keeps serving while `/readyz` fails. Must be longer than " +
             "`endpoint.apiCheck` takes to detect the failure.",
         later: "yes",
     }),
-    /** TRAPS 18. */
     terminationGracePeriod: durationWithDefault("75s").meta({
         description:
             "Time until a terminating API server is killed; longer than `shutdownDelay`, at most " +
@@ -97,7 +98,7 @@ const reservedSchema = (whom: string) =>
     });
 
 export const kubeletSchema = z.strictObject({
-    /** The safety net below the drain (TRAPS 40). */
+    /** Graceful node shutdown, the fallback for a host that shuts down without a drain (TRAPS 40). */
     shutdownGracePeriod: durationWithDefault("110s").meta({
         description:
             "Time for pods to terminate when the host shuts down. Must exceed the period for critical pods " +
@@ -110,7 +111,7 @@ export const kubeletSchema = z.strictObject({
     }),
     systemReserved: reservedSchema("the system").prefault({}),
     kubeReserved: reservedSchema("Kubernetes").prefault({}),
-    /** Kubernetes refuses them otherwise since 1.35. */
+    /** Since Kubernetes 1.35, kubelet refuses cgroup v1 by default. */
     allowCgroupV1: z.boolean().default(false).meta({ description: "Accepts hosts with cgroup v1.", later: "upgrade" }),
     extraConfig: kubeletFieldsSchema.optional().meta({
         description:

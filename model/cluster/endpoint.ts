@@ -11,7 +11,7 @@ import {
 } from "../fields";
 
 const checkSchema = z.strictObject({
-    /** HAProxy looks again after a tenth of it, and counts whole milliseconds (steps/loadBalancer/checkTimes.ts). */
+    /** HAProxy rechecks after a tenth of the interval, and counts whole milliseconds; hence the minimum of 10 ms. */
     interval: durationWithDefault("1s")
         .check(atLeast("10ms"))
         .meta({ description: "Interval between health checks of a server; `10ms` or more.", later: "yes" }),
@@ -106,7 +106,7 @@ export const endpointSchema = z.strictObject({
             "virtual IP (VIP), or the address of the external load balancer.",
         later: "refused",
     }),
-    /** Hosts never dial it (FAILURES F60). */
+    /** Only for external clients. Hosts always connect to `address`. */
     name: endpointNameSchema.optional().meta({
         description:
             "DNS name for the address, such as `k8s.example.org`. It is added to the certificates and used " +
@@ -119,12 +119,14 @@ export const endpointSchema = z.strictObject({
             "Port of the Kubernetes API on the endpoint. Must not be `8404` (HAProxy's status port) or `ssh.port`.",
         later: "refused",
     }),
-    /** TRAPS 30. */
     virtualRouterId: z.number().int().min(1).max(255).default(51).meta({
         description: "VRRP router ID, 1 to 255, unique in the hosts' network.",
         later: "once",
     }),
-    /** VRRP counts hundredths of a second (RFC 9568, 5.2.7); a step waits 60 s for the address (steps/loadBalancer/loadBalancer.sh). */
+    /**
+     * VRRP counts in hundredths of a second (RFC 9568, 5.2.7). The maximum exists because
+     * steps/loadBalancer/loadBalancer.sh waits only 60 s for the VIP.
+     */
     advertInterval: positiveDurationWithDefault("500ms")
         .check(atMost("10s"), inStepsOf("10ms"))
         .meta({
@@ -187,7 +189,6 @@ export const endpointSchema = z.strictObject({
                 "one `pulumi up`.",
             later: "yes",
         }),
-    /** TRAPS 54. */
     certificateNames: z.array(certificateNameSchema).default([]).meta({
         description: "Additional names or addresses (SANs) for the API server certificates, without scheme or port.",
         later: "yes",

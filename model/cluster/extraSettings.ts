@@ -19,7 +19,7 @@ export const SECRET_FILES = "quorate:secretFiles";
 
 const MAX_FILE_KIB = 256;
 
-/** What to write instead, by a pattern of names. */
+/** Settings that quorate manages: a pattern of names, and the advice for a user who sets one. */
 type Owned = Readonly<Record<string, string>>;
 
 const FIXED = "remove it";
@@ -254,7 +254,7 @@ export const kubeletFieldsSchema = z
         ),
     );
 
-/** A flag that names one of its component's `files` finds it. */
+/** Reports flags that refer to a file that is missing from their component's `files`. */
 export function extraFilesExist(config: ClusterConfig): ConfigProblem[] {
     return EXTENSIBLE.flatMap((component) => {
         const { extraArgs = {}, files = {} } = config[component] ?? {};

@@ -1,14 +1,14 @@
 import { z } from "zod";
 import { atLeast, Duration, optionalDuration, optionalSeconds } from "../duration";
 
-/** Times of the leases by which schedulers and controller managers choose their leaders. */
+/** Leader election timings of kube-scheduler and kube-controller-manager. */
 export interface LeaderTimes {
     readonly leaseDuration: Duration;
     readonly renewDeadline: Duration;
     readonly retryPeriod: Duration;
 }
 
-/** Times after which a node counts as failed, and those of its kubelet, which must fit into them. */
+/** The timings that decide when a node counts as failed, and the kubelet's timings, which must fit within them. */
 export interface NodeTimes {
     readonly nodeGracePeriod: Duration;
     readonly evictAfter: Duration;
@@ -20,9 +20,9 @@ export interface NodeTimes {
 const seconds = (count: number) => Duration.seconds(count);
 
 /**
- * `default`: what Kubernetes itself has since 1.32 (kubernetes#126287), written out. `fast`: Kubespray's "Fast Update and Fast
- * Reaction" (its docs/kubernetes-reliability.md) with leases and connections that fit, and twice its 30 s until pods move, for hosts
- * that boot quickly.
+ * `default`: the defaults of Kubernetes since 1.32 (kubernetes#126287). `fast`: Kubespray's "Fast Update and Fast
+ * Reaction" (its docs/kubernetes-reliability.md), with lease and connection timings to match. Pods are evicted after 60
+ * s instead of Kubespray's 30 s, so that a host that reboots quickly keeps them.
  */
 export const PRESETS = {
     default: {
@@ -50,26 +50,29 @@ export const PRESETS = {
 const { leader, node } = PRESETS.default;
 const fast = { ...PRESETS.fast.leader, ...PRESETS.fast.node };
 
-/** What a key means, and its time with the other preset. */
-const time = (key: keyof typeof fast, description: string) =>
+/** A key's description, followed by its value in the `fast` preset. */
+const timingMeta = (key: keyof typeof fast, description: string) =>
     ({ description: `${description} \`${fast[key]}\` with \`fast\`.`, later: "yes" }) as const;
 
 export const leaderElectionSchema = z.strictObject({
-    /** A Lease cuts off the rest, and one of 0 s elects nobody (client-go, `LeaseDurationSeconds`). */
+    /**
+     * Whole seconds only: a Lease truncates fractions, and a 0 s lease elects no leader (client-go,
+     * `LeaseDurationSeconds`).
+     */
     leaseDuration: optionalSeconds(leader.leaseDuration).meta(
-        time(
+        timingMeta(
             "leaseDuration",
             "How long the other candidates wait before they replace a crashed leader, in whole seconds.",
         ),
     ),
     renewDeadline: optionalDuration(leader.renewDeadline).meta(
-        time(
+        timingMeta(
             "renewDeadline",
             "How long a leader tries to renew its lease before it gives up; shorter than `leaseDuration`.",
         ),
     ),
     retryPeriod: optionalDuration(leader.retryPeriod).meta(
-        time("retryPeriod", "Interval between attempts to acquire or renew the lease."),
+        timingMeta("retryPeriod", "Interval between attempts to acquire or renew the lease."),
     ),
 });
 
@@ -85,53 +88,64 @@ export const failureDetectionSchema = z.strictObject({
             later: "yes",
         }),
     nodeGracePeriod: optionalDuration(node.nodeGracePeriod).meta(
-        time("nodeGracePeriod", "How long a node can be unreachable before its pods are removed from their Services."),
+        timingMeta(
+            "nodeGracePeriod",
+            "How long a node can be unreachable before its pods are removed from their Services.",
+        ),
     ),
     evictAfter: optionalSeconds(node.evictAfter).meta(
-        time(
+        timingMeta(
             "evictAfter",
             "How long after `nodeGracePeriod` the node's pods are evicted and recreated elsewhere, unless " +
                 "they set their own tolerations. Applies to pods created after the change.",
         ),
     ),
     nodeLeaseDuration: optionalSeconds(node.nodeLeaseDuration).meta(
-        time("nodeLeaseDuration", "Duration of the node's Lease. The kubelet renews it four times in this period."),
+        timingMeta(
+            "nodeLeaseDuration",
+            "Duration of the node's Lease. The kubelet renews it four times in this period.",
+        ),
     ),
     nodeStatusInterval: optionalDuration(node.nodeStatusInterval).meta(
-        time(
+        timingMeta(
             "nodeStatusInterval",
             "How often the kubelet checks whether its node's status has changed, and its timeout for a response.",
         ),
     ),
-    /** Less would leave the question or the answer no time at all. */
+    /**
+     * The timeout is split into the idle time before a ping and the wait for its response. Below 3 s, one of them would
+     * be zero.
+     */
     connectionTimeout: optionalSeconds(node.connectionTimeout)
         .check(atLeast("3s"))
-        .meta(time("connectionTimeout", "How long the kubelet keeps a dead connection to the API server open.")),
+        .meta(timingMeta("connectionTimeout", "How long the kubelet keeps a dead connection to the API server open.")),
 });
 
-/** Both sections as they are written; all of it may be left out. */
+/** Both sections as the user wrote them. Every key is optional. */
 export interface FailureDetectionConfig {
     readonly failureDetection: z.output<typeof failureDetectionSchema>;
     readonly leaderElection: z.output<typeof leaderElectionSchema>;
 }
 
-/** Lease times of schedulers and controller managers. */
+/** The effective leader election timings: the preset, overridden by each key that is set. */
 export function leaderTimes({ failureDetection, leaderElection }: FailureDetectionConfig): LeaderTimes {
-    return { ...PRESETS[failureDetection.preset ?? "default"].leader, ...written(leaderElection) };
+    return { ...PRESETS[failureDetection.preset ?? "default"].leader, ...definedOnly(leaderElection) };
 }
 
-/** Times of nodes; nothing for a cluster that says nothing of them, where no host and no program is told any. */
+/**
+ * The effective node timings. Undefined if the cluster configures none, in which case quorate sets none on any host.
+ */
 export function nodeTimes({
     failureDetection: { preset, ...times },
 }: Pick<FailureDetectionConfig, "failureDetection">): NodeTimes | undefined {
-    const own = written(times);
-    if (preset === undefined && Object.keys(own).length === 0) return undefined;
-    return { ...PRESETS[preset ?? "default"].node, ...own };
+    const overrides = definedOnly(times);
+    if (preset === undefined && Object.keys(overrides).length === 0) return undefined;
+    return { ...PRESETS[preset ?? "default"].node, ...overrides };
 }
 
-type Written<T> = { [K in keyof T]?: Exclude<T[K], undefined> };
+type Defined<T> = { [K in keyof T]?: Exclude<T[K], undefined> };
 
-/** Without keys that a program has left undefined. */
-function written<T extends object>(times: T): Written<T> {
-    return Object.fromEntries(Object.entries(times).filter(([, value]) => value !== undefined)) as Written<T>;
+/** Drops keys whose value is undefined. */
+function definedOnly<T extends object>(times: T): Defined<T> {
+    return Object.fromEntries(Object.entries(times).filter(([, value]) => value !== undefined)) as Defined<T>;
 }

@@ -91,7 +91,7 @@ export function converted(value: unknown, type: ValueType | undefined): unknown 
 /** How {@link fieldProblems} names a component. */
 export interface FieldWords {
     readonly component: string;
-    /** What is said of an unknown field. */
+    /** The message for an unknown field. */
     readonly unknown: string;
 }
 

@@ -4,7 +4,7 @@ import { addressSchema } from "../address";
 import { isDomain, machineSchema, nameSchema, portSchema, userSchema } from "../fields";
 import { hostKeySchema } from "../hostKey";
 
-/** What hosts are for. */
+/** The roles that a host can have. */
 export const ROLES = ["load-balancer", "etcd", "control-plane", "worker"] as const;
 const roleSchema = z.enum(ROLES, {
     error: ({ input }) =>
@@ -33,7 +33,7 @@ export const hostSchema = z.strictObject({
     instanceId: z
         .string()
         .max(253)
-        // Such text is the same in JSON, and one word for a host script.
+        // These characters need no escaping in JSON, and form a single word in a shell script.
         .regex(/^[\w.:/@=+,-]+$/, "may have only letters, digits and the characters _ . : / @ = + , -")
         .optional()
         .meta({

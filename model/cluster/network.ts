@@ -49,7 +49,7 @@ const proxyUrlSchema = urlLike(/^https?:\/\/[A-Za-z0-9][A-Za-z0-9.-]*(:\d{1,5})?
         : "is not a proxy URL; write for example http://proxy.example:3128",
 );
 
-/** The site's HTTP proxy, for what comes from outside: artifacts, packages, images. */
+/** The site's HTTP proxy, for downloads of artifacts, packages and images. */
 export const proxySchema = z.strictObject({
     http: proxyUrlSchema.optional().meta({
         description: "Proxy for `http:` URLs, such as `http://proxy.example:3128`.",

@@ -21,7 +21,7 @@ const FIXED_SYSCTLS: ReadonlyMap<string, string> = new Map([
     ["kernel.keys.root_maxbytes", "25000000"],
 ]);
 
-/** They bring their own binaries and units of containerd or kubelet. */
+/** These packages install their own binaries and systemd units for containerd or kubelet. */
 const CONFLICTING_PACKAGES = /^(containerd(\.io)?|docker(\.io|-ce)|kube(let|adm|ctl))$/;
 
 const packageSchema = z

@@ -86,7 +86,7 @@ const issuerSchema = issuerFields.transform((issuer) => {
     };
 });
 
-/** The API server accepts no more. */
+/** The API server accepts at most 64 issuers. */
 export const oidcSchema = z.array(issuerSchema).max(64);
 
 /** One entry of `apiServer.oidc`. */

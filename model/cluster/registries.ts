@@ -90,7 +90,7 @@ export function registryWarnings({ registries = [] }: ClusterConfig): ConfigProb
     });
 }
 
-/** A registry has one entry, and no password travels unencrypted. */
+/** Reports duplicate registries, and mirrors that would receive a password over plain HTTP. */
 export function registryProblems({ registries = [] }: ClusterConfig): ConfigProblem[] {
     const hasPassword = (url: string): boolean =>
         registries.some(({ host, username }) => username !== undefined && host === parseMirror(url).host);

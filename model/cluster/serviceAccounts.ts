@@ -43,7 +43,7 @@ interface RecordedIssuers {
     readonly serviceAccountIssuers?: readonly string[] | undefined;
 }
 
-/** kubeadm's. */
+/** kubeadm's default issuer. */
 const defaultIssuer = ({ network }: TokenConfig): string => `https://kubernetes.default.svc.${network.domain}`;
 
 /** The issuer of new tokens, then the other accepted ones. The default is always among them. */
@@ -58,7 +58,7 @@ export function audiencesOf(config: TokenConfig): readonly string[] {
     return [...new Set([defaultIssuer(config), ...(config.apiServer.apiAudiences ?? [])])];
 }
 
-/** A pod requests the audience of AWS without this key. */
+/** Warns about the audience of AWS STS, which pods can request without `apiAudiences`. */
 export function audienceWarnings({ apiServer }: ClusterConfig): ConfigProblem[] {
     const message =
         "makes the API accept the tokens that pods send to AWS, and pods can request that audience without it; remove it";
@@ -67,7 +67,7 @@ export function audienceWarnings({ apiServer }: ClusterConfig): ConfigProblem[] 
     );
 }
 
-/** The API server does not start with an issuer of both kinds. */
+/** The API server does not start if an OIDC issuer is also a service account issuer. */
 export function separateIssuers(config: ClusterConfig): ConfigProblem[] {
     const own = issuersOf(config);
     const message = "is also an issuer of this cluster's service account tokens; use another URL for one of them";

@@ -8,7 +8,10 @@ import { hostKeySchema } from "../hostKey";
 const RECIPIENT = /^age1[02-9ac-hj-np-z]{58}$/;
 const KEY_BYTES = 32;
 
-/** A public key of age (C2SP age specification, "The X25519 recipient type"). What is no such key may be a secret one: no message repeats it. */
+/**
+ * An age public key (C2SP age specification, "The X25519 recipient type"). Messages never quote an invalid value, which
+ * may be a secret key.
+ */
 export const recipientSchema = z
     .string()
     .refine(isRecipient, {
@@ -24,7 +27,7 @@ function isRecipient(text: string): boolean {
     return decoded !== undefined && bech32.fromWordsUnsafe(decoded.words)?.length === KEY_BYTES;
 }
 
-/** A place in a store, or a folder on a host: it stands in commands, URLs and files of several programs. */
+/** A name or path with only safe characters, because it is used in commands, URLs and configuration files. */
 const plainText = (pattern: RegExp, example: string) =>
     z.string().regex(pattern, {
         error: ({ input }) =>
@@ -45,7 +48,7 @@ const storeNameSchema = nameSchema.meta({
     later: "yes",
 });
 
-/** A bucket, without the secret that it asks for. */
+/** An S3 bucket, without its secret access key. */
 export const s3StoreSchema = z.strictObject({
     kind: z.literal("s3").meta({ description: "`s3`: a bucket in any S3-compatible store.", later: "yes" }),
     name: storeNameSchema,
@@ -118,7 +121,10 @@ export const snapshotsSchema = z.strictObject({
                 "can: store the private keys outside the cluster. If the list is empty, no snapshots are taken.",
             later: "yes",
         }),
-    /** Hosts look every five minutes, and one takes over from another after as long; below that they would tread on each other. */
+    /**
+     * Hosts check every five minutes whether a snapshot is due, and each takes over from the previous one after another
+     * five minutes. With a shorter interval, their attempts would overlap.
+     */
     interval: durationWithDefault("1h")
         .check(atLeast("30m"))
         .meta({ description: "Interval between snapshots, aligned to UTC: `1h` runs on the hour.", later: "yes" }),
@@ -145,16 +151,16 @@ export const snapshotsSchema = z.strictObject({
     }),
 });
 
-/** When snapshots are taken, for whom, and where they go. */
+/** The section `snapshots`: the schedule, the encryption keys and the stores. */
 export type SnapshotsConfig = z.output<typeof snapshotsSchema>;
 export type SnapshotStore = SnapshotsConfig["stores"][number];
 
-/** Whether any are taken. */
+/** Whether scheduled snapshots are enabled. */
 export function takesSnapshots({ snapshots }: { readonly snapshots: SnapshotsConfig }): boolean {
     return snapshots.recipients.length > 0;
 }
 
-/** The age of the newest one that is a problem. */
+/** The age at which the newest snapshot is reported as overdue. */
 export function alarmAge({ alarmAge: written, interval }: SnapshotsConfig): Duration {
     return written ?? interval.times(2);
 }

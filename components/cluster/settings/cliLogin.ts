@@ -40,7 +40,10 @@ export async function requireCliLogin({ ssh, hosts }: SshTargets, agent: string)
     }
 }
 
-/** Whether the agent holds such keys, and the first of the hosts that responds, or the bastion, refuses the others. */
+/**
+ * Whether the agent holds a certificate or hardware key, and a login without those is rejected by the bastion or by the
+ * first host that responds.
+ */
 export async function isCliLoginRefused({ ssh, hosts }: SshTargets, agent: string): Promise<boolean> {
     for (const host of hosts) {
         try {

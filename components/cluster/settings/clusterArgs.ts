@@ -30,15 +30,15 @@ import { type RecordedOutputs, requireOneCluster, stackRecord } from "./records"
 export interface HaClusterArgs {
     readonly config: ClusterConfig;
     readonly access: ClusterAccess;
-    /** The control plane that holds the cluster's identity; the first configured one when the cluster is new. */
+    /** The control plane that holds the cluster's CAs and keys; the first configured one if the cluster is new. */
     readonly first: HostConfig;
-    /** What the last `up` that finished recorded; undefined for a new cluster. */
+    /** The inventory of the last successful `pulumi up`; undefined for a new cluster. */
     readonly recorded?: StackInventory | undefined;
-    /** Names of the nodes that have still to join, as far as it has recorded. */
+    /** Names of the nodes that have not joined yet, according to that inventory. */
     readonly joining: ReadonlySet<string>;
-    /** Counts up when the administrator's kubeconfig is to be read anew. */
+    /** A counter. Incrementing it fetches the admin kubeconfig from its host again. */
     readonly kubeconfigEdition?: number;
-    /** What the stores of snapshots ask for; they become secrets of the stack. */
+    /** The credentials of the snapshot stores; they become secrets of the stack. */
     readonly snapshotSecrets?: SnapshotSecrets | undefined;
     /** The passwords of `registries`, by host; they become secrets of the stack. */
     readonly registryPasswords?: RegistryPasswords | undefined;
@@ -61,24 +61,31 @@ export async function clusterArgs(cluster?: ClusterConfigInput): Promise<HaClust
     return announced(await withLogin(comparedWith(record, settings)));
 }
 
-/** What `clusterArgs` has read each configuration from. */
+/** The input from which `clusterArgs` parsed each configuration. */
 const sources = new WeakMap<ClusterConfig, GivenSettings>();
 
-/** The result of `clusterArgs` for a cluster that it took for a new one, whose defaults differ. @throws ConfigError as it does */
+/**
+ * Parses the settings again for an existing cluster that `clusterArgs` mistook for a new one, whose defaults differ.
+ * @throws ConfigError like `clusterArgs`
+ */
 export async function readAgain(record: RecordedOutputs, args: HaClusterArgs): Promise<HaClusterArgs> {
     const source = sources.get(args.config);
     const { config } = source === undefined ? args : readClusterSettings(record.inventory, source);
     return announced(await withLogin(comparedWith(record, { ...args, config })));
 }
 
-/** @throws ConfigError for changes that `pulumi up` must not make to the recorded cluster */
+/**
+ * Combines the settings with the outputs that the last successful `pulumi up` recorded.
+ * @throws ConfigError for changes that `pulumi up` must not make to the recorded cluster
+ */
 export function comparedWith(
     { inventory: recorded, kubeconfig }: RecordedOutputs,
     settings: ClusterSettings,
 ): HaClusterArgs {
     const { config, access } = settings;
     if (canRender(access)) refuseUnsafeChanges(config, recorded);
-    // Also now: the update would find them only after the machines are replaced.
+    // Check the machines even in a preview with unknown values: the update would find these problems only after it has
+    // replaced the machines.
     const problems = canRender(access) ? [] : machineProblems(config, recorded);
     if (problems.length > 0) throw new ConfigError("quorate:cluster", problems);
     return {
@@ -90,7 +97,11 @@ export function comparedWith(
     };
 }
 
-/** @throws ConfigError for a new cluster that the CLI could not log in to. An existing one is run through the plugin alone. */
+/**
+ * Checks that the quorate CLI can log in with the keys in the SSH agent. If it cannot, an existing cluster falls back
+ * to Pulumi's command plugin for every step.
+ * @throws ConfigError for a new cluster that the CLI cannot log in to
+ */
 export async function withLogin(args: HaClusterArgs): Promise<HaClusterArgs> {
     const { config, access, recorded, joining } = args;
     const agent = access.privateKey === undefined ? process.env["SSH_AUTH_SOCK"] : undefined;

@@ -17,7 +17,10 @@ import { rsaHostKeyProblems } from "./hostKeyTypes";
 import { checkedPrivateKey, type GivenKey, readPrivateKey } from "./sshKey";
 import { refuseDroppedTags } from "./stackFileTags";
 
-/** A cluster's configuration and its secrets. Those are in the clear, and must become secrets of every resource. */
+/**
+ * A cluster's configuration and its secrets. The secrets are plain text here, so every resource must mark them as
+ * secret.
+ */
 export interface ClusterSettings {
     readonly config: ClusterConfig;
     readonly access: ClusterAccess;
@@ -35,13 +38,14 @@ export interface GivenSettings {
     readonly secretFiles?: SecretFiles | undefined;
     /** Paths of the values that a preview does not know. */
     readonly unknown?: readonly string[];
-    /** False if any of them is more than a host's address, host key or instance ID. */
+    /** False if any unknown value is something other than a host's address, host key or instance ID. */
     readonly isComplete?: boolean;
 }
 
 /**
- * Reads the stack's configuration: `quorate:cluster`, its secrets, and `quorate:sshPrivateKey` if the SSH agent is not to sign.
- * @param recorded what the last `up` that finished recorded
+ * Reads the stack's configuration: `quorate:cluster`, its secrets, and `quorate:sshPrivateKey` unless the SSH agent is
+ * used.
+ * @param recorded the inventory of the last successful `pulumi up`
  * @throws ConfigError with every problem at once, and without the value of a secret
  */
 export function readClusterSettings(
@@ -65,7 +69,7 @@ export function readClusterSettings(
     const privateKey = sshPrivateKey ? checkedPrivateKey(sshPrivateKey) : readPrivateKey(recorded === undefined);
     const access = { cluster: config.name, ssh: config.ssh, ...(privateKey && { privateKey }) };
     const secrets = given.snapshotSecrets ?? secretMap(SNAPSHOT_SECRETS);
-    // Which secrets there are decides on a step.
+    // Pass the secrets on unvalidated: their presence decides whether a step is created.
     if (!isComplete) return { config, access, snapshotSecrets: secrets as SnapshotSecrets };
     const passwords = given.registryPasswords ?? secretMap(REGISTRY_PASSWORDS);
     return {
@@ -89,8 +93,9 @@ function configuredCluster(): unknown {
 }
 
 /**
- * pulumi.Config would give an Output, whose problems come after the first resources. A secret that was set without `--path` stays
- * text, for its schema to refuse: the error of JSON.parse would quote it.
+ * Reads a secret as a plain value. pulumi.Config would return an Output, which could be validated only after the first
+ * resources exist. A secret that was set without `--path` is returned as text for its schema to reject, because the
+ * error of JSON.parse would quote it.
  */
 function secretMap(key: string): unknown {
     const text = pulumi.runtime.getConfig(key);
@@ -98,7 +103,10 @@ function secretMap(key: string): unknown {
     return parses(() => JSON.parse(text)) ? JSON.parse(text) : text;
 }
 
-/** A default is for new clusters: one that runs keeps what it was made with where its configuration names no version. */
+/**
+ * Default versions apply only to new clusters. An existing cluster keeps each recorded version that its configuration
+ * omits.
+ */
 export function withRecordedVersions(input: unknown, recorded: ClusterInventory | undefined): unknown {
     if (recorded === undefined || !isObject(input) || !isObject(input["versions"])) return input;
     const { etcd, containerd } = recorded.versions;

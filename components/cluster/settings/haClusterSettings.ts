@@ -37,7 +37,10 @@ export type HaClusterSettings = WithInputs<Omit<ClusterConfigInput, "name" | "ho
     readonly snapshotSecrets?: DeepInput<SnapshotSecrets>;
 };
 
-/** What decides which resources are created. A path that ends in `[].` stands for the length of a list. */
+/**
+ * The settings that decide which resources are created, and so cannot be Outputs. A path that ends in `[].` means the
+ * length of a list.
+ */
 export const PLAIN_SETTINGS: readonly string[] = [
     ...["name", "protect", "metricsServer", "security.preset", "security.verifyKubelets"],
     ...["hosts[].name", "hosts[].role", "hosts[].pool", "hosts[].outOfService", "pools[].name"],
@@ -48,7 +51,7 @@ export const PLAIN_SETTINGS: readonly string[] = [
 /** These are secrets in every resource, and no message quotes them. */
 const SECRET_KEYS = ["sshPrivateKey", "registryPasswords", "snapshotSecrets"];
 
-/** No field takes it, so the checks skip the rules that need the field. */
+/** Replaces an unknown value. No field accepts NaN, so validation skips the rules that need the field. */
 const NOT_KNOWN = Number.NaN;
 
 /** @throws ConfigError for Outputs where a plain value is needed */

@@ -8,7 +8,10 @@ const MESSAGE =
 
 const isRsa = (hostKey: unknown): boolean => typeof hostKey === "string" && hostKey.startsWith("ssh-rsa ");
 
-/** The pinned RSA host keys, with which `pulumi up` could not connect. A cluster that already has one may keep and add them. */
+/**
+ * Reports pinned RSA host keys, with which `pulumi up` could not connect. A cluster that already has one may keep it
+ * and add more.
+ */
 export function rsaHostKeyProblems(config: ClusterConfig, recorded: ClusterInventory | undefined): ConfigProblem[] {
     if (isRsa(recorded?.proxy?.hostKey) || recorded?.hosts.some(({ ssh }) => isRsa(ssh.hostKey))) return [];
     const pins = [

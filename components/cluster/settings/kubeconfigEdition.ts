@@ -2,27 +2,28 @@ import { X509Certificate } from "node:crypto";
 import { parse } from "yaml";
 import { Duration } from "../../../model/duration";
 
-/** The administrator's kubeconfig is taken anew so long before its certificate ends. */
-const BEFORE_END = Duration.days(60);
+/** The admin kubeconfig is fetched again this long before its certificate expires. */
+const REFRESH_BEFORE_EXPIRY = Duration.days(60);
 
 interface Kubeconfig {
     readonly users?: readonly { readonly user?: { readonly "client-certificate-data"?: string } }[];
 }
 
 /**
- * Counts how often the stack's kubeconfig was read from its host, so that `pulumi up` reads it once more when its certificate
- * is about to end. `quorate certs renew` has made a new one there long before; while nobody has, each `up` looks again.
- * @param edition the recorded count
+ * A counter that makes `pulumi up` fetch the admin kubeconfig from its host again when the certificate is about to
+ * expire. Normally `quorate certs renew` has written a new kubeconfig there long before. If not, each `pulumi up`
+ * fetches it again.
+ * @param edition the recorded counter
  * @param kubeconfig the recorded output; undefined for a new cluster
  */
 export function kubeconfigEdition(edition: number, kubeconfig: string | undefined, now: Date): number {
-    const end = endOf(kubeconfig);
-    const isEnding = end !== undefined && end - now.getTime() < BEFORE_END.milliseconds;
-    return isEnding ? edition + 1 : edition;
+    const expiry = expiryOf(kubeconfig);
+    const expiresSoon = expiry !== undefined && expiry - now.getTime() < REFRESH_BEFORE_EXPIRY.milliseconds;
+    return expiresSoon ? edition + 1 : edition;
 }
 
-/** Milliseconds since 1970; undefined where there is no client certificate. */
-function endOf(kubeconfig: string | undefined): number | undefined {
+/** The client certificate's expiry in milliseconds since 1970; undefined if there is no client certificate. */
+function expiryOf(kubeconfig: string | undefined): number | undefined {
     if (kubeconfig === undefined) return undefined;
     const data = (parse(kubeconfig) as Kubeconfig | null)?.users?.[0]?.user?.["client-certificate-data"];
     return data === undefined ? undefined : Date.parse(new X509Certificate(Buffer.from(data, "base64")).validTo);

@@ -11,7 +11,7 @@ import {
 } from "../../../model/inventory";
 import { formedCluster, hasNewAddress, type Replacement, replacements } from "../../../steps/machines";
 
-/** All that the checks of machines read of a configuration. */
+/** The parts of the configuration that {@link machineProblems} reads. */
 export interface MachineSettings {
     readonly hosts: ClusterConfig["hosts"];
     readonly etcd: Pick<ClusterConfig["etcd"], "topology">;
@@ -19,8 +19,9 @@ export interface MachineSettings {
 }
 
 /**
- * Lists hosts, separated by commas, whose replacement the operator has confirmed. The preview cannot see that a recovery has already
- * given them up. It is not a configuration key, which would stay set and disable the check for the next change.
+ * An environment variable that lists, with commas, the hosts whose replacement the operator has confirmed. It is needed
+ * because a preview cannot see that `quorate recover` has already removed them. It is not a configuration key, which
+ * would stay set and disable the check for the next change.
  */
 const ALLOW_REPLACE = "QUORATE_ALLOW_REPLACE";
 
@@ -28,7 +29,10 @@ const ONE_AT_A_TIME =
     "Change one machine at a time (`pulumi up --target MACHINE_URN --target-dependents`), also if its address, " +
     "host key or instance ID is only unknown in the preview";
 
-/** Changes of machines that a running cluster would not survive. No message has a new address or key: it may be a placeholder. */
+/**
+ * Reports machine changes that a running cluster would not survive. Messages never quote a new address or host key,
+ * which may be a placeholder in a preview.
+ */
 export function machineProblems(config: MachineSettings, recorded: ClusterInventory | undefined): ConfigProblem[] {
     if (recorded === undefined) return [];
     const problems = [...changedTopology(config, recorded), ...changedRoles(config, recorded)];
@@ -39,7 +43,10 @@ export function machineProblems(config: MachineSettings, recorded: ClusterInvent
     return [...problems, ...messages.map((message) => ({ path: "hosts", message }))];
 }
 
-/** A member that is only removed from `hosts` is not lost: it stays until its successor has joined. */
+/**
+ * Reports replacements that would lose etcd's quorum or every copy of the CA. A member that is only removed from
+ * `hosts` does not count as lost, because it keeps running until its successor has joined.
+ */
 function lostState(config: MachineSettings, recorded: ClusterInventory, replaced: readonly Replacement[]): string[] {
     const members = inventoryMembers(recorded);
     const controlPlanes = inventoryHosts(recorded, "control-plane");
@@ -61,13 +68,17 @@ function lostState(config: MachineSettings, recorded: ClusterInventory, replaced
     ];
 }
 
-/** Machines whose successors have other addresses are all removed before the first successor serves. */
+/**
+ * Reports replacements that would leave no load balancer, worker or ingress host. All machines whose successors have
+ * new addresses are removed before the first successor serves.
+ */
 function lostService(config: MachineSettings, recorded: ClusterInventory, replaced: readonly Replacement[]): string[] {
     const moved = replaced.filter((each) => hasNewAddress(each) && isInService(each.successor));
     const serving = inService(recorded);
     const backends = [...serving.loadBalancers, serving.balancerHook].flatMap((balancer) => balancer?.backends ?? []);
     const hasIngress = backends.some(({ purpose }) => purpose === "ingress");
-    // An only worker or ingress host cannot be replaced in smaller steps. An only load balancer could not pass the VIP on.
+    // Replacing the only worker or ingress host is tolerated, because there is no smaller step. Replacing the only load
+    // balancer is not, because it could not move the VIP to another one.
     const groups = [
         { hosts: inventoryBalancers(serving), tolerated: 0, loss: "no load balancer would hold the VIP" },
         { hosts: inventoryHosts(serving, "worker"), tolerated: 1, loss: "no worker would take their pods" },
@@ -97,8 +108,8 @@ function stays(host: InventoryHost, { hosts }: MachineSettings, replaced: readon
 }
 
 /**
- * Members and balancers cannot move to hosts of another kind while everybody relies on them. Nor does a restore bring the state over:
- * it is for a cluster that is gone, whose address the new one has.
+ * etcd members and load balancers cannot move to another kind of host while the cluster depends on them. A restore
+ * cannot migrate the state either: it is meant for a new cluster that takes over the address of a lost one.
  */
 function changedTopology({ etcd, endpoint }: MachineSettings, recorded: ClusterInventory): ConfigProblem[] {
     const before = {
@@ -126,7 +137,10 @@ function placementOf(recorded: ClusterInventory): ClusterConfig["endpoint"]["pla
     return isOnControlPlane ? "control-planes" : "own-hosts";
 }
 
-/** The host would be set up in its new role, and never cleaned of the previous one. */
+/**
+ * Reports hosts whose role has changed. Such a host would be set up in its new role, and never cleaned of the previous
+ * one.
+ */
 function changedRoles({ hosts }: MachineSettings, recorded: ClusterInventory): ConfigProblem[] {
     return hosts.flatMap(({ name, role }, index) => {
         const before = recorded.hosts.find((known) => known.name === name);

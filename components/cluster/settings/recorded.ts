@@ -15,26 +15,29 @@ import { Version } from "../../../model/version";
 import { machineProblems } from "./machineProblems";
 
 /**
- * Refuses what must not be done by editing the configuration: versions that hosts could not stage,
- * and what a running cluster is built upon, because hosts that have it would not follow.
- * @throws ConfigError naming what to revert, or to do first
+ * Refuses configuration changes that `pulumi up` cannot apply safely: versions that the hosts could not stage, and
+ * settings that are fixed at creation, which existing hosts would not pick up.
+ * @throws ConfigError naming what to revert, or what to do first
  */
 export function refuseUnsafeChanges(config: ClusterConfig, recorded: ClusterInventory | undefined): void {
     if (recorded === undefined) return;
     const problems = [
         ...changedVersions(config, recorded),
-        ...changedFoundations(config, recorded),
+        ...changedImmutableSettings(config, recorded),
         ...machineProblems(config, recorded),
         ...movedIngress(config, recorded),
         ...slowerKubelets(config, recorded),
         ...(formedCluster(recorded) ? issuerChangeProblems(config, recorded) : []),
-        ...newcomersWithoutBalancer(config, recorded),
+        ...newNodesWithoutBalancer(config, recorded),
         ...unreachableLocalBalancers(config, recorded),
     ];
     if (problems.length > 0) throw new ConfigError("quorate:cluster", problems);
 }
 
-/** A new host gets the declared release at once, and a host of quorate 0.1.0 does not know yet which release it runs. */
+/**
+ * Refuses a version change in two cases: while hosts join, because a new host installs the declared release
+ * immediately; and on hosts set up by quorate 0.1.0, which have not yet recorded the release that they run.
+ */
 function changedVersions(config: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {
     const joining = [...joiningHosts(config, recorded)].join(", ");
     return (["kubernetes", "etcd", "containerd"] as const).flatMap((name) => {
@@ -53,14 +56,14 @@ function changedVersions(config: ClusterConfig, recorded: ClusterInventory): Con
     });
 }
 
-/** What an `up` tells its operator when it stages a release; undefined when it stages none. */
+/** The warning that `pulumi up` logs when it stages a release; undefined if it stages none. */
 export function stagingNotice(config: ClusterConfig, recorded: ClusterInventory | undefined): string | undefined {
     const changed = recorded?.release ? changedKeys(recorded.release, declaredRelease(config)) : [];
     if (!changed.some((key) => STAGED_KEYS.includes(key))) return undefined;
     return `\`pulumi up\` only stages the changed release (${changed.join(", ")}); run \`quorate upgrade\` afterwards to activate it`;
 }
 
-/** What an `up` tells its operator about workers that are out of service, or return. */
+/** The warnings that `pulumi up` logs about workers that are out of service, or return to service. */
 export function serviceNotices(config: ClusterConfig, recorded: ClusterInventory | undefined): string[] {
     return config.hosts.flatMap((host) => {
         const wasOut = recorded?.outOfService?.includes(host.name) === true;
@@ -86,7 +89,7 @@ export function proxyProtocolNotices(config: ClusterConfig, recorded: ClusterInv
     );
 }
 
-function changedFoundations(config: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {
+function changedImmutableSettings(config: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {
     const { network, endpoint } = config;
     const pairs: readonly (readonly [path: string, now: string, before: string])[] = [
         ["name", config.name, recorded.clusterName],
@@ -107,7 +110,7 @@ function changedFoundations(config: ClusterConfig, recorded: ClusterInventory): 
         }));
 }
 
-/** Another port would leave kubelets without an API between two steps. It may change while nobody dials it. */
+/** The port cannot change while node-local load balancers are in use: kubelets would lose the API between two steps. */
 function localBalancerPorts(
     { localBalancer, localBalancerPort: now }: ClusterConfig["endpoint"],
     { localBalancerPort: before }: ClusterInventory["endpoint"],
@@ -116,11 +119,14 @@ function localBalancerPorts(
     return [["endpoint.localBalancerPort", String(now), String(before)]];
 }
 
-/** Balancers send to the new hosts before the proxy runs there, so one that has it must stay until then. */
+/**
+ * The load balancers forward to new ingress hosts before the ingress controller runs there, so at least one current
+ * ingress host must remain.
+ */
 function movedIngress(config: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {
-    const there = config.hosts.filter(isInService).map(({ name }) => name);
+    const inServiceNames = config.hosts.filter(isInService).map(({ name }) => name);
     const before = recorded.hosts
-        .filter(({ name, ingress }) => ingress && there.includes(name))
+        .filter(({ name, ingress }) => ingress && inServiceNames.includes(name))
         .map(({ name }) => name);
     const now = ingressHosts(config).map(({ name }) => name);
     const isServed = config.endpoint.ingress.length > 0 && recorded.loadBalancers.length > 0 && before.length > 0;
@@ -133,8 +139,8 @@ function movedIngress(config: ClusterConfig, recorded: ClusterInventory): Config
 }
 
 /**
- * Kubelets are told their times first, and must be heard in time by controller managers that still have the old ones: otherwise
- * nodes that live count as failed.
+ * Kubelets get their new timings before the controller managers do, so these timings must fit the current node grace
+ * period. Otherwise healthy nodes would be marked NotReady.
  */
 function slowerKubelets(config: ClusterConfig, { nodeGracePeriodMs }: ClusterInventory): ConfigProblem[] {
     const times = nodeTimes(config);
@@ -152,8 +158,11 @@ function slowerKubelets(config: ClusterConfig, { nodeGracePeriodMs }: ClusterInv
     return [{ path: "failureDetection", message }];
 }
 
-/** kube-proxy of a new node dials what it dials everywhere, and is told otherwise last of all. */
-function newcomersWithoutBalancer(config: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {
+/**
+ * Nodes cannot join while node-local load balancers are being disabled. kube-proxy has one configuration for all nodes,
+ * and is pointed back at the endpoint last, so on a new node it would connect to a load balancer that does not exist.
+ */
+function newNodesWithoutBalancer(config: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {
     if (config.endpoint.localBalancer || recorded.endpoint.localBalancerPort === undefined) return [];
     const joining = [...joiningHosts(config, recorded)];
     if (joining.length === 0) return [];
@@ -163,7 +172,7 @@ function newcomersWithoutBalancer(config: ClusterConfig, recorded: ClusterInvent
     return [{ path: "endpoint.localBalancer", message }];
 }
 
-/** Disabling them runs a step on every node. */
+/** Disabling node-local load balancers runs a step on every node, so every node must be in service. */
 function unreachableLocalBalancers(config: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {
     const names = outOfServiceNames(config).join(", ");
     if (config.endpoint.localBalancer || recorded.endpoint.localBalancerPort === undefined || names === "") return [];
@@ -174,8 +183,8 @@ function unreachableLocalBalancers(config: ClusterConfig, recorded: ClusterInven
 }
 
 /**
- * Names of the nodes, and of the hosts of etcd, that no finished `up` has recorded, or that are another machine since
- * then. A worker that is out of service joins when it returns.
+ * Names of the nodes and etcd hosts that no successful `pulumi up` has recorded, or whose machine has been replaced
+ * since. A worker that is out of service joins when it returns.
  */
 export function joiningHosts(config: ClusterConfig, recorded: ClusterInventory | undefined): ReadonlySet<string> {
     const formed = formedCluster(recorded);
@@ -184,8 +193,8 @@ export function joiningHosts(config: ClusterConfig, recorded: ClusterInventory |
 }
 
 /**
- * The control plane that holds the cluster's identity: a recorded member that is still configured, and the same machine if
- * there is one. A host that was never a member must not be asked, it would make a new identity.
+ * The control plane that holds the cluster's CAs and keys: a recorded member that is still configured, preferably on
+ * the same machine. It must never be a new host, which would generate new CAs.
  * @throws ConfigError when no recorded control plane is left
  */
 export function identityHolder(config: ClusterConfig, recorded: ClusterInventory | undefined): HostConfig {
@@ -193,7 +202,7 @@ export function identityHolder(config: ClusterConfig, recorded: ClusterInventory
     const formed = formedCluster(recorded);
     const members = formed && inventoryHosts(formed, "control-plane").map(({ name }) => name);
     const candidates = controlPlanes.filter((host) => members?.includes(host.name) ?? true);
-    // If all have other keys, only the keys may have changed.
+    // If every candidate has a new host key, the machines may be the same and only their keys rotated.
     const holder =
         candidates.find((host) => isRecordedMachine(formed, host)) ??
         candidates.find((host) => formed === undefined || recordedHost(formed, host) !== undefined);

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { ConfigError } from "../../../model/configError";
 import { type StackInventory, parseInventory } from "../../../model/inventory";
 
-/** What the last `up` that finished has recorded about this cluster; nothing for a new one. */
+/** The outputs of the last successful `pulumi up`. Both are undefined for a new cluster. */
 export interface RecordedOutputs {
     readonly inventory: StackInventory | undefined;
     readonly kubeconfig: string | undefined;
@@ -25,7 +25,7 @@ function thisRun(): Run {
     return run;
 }
 
-/** @throws ConfigError when the program has used another name for a cluster, or for its component */
+/** @throws ConfigError if the program has already declared a cluster, or an HaCluster, with another name */
 export function requireOneCluster(kind: "cluster" | "HaCluster", name: string): void {
     const { names } = thisRun();
     const first = names.get(kind) ?? name;
@@ -41,8 +41,8 @@ export async function stackRecord(): Promise<RecordedOutputs> {
 }
 
 /**
- * From the outputs that the component itself has in the state, which the engine keeps until it registers new ones. They are there
- * whatever the program exports.
+ * Reads the component's own outputs from the Pulumi state, where they stay until it registers new ones. They are
+ * available whatever the program exports.
  */
 export async function componentRecord(component: pulumi.Resource): Promise<RecordedOutputs> {
     const { invoke, unwrapRpcSecret } = pulumi.runtime;
@@ -51,7 +51,10 @@ export async function componentRecord(component: pulumi.Resource): Promise<Recor
     return parsed({ inventory: unwrapRpcSecret(state.inventory), kubeconfig: unwrapRpcSecret(state.kubeconfig) });
 }
 
-/** The component's record; for one that was renamed or moved, the stack's, unless its output `inventory` is something else. */
+/**
+ * The component's own outputs. If it has none, because it was renamed or moved, the stack's outputs are used, provided
+ * that their `inventory` is a quorate inventory.
+ */
 export async function anyRecord(component: pulumi.Resource): Promise<RecordedOutputs> {
     const [own, outputs] = await Promise.all([componentRecord(component), stackOutputs()]);
     const { inventory } = outputs;
@@ -71,7 +74,7 @@ function stackOutputs(): Promise<Outputs> {
     return (thisRun().outputs ??= read());
 }
 
-/** Mocks need not name one. */
+/** Pulumi's mocks may not set an organization. */
 function organization(): string {
     try {
         return pulumi.getOrganization();

@@ -5,17 +5,17 @@ import { privateKeyProblem } from "../../../model/privateKey";
 const KEY = "quorate:sshPrivateKey";
 
 /**
- * The private key that the configuration stores; undefined when the SSH agent signs.
- * @param isNew whether no host of the cluster was ever reached, so that `up` will dial all of them
- * @throws ConfigError when nothing could log in, which would take minutes to fail; it does not show the key
+ * The SSH private key from the stack's configuration; undefined if the SSH agent is used.
+ * @param isNew whether the cluster is new, so that `pulumi up` will connect to every host
+ * @throws ConfigError if no login could succeed, which would otherwise take minutes to fail; it does not show the key
  */
 export function readPrivateKey(isNew: boolean): pulumi.Output<string> | undefined {
     const settings = new pulumi.Config("quorate");
     const text = settings.get("sshPrivateKey");
-    // Pulumi.yaml declares it empty, because Pulumi demands a value for what is declared without one.
+    // Pulumi.yaml gives the key an empty default, because Pulumi requires a value for a key that has no default.
     if (!text) {
         if (isNew && !pulumi.runtime.isDryRun() && !process.env["SSH_AUTH_SOCK"]) {
-            throw wrong(
+            throw keyError(
                 `is empty, and no SSH agent is running (SSH_AUTH_SOCK is empty); start an agent, or store a private key without passphrase: pulumi config set --stack ${pulumi.getStack()} --secret ${KEY} < FILE`,
             );
         }
@@ -23,7 +23,7 @@ export function readPrivateKey(isNew: boolean): pulumi.Output<string> | undefine
     }
     const problem = privateKeyProblem(text);
     if (problem === undefined) return settings.requireSecret("sshPrivateKey");
-    throw wrong(
+    throw keyError(
         `${problem}; store a private key without passphrase, or load it into the SSH agent and run \`pulumi config rm ${KEY}\``,
     );
 }
@@ -43,6 +43,6 @@ export function checkedPrivateKey({ input, isKnown, value }: GivenKey): pulumi.O
     throw new ConfigError("HaCluster", [{ path: "sshPrivateKey", message }]);
 }
 
-function wrong(message: string): ConfigError {
+function keyError(message: string): ConfigError {
     return new ConfigError("configuration of the stack", [{ path: KEY, message }]);
 }
