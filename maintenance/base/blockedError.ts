@@ -1,6 +1,8 @@
 import { RefusedError } from "./refusedError";
 
-/** Pods of a host cannot be evicted. What was changed for it is put back; the run's policy decides how it goes on. */
+/**
+ * A host's pods cannot be evicted. The changes to that host are rolled back, and the run's policy decides what follows.
+ */
 export class BlockedError extends RefusedError {
     override readonly name = "BlockedError";
 }

@@ -1,16 +1,16 @@
-/** Time as the program sees it, so that tests need not wait. */
+/** The source of time. It is an interface so that tests need not wait. */
 export interface Clock {
-    /** What is told to people and other machines. It jumps when it is corrected, and when the machine has slept. */
+    /** Wall-clock time, for people and other machines. It jumps when the clock is corrected, and after a suspend. */
     now(): Date;
     /**
-     * Whole milliseconds since some moment, for what must last so long: no correction moves them, and on Linux they stand still while
-     * the machine sleeps (CLOCK_MONOTONIC in clock_gettime(2)).
+     * Whole milliseconds since an arbitrary start, for timeouts and durations. Clock corrections do not affect it. On
+     * Linux it does not advance during a suspend (CLOCK_MONOTONIC in clock_gettime(2)).
      */
     monotonic(): number;
     pause(milliseconds: number): Promise<void>;
 }
 
-/** The machine's own clock. */
+/** The real clock. */
 export const systemClock: Clock = {
     now: () => new Date(),
     monotonic: () => Math.floor(performance.now()),

@@ -1,19 +1,19 @@
 import type { Clock } from "./clock";
 
-/** What both of a clock's hands show. */
+/** The monotonic time and the wall-clock time of one moment, in milliseconds. */
 export interface ClockReading {
     readonly monotonic: number;
     readonly wall: number;
 }
 
-/** This moment. */
+/** Reads both clocks. */
 export function readClock(clock: Clock): ClockReading {
     return { monotonic: clock.monotonic(), wall: clock.now().getTime() };
 }
 
 /**
- * Milliseconds that have passed since a moment at most, for what is no longer trusted after some time: one hand may stand still
- * while the machine sleeps, the other may be set back.
+ * An upper bound on the milliseconds since a reading, for deciding whether something has expired. It uses both clocks,
+ * because the monotonic clock stops during a suspend and the wall clock can be set back.
  */
 export function ageOf(since: ClockReading, clock: Clock): number {
     const now = readClock(clock);

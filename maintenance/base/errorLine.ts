@@ -1,6 +1,6 @@
 /**
- * An error in one line, for sentences: its first line and, when a program's output follows, the last of that. Errors of
- * several causes, such as one dial for each address, are told by their causes.
+ * An error as one line: its first line, plus its last line if command output follows. An AggregateError, such as one
+ * failed connection for each address, becomes the list of its causes.
  */
 export function errorLine(error: unknown): string {
     if (error instanceof AggregateError && error.errors.length > 0) return error.errors.map(errorLine).join("; ");

@@ -13,13 +13,16 @@ export const EXIT = {
     usage: 2,
     /** `quorate diff` has found differences. */
     drift: 3,
-    /** Not healthy, or refused; nothing is left half done. */
+    /** The cluster is unhealthy, or the command was refused. Nothing is left half done. */
     unhealthy: 4,
-    /** Done, and more requests failed than allowed, or for longer, or nobody knows how many. */
+    /**
+     * The run finished, but exceeded its error budget (failed requests or downtime), or the measurement was
+     * inconclusive.
+     */
     overBudget: 5,
-    /** The window is closed: no host was begun, or no other one; nothing is left half done. */
+    /** The maintenance window is closed, so no host, or no further host, was started. Nothing is left half done. */
     outsideWindow: 6,
-    /** Another run is at work on the cluster. */
+    /** Another run holds the cluster lock. */
     locked: 75,
     interrupted: 130,
 } as const;
@@ -34,7 +37,7 @@ export function exitCodeOf(error: unknown): number {
     return EXIT.failed;
 }
 
-/** What the person is told about an error; nothing for what commander has already printed. */
+/** The message to print for an error; undefined if commander has already printed it. */
 export function messageOf(error: unknown): string | undefined {
     if (error instanceof CommanderError) return undefined;
     return printable(`quorate: ${error instanceof Error ? error.message : String(error)}`);

@@ -1,23 +1,23 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 
-/** Asks whether the lock is ours. @throws LockLostError when it is not */
-type Look = () => Promise<void>;
+/** Verifies that this run still holds the cluster lock. @throws LockLostError if it does not */
+type LockCheck = () => Promise<void>;
 
-const looks = new AsyncLocalStorage<Look | undefined>();
+const currentCheck = new AsyncLocalStorage<LockCheck | undefined>();
 
 /**
- * Carries out a change with a look before each command that it sends, in whatever port that is and however long the change
- * takes. What a look itself sends needs none.
+ * Runs a change so that the lock is verified before each command that it sends, through any port and however long the
+ * change takes. The requests of the lock check itself are not fenced.
  */
-export function fenced<T>(look: Look, change: () => Promise<T>): Promise<T> {
-    return looks.run(() => looks.run(undefined, look), change);
+export function fenced<T>(checkLock: LockCheck, change: () => Promise<T>): Promise<T> {
+    return currentCheck.run(() => currentCheck.run(undefined, checkLock), change);
 }
 
 /**
- * Called by whatever sends commands to hosts or API servers, right before each of them. Outside of a fenced change nothing is
- * asked.
- * @throws LockLostError when nothing more may be sent
+ * Verifies the cluster lock. Adapters call this right before each command to a host or an API server. It does nothing
+ * outside {@link fenced}.
+ * @throws LockLostError if the command must not be sent
  */
 export async function lookFirst(): Promise<void> {
-    await looks.getStore()?.();
+    await currentCheck.getStore()?.();
 }

@@ -1,4 +1,4 @@
-/** The run was asked to end while turning back was possible. Exit code 130. */
+/** The run was stopped on request, while a rollback was still possible. Exit code 130. */
 export class InterruptedError extends Error {
     constructor(readonly reason: string) {
         super(`interrupted: ${reason}`);

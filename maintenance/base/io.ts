@@ -1,17 +1,17 @@
-/** Where a command prints. What nobody can read any more is lost, and never an error. */
+/** Where a command prints. If the reader has gone, output is discarded without an error. */
 export interface Output {
     write(text: string): unknown;
     /** Writes cursor movements too, where `write` would escape them. The caller has made the rest of the text printable. */
     draw?(text: string): unknown;
     readonly isTTY?: boolean;
-    /** Of a terminal, as its window is now. */
+    /** The terminal's current size. */
     readonly columns?: number;
     readonly rows?: number;
-    /** What it has not taken yet. */
+    /** Bytes that are buffered and not written yet. */
     readonly writableLength?: number;
 }
 
-/** The process around a command: where it prints, what it reads, how it ends. */
+/** A command's access to its process: environment, standard streams, signals and exit status. */
 export interface Io {
     readonly environment: NodeJS.ProcessEnv;
     readonly stdout: Output;
@@ -19,8 +19,8 @@ export interface Io {
     /** All of standard input. */
     readStdin(): Promise<string>;
     /**
-     * Shows a question on the terminal, even if output is redirected, and returns the answer; "" if there is none. Left out where
-     * standard input is not a terminal.
+     * Shows a question on the terminal, even if output is redirected, and returns the answer; "" if there is none.
+     * Undefined if standard input is not a terminal.
      */
     ask?(question: string): Promise<string>;
     /** Reads a line from the controlling terminal without echo, even if output is redirected; undefined if there is none. */
@@ -28,18 +28,20 @@ export interface Io {
     /** Sets the exit status. */
     exit(code: number): void;
     /**
-     * What to do at the first SIGINT, SIGTERM or SIGHUP instead of ending at once. Left out where no signal can come.
-     * @param warn says at the second signal what ending now would leave behind; a third ends. Without it the second one ends
+     * Handles the first SIGINT, SIGTERM or SIGHUP with `stop`, instead of exiting. Undefined where signals cannot
+     * arrive.
+     * @param warn called at the second signal, to report what exiting now would leave behind; the third signal then
+     * exits. Without it, the second signal exits.
      */
     onInterrupt?(stop: () => void, warn?: () => void): void;
     /**
-     * Puts this process ahead of the ordinary ones of a busy machine, which would make a measurement late and void. Left out
-     * where the process does other work, too.
+     * Raises this process's scheduling priority, so that a busy machine does not delay and invalidate a measurement.
+     * Undefined if the process does other work, too.
      */
     goFirst?(): void;
 }
 
-/** Whether a person agrees; everything but `yes` and `y` is a no. */
+/** Whether an answer confirms. Anything other than `yes` or `y` is a no. */
 export function saysYes(answer: string): boolean {
     return /^y(es)?$/i.test(answer.trim());
 }

@@ -1,7 +1,7 @@
 import { homedir, userInfo } from "node:os";
 import { ConfigError } from "../../model/configError";
 
-/** How this machine's user database is asked; both throw for a user id without an entry, as containers often have. */
+/** Lookups in the system's user database. Both throw for a UID without an entry, which is common in containers. */
 export interface UserDatabase {
     name(): string;
     home(): string;
@@ -9,10 +9,10 @@ export interface UserDatabase {
 
 const database: UserDatabase = { name: () => userInfo().username, home: homedir };
 
-/** Who runs this, in one word: the user's name, else `$USER`, else the number. */
+/** The operator's name as one word: from the user database, else `$USER`, else the UID. */
 export function operatorName(environment: NodeJS.ProcessEnv, users: UserDatabase = database): string {
     const name = attempt(() => users.name()) || environment.USER || String(process.getuid?.() ?? "unknown");
-    // Names of a directory service may have spaces.
+    // Names from a directory service may contain spaces.
     return name.replace(/\s+/g, "_");
 }
 
@@ -30,9 +30,9 @@ export function operatorHome(users: UserDatabase = database): string {
     ]);
 }
 
-function attempt(ask: () => string): string | undefined {
+function attempt(lookup: () => string): string | undefined {
     try {
-        return ask();
+        return lookup();
     } catch {
         return undefined;
     }

@@ -1,21 +1,22 @@
-/** A timer that is later than this belongs to a process that was stopped, or slept. */
+/** If a timer fires this late, the process was stopped or the machine was suspended. */
 const STOPPED_MILLISECONDS = 1000;
-/** For what has come meanwhile to be read. */
-const HEARING_MILLISECONDS = 5000;
-/** Node.js fires a longer timer at once. */
+/** Extra time to read a response that arrived while the process was stopped. */
+const GRACE_MILLISECONDS = 5000;
+/** Node.js fires a longer timer immediately. */
 const LONGEST_MILLISECONDS = 2 ** 31 - 1;
 
 /**
- * A time-out for an answer. Timers come before what was received when a process goes on after it was stopped: an answer that has
- * arrived meanwhile is heard first.
- * @returns a function that ends it
+ * A response timeout that tolerates a stopped or suspended process. When such a process resumes, Node.js runs timers
+ * before it reads sockets, so a plain timer would fire although the response has arrived. This one waits a little
+ * longer in that case.
+ * @returns a function that cancels the timeout
  */
-export function patientTimeout(late: () => void, milliseconds: number): () => void {
+export function patientTimeout(onTimeout: () => void, milliseconds: number): () => void {
     const delay = Math.min(milliseconds, LONGEST_MILLISECONDS);
     const due = performance.now() + delay;
     let timer = setTimeout(() => {
-        if (performance.now() - due < STOPPED_MILLISECONDS) late();
-        else timer = setTimeout(late, HEARING_MILLISECONDS);
+        if (performance.now() - due < STOPPED_MILLISECONDS) onTimeout();
+        else timer = setTimeout(onTimeout, GRACE_MILLISECONDS);
     }, delay);
     return () => clearTimeout(timer);
 }

@@ -1,8 +1,8 @@
 import { Duration } from "../../model/duration";
 
 /**
- * What a phase is for; those of one purpose have one colour on the page. `check` looks before anything is changed, `proof` looks
- * whether the change has worked.
+ * What a phase is for. Phases with the same purpose share a colour in the report. `check` runs before any change, and
+ * `proof` verifies that the change has worked.
  */
 export const PURPOSES = ["check", "traffic", "pods", "control-plane", "change", "fault", "proof"] as const;
 export type Purpose = (typeof PURPOSES)[number];
@@ -15,27 +15,29 @@ export interface Phase<Scope> {
     /** Short and stable, for example `drain`. */
     readonly name: string;
     readonly purpose: Purpose;
-    /** What it does to whom, in words for the person who watches. */
+    /** Describes the phase and its target, for the progress display. */
     title(scope: Scope): string;
-    /** Of a lockstep phase: the hosts that its events name instead of the cluster, if there are any. */
+    /** For a lockstep phase: the hosts that its events name instead of the cluster, if there are any. */
     subjects?(): readonly string[];
-    /** Left out: always. */
+    /** If omitted, the phase always runs. */
     shouldRun?(scope: Scope): boolean;
-    /** How long it waits at most, for the person who watches; the phase itself keeps to it. */
+    /** The phase's timeout, for the progress display only. The phase must enforce it itself. */
     deadline?(scope: Scope): Duration;
     /** Idempotent: running it again after an interruption finishes what is left. */
     run(scope: Scope): Promise<void>;
-    /** Of a verification: one attempt before the run starts. What fails then is not required after the change. */
+    /**
+     * For a verification: one attempt before the run starts. What already fails then is not required after the change.
+     */
     trial?(context: Pick<Scope, keyof Scope & ("inventory" | "ports" | "settings" | "host")>): Promise<Failures>;
-    /** Of a change that stops nothing: accepted downtime does not excuse the requests that fail during it. */
+    /** For a change that stops nothing: accepted downtime does not excuse the requests that fail during it. */
     readonly keepsServing?: true;
     /** From this phase on, a signal no longer stops the sequence. */
     readonly isFinal?: true;
     /**
-     * Of a change past which there is no return: whether it may still have to be made. Asked when another driver has ended right
-     * before or in the middle of it.
+     * For an irreversible change: whether it may still have to be made. Called on resume, if the previous quorate
+     * process exited right before or during this phase.
      */
     pending?(scope: Scope): Promise<boolean>;
-    /** Puts back what `run` has changed, as it was found, when a later phase refuses to go on. */
+    /** Rolls back what `run` has changed, if a later phase refuses to continue. */
     undo?(scope: Scope): Promise<void>;
 }

@@ -1,8 +1,8 @@
-/** Nothing was changed, because a condition for going on does not hold. Exit code 4. */
+/** A precondition failed, and nothing was changed. Exit code 4. */
 export class RefusedError extends Error {
     /**
      * @param subject what was refused, for example `leave cp2`
-     * @param seen every reason, each a sentence part
+     * @param seen the reasons, each as a clause
      * @param next what to do now
      * @param format `list` gives each of several reasons its own line
      */

@@ -41,7 +41,7 @@ export function refuseUnwritable(path: string, option: string): void {
     }
 }
 
-/** Also of a link whose target does not exist yet. */
+/** Follows symbolic links, even to a target that does not exist yet. */
 function linkTarget(path: string): string {
     if (fs.lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return path;
     return linkTarget(resolve(fs.realpathSync(dirname(path)), fs.readlinkSync(path)));

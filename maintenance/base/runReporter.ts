@@ -1,6 +1,6 @@
 import type { Purpose } from "./phase";
 
-/** A phase of a host that begins or ends. The prober's `--events` reads these. */
+/** The start or end of a phase on a host. The prober reads these from `--events`. */
 export interface RunEvent {
     /** ISO 8601. */
     readonly time: string;
@@ -8,26 +8,26 @@ export interface RunEvent {
     readonly phase: string;
     readonly purpose: Purpose;
     readonly state: "started" | "finished" | "failed";
-    /** Why it failed; what it is about, at its start. */
+    /** For `failed`, the reason. For `started`, the phase's description. */
     readonly detail: string;
-    /** Longest time that it may take. */
+    /** The phase's timeout. */
     readonly deadlineMs?: number;
     /** With `--accept-downtime`: whose requests are expected to fail, `api` or `ingress`. */
     readonly downtime?: readonly string[];
 }
 
-/** Who is told while a run goes on. Never throws, and takes no time. */
+/** Receives a run's progress. Its methods must neither throw nor block. */
 export interface RunReporter {
     event(event: RunEvent): void;
-    /** What a phase has seen last. */
+    /** The latest observation of a phase that is waiting. */
     observed(host: string, line: string): void;
-    /** A host came to an end of its turn. */
+    /** The run is finished with a host. `put-back` means that the host was rolled back. */
     hostEnded(host: string, how: "done" | "put-back" | "skipped" | "failed", why: string): void;
     line(text: string): void;
     warn(text: string): void;
 }
 
-/** Tells several. */
+/** A reporter that forwards to several reporters. */
 export function tellAll(reporters: readonly RunReporter[]): RunReporter {
     return {
         event: (event) => reporters.forEach((reporter) => reporter.event(event)),

@@ -1,7 +1,7 @@
 import pLimit from "p-limit";
 import { Duration } from "../../model/duration";
 
-/** Runs work when it is its turn, and returns its result. */
+/** Runs work as soon as a slot is free, and returns its result. */
 export type Limit = <T>(work: () => Promise<T>) => Promise<T>;
 
 /**

@@ -1,33 +1,33 @@
 import type { Clock } from "./clock";
 import { InterruptedError } from "./interruptedError";
 
-/** Whether a run should end: asked once, by a person or by what failed, and never taken back. */
+/** A request to stop a run, from the operator or after a failure. It cannot be withdrawn. */
 export class StopRequest {
     private given: string | undefined;
 
-    /** Why the run should end; undefined while it should go on. */
+    /** Why the run should stop; undefined if no stop was requested. */
     get reason(): string | undefined {
         return this.given;
     }
 
-    /** The first reason stays. */
+    /** Requests the stop. Only the first reason is kept. */
     ask(reason: string): void {
         this.given ??= reason;
     }
 
-    /** @throws InterruptedError once it was asked */
+    /** @throws InterruptedError if a stop was requested */
     check(): void {
         if (this.given !== undefined) throw new InterruptedError(this.given);
     }
 }
 
 /**
- * A clock whose pause ends a wait as soon as a stop is asked for.
- * @param isReturnPossible false from the moment on when waits have to come to their own end
+ * A clock whose `pause` throws InterruptedError after a stop request, which aborts any polling loop.
+ * @param canRollBack false after the point of no return, when waits must run to completion
  */
-export function interruptibleClock(clock: Clock, stop: StopRequest, isReturnPossible: () => boolean): Clock {
+export function interruptibleClock(clock: Clock, stop: StopRequest, canRollBack: () => boolean): Clock {
     const check = () => {
-        if (isReturnPossible()) stop.check();
+        if (canRollBack()) stop.check();
     };
     return {
         now: () => clock.now(),

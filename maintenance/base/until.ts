@@ -1,23 +1,23 @@
 import { Duration } from "../../model/duration";
 import type { Clock } from "./clock";
 
-/** A condition that is asked again until it holds. */
+/** A condition to poll. */
 export interface Wait<T> {
-    /** What is waited for, as the end of "timed out waiting for". */
+    /** Completes the message "timed out waiting for ...". */
     readonly what: string;
     readonly deadline: Duration;
-    /** Pause between two observations; 1 s when left out. */
+    /** The pause between two observations; 1 s by default. */
     readonly interval?: Duration;
     readonly clock: Clock;
     observe(): Promise<T>;
     satisfied(value: T): boolean;
-    /** The observation in words: progress while waiting, and the reason when the deadline passes. */
+    /** Describes an observation, for progress lines and for the timeout error. */
     describe(value: T): string;
     /** Called with each description that differs from the one before. */
     readonly report?: (line: string) => void;
 }
 
-/** A condition did not come true in time. Its message ends with what was seen last. */
+/** A wait has timed out. The message ends with the last observation. */
 export class DeadlineError extends Error {
     constructor(
         readonly what: string,
@@ -30,15 +30,15 @@ export class DeadlineError extends Error {
 }
 
 /**
- * Who was stopped, or slept, until the time was over looks on for so long: the first looks may meet connections that have ended
- * meanwhile.
+ * If the deadline passed while the process was stopped or suspended, polling continues for this long, because the first
+ * attempts may use connections that have closed meanwhile.
  */
 export const AFTER_SLEEP = Duration.seconds(10);
 
 /**
- * Observes until the condition holds and returns that observation. An observation that throws ends the wait. The deadline is
- * one of time that has passed for this machine: a corrected clock neither ends a wait nor prolongs it. No wait ends because
- * nobody looked: one whose deadline has passed in between goes on for a few looks.
+ * Polls until the condition holds, and returns that observation. An observation that throws aborts the wait. The
+ * deadline uses the monotonic clock, so a clock correction neither shortens nor extends it. If it passes between two
+ * observations, polling continues once for {@link AFTER_SLEEP}.
  * @throws DeadlineError with the last observation
  */
 export function until<T>(wait: Wait<T>): Promise<T> {

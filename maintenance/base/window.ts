@@ -3,7 +3,10 @@ import { isAmbiguous, resolveZone, zoneAdvice } from "./timeZone";
 const DAYS = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"] as const;
 type Day = (typeof DAYS)[number];
 
-/** When maintenance may begin with a host: minutes since midnight in the zone; an end before the start is the next day's. */
+/**
+ * A maintenance window: when a run may start on a host. `opens` and `closes` are minutes since midnight in the zone. If
+ * `closes` is before `opens`, the window closes on the next day.
+ */
 export interface Window {
     readonly text: string;
     /** Days on which it opens. */
@@ -42,7 +45,7 @@ export function parseWindow(text: string): Window {
     return { text, days: parsed, opens, closes, zone };
 }
 
-/** The same for a window that a user gives now: an ambiguous time zone is refused. @throws RangeError */
+/** Like {@link parseWindow}, for new input: it also rejects an ambiguous time zone. @throws RangeError */
 export function parseNewWindow(text: string): Window {
     const window = parseWindow(text);
     if (!isAmbiguous(window.zone)) return window;
@@ -60,7 +63,7 @@ export function windowOfRun(text: string, warn: (line: string) => void): Window 
     return window;
 }
 
-/** Whether the window is open at this moment; its end does not belong to it. */
+/** Whether the window is open at this moment. The closing time is exclusive. */
 export function isOpen({ days, opens, closes, zone }: Window, at: Date): boolean {
     const { day, minutes } = localTime(at, zone);
     const yesterday = DAYS[(DAYS.indexOf(day) + 6) % 7] as Day;
@@ -72,7 +75,7 @@ function notAWindow(text: string, what: string): RangeError {
     return new RangeError(`"${text}" is not a window: ${what}; write for example "Mon-Fri 22:00-05:00 Europe/Berlin"`);
 }
 
-/** Since midnight; NaN for a time that no clock shows. */
+/** Minutes since midnight; NaN for an invalid time. */
 function minutesOf(hour: number, minute: number, half: string | undefined): number {
     if (minute > 59 || (half !== undefined && (hour < 1 || hour > 12))) return NaN;
     return (half === undefined ? hour : (hour % 12) + (half.toLowerCase() === "pm" ? 12 : 0)) * 60 + minute;
@@ -91,7 +94,7 @@ function parseDays(text: string): Day[] | undefined {
     );
 }
 
-/** Of a name, or of its first three letters or more. */
+/** The index of a weekday, from its name or at least its first three letters. */
 function dayIndex(word: string): number {
     return FULL_NAMES.findIndex((name) => word.length >= 3 && name.startsWith(word));
 }

@@ -1,4 +1,4 @@
-/** Errors of the SSH port begin with the host's name; so do the lines and findings in which they are told. */
+/** Removes the `HOST: ` prefix of an SSH error, for a line or finding that already starts with the host's name. */
 export function withoutName(why: string, host: string): string {
     return why.startsWith(`${host}: `) ? why.slice(host.length + 2) : why;
 }

@@ -6,37 +6,45 @@ export interface VipObstacle {
     readonly next: string;
 }
 
-/** Who has the virtual address. */
+/** Reads which hosts hold the virtual IP (VIP). */
 export interface AddressReadings {
     /** Includes the VIP if the host holds it. */
     addresses(host: string): Promise<readonly string[]>;
-    /** Hosts that have it now: one, but for a moment between two, or when they do not hear each other. */
+    /**
+     * The hosts that hold the VIP now. Normally one; none or several during a failover, and several in a split brain.
+     */
     owners(): Promise<readonly string[]>;
-    /** Why its one owner could not give it up now. Missing where the checks of the load balancers cover that. */
+    /**
+     * Why the current holder could not give up the VIP now. Undefined if the load balancer checks already cover that.
+     */
     obstacles?(): Promise<readonly VipObstacle[]>;
 }
 
-/** The one that has it; undefined while nobody has it, or several have. */
+/** The host that holds the VIP; undefined if none or several do. */
 export function onlyOwner(owners: readonly string[]): string | undefined {
     return owners.length === 1 ? owners[0] : undefined;
 }
 
-/** Moves it. */
+/** Moves the VIP. */
 export interface AddressChanges {
-    /** Gives it to another balancer while this one still serves what it has accepted (TRAPS 70). */
+    /** Moves the VIP to another load balancer, while this one keeps serving its established connections (TRAPS 70). */
     handOver(from: string, report?: Report): Promise<void>;
-    /** Lets a host have it again, at once or when it is next free; undoes `handOver`. @param now whether it moves at once */
+    /**
+     * Undoes `handOver`: lets the host hold the VIP again. With `now`, the VIP moves back immediately; otherwise at the
+     * next failover.
+     */
     release(host: string, options: { readonly now: boolean; readonly report?: Report }): Promise<void>;
     /**
-     * Before balancers leave: one that stays has it, and they take it only while nobody else can.
-     * @throws RefusedError when one of them has it and none that stays could
+     * Before load balancers are removed: moves the VIP to one that remains. Those being removed then take it only if no
+     * other host can.
+     * @throws RefusedError if one of them holds the VIP and no remaining one could take it
      */
     retire(leaving: readonly string[], report?: Report): Promise<void>;
-    /** Has other nodes take over the Service addresses that a node holds by a Lease. Idempotent. */
+    /** Moves the Service addresses that a node holds through a Lease to other nodes. Idempotent. */
     moveServices(from: string, report: Report): Promise<void>;
-    /** When a balancer has left: the others tell it no more who has the address. */
+    /** After a load balancer was removed: removes it from the VRRP peers of the others. */
     forget(gone: string): Promise<void>;
 }
 
-/** The address that clients dial, where balancers share one. */
+/** The virtual IP (VIP) that clients connect to, if the load balancers share one. */
 export interface AddressControl extends AddressReadings, AddressChanges {}

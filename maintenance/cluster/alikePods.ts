@@ -2,9 +2,10 @@ import { groupBy } from "../../model/groupBy";
 import type { BudgetView, EvictablePod } from "./pods";
 
 /**
- * Groups of pods whose evictions a server judges alike, so that one of each tells of all: those of a Deployment, which are
- * interchangeable, as long as their budgets have something to give. Any other pod is a group of its own: one of an exhausted budget may
- * still go when it is not ready (`unhealthyPodEvictionPolicy`), and of a StatefulSet's some may lead the others.
+ * Groups pods whose evictions the API server would decide the same way, so that one dry run covers a group. The pods of
+ * a Deployment form a group, unless their PDB allows no disruption. Every other pod is alone in its group: a pod with
+ * an exhausted PDB may still be evictable if it is not ready (`unhealthyPodEvictionPolicy`), and a StatefulSet's pod
+ * may be a leader.
  */
 export function alikePods(pods: readonly EvictablePod[], budgets: readonly BudgetView[]): readonly EvictablePod[][] {
     const exhausted = new Set(budgets.flatMap((budget) => (budget.disruptionsAllowed > 0 ? [] : budget.pods)));

@@ -2,7 +2,9 @@ import type { EvictablePod } from "./pods";
 
 const AWAITED_KINDS = ["Deployment", "ReplicaSet", "StatefulSet", "ReplicationController"] as const;
 
-/** A kind that says how many pods it wants and has, so that replacements of evicted ones can be waited for. */
+/**
+ * A kind that reports its desired and ready replicas, so that quorate can wait for the replacements of evicted pods.
+ */
 export type AwaitedKind = (typeof AWAITED_KINDS)[number];
 
 /** The kind of an owner whose pods are waited for; undefined for any other. @param owner as `EvictablePod.owner` */
@@ -15,7 +17,9 @@ export function ownerLabel({ namespace, owner }: Pick<EvictablePod, "namespace" 
     return owner.replace("/", ` ${namespace}/`);
 }
 
-/** Whether an owner is expected to replace an evicted pod so that it serves again. A Job's work is only done later. */
+/**
+ * Whether an owner is expected to replace an evicted pod with one that serves. A Job is not: its work is only delayed.
+ */
 export function isServingOwner(owner: string): boolean {
     return owner !== "" && !owner.startsWith("Job/");
 }

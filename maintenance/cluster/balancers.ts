@@ -1,13 +1,15 @@
 import type { ClusterInventory, InventoryLoadBalancer } from "../../model/inventory";
 import type { AvailabilityGap } from "./gaps";
 
-/** What the user's own balancer is called where others have the name of their host; no host can have it. */
+/** The name of an external load balancer, where a managed one has its host's name. No host can have this name. */
 export const OWN_BALANCER = "own balancer";
 
-/** A balancer, and what it should have. */
+/** A load balancer and its declared backends. */
 export type DeclaredBalancer = Pick<InventoryLoadBalancer, "host" | "backends">;
 
-/** Balancers that can be asked and set: the cluster's, or the user's own where a hook speaks for it. */
+/**
+ * The load balancers whose servers quorate can read and set: those with backends, and an external one that has a hook.
+ */
 export function settableBalancers({
     loadBalancers,
     balancerHook,
@@ -18,50 +20,50 @@ export function settableBalancers({
 
 export type ServerAdminState = "ready" | "drain" | "maint";
 
-/** A server of a backend as one HAProxy, or Pound, runs it. */
+/** A backend's server, as one HAProxy or Pound instance reports it. */
 export interface BalancerServer {
     readonly backend: string;
     readonly name: string;
-    /** What a hand-written HAProxy calls it; `name` is then its node's. */
+    /** Its name in a hand-written HAProxy configuration; `name` is then its node's name. */
     readonly label?: string;
     readonly address: string;
     readonly port: number;
-    /** What the health checks say. */
+    /** The state according to the health checks. */
     readonly operational: "up" | "starting" | "stopping" | "down";
-    /** What people have set. */
+    /** The state that an operator or quorate has set. */
     readonly administrative: ServerAdminState;
-    /** Sessions running now. */
+    /** Current sessions. */
     readonly sessions: number;
-    /** Result of the last health check in HAProxy's words, for example `L7OK` or `L4CON`; empty without checks. */
+    /** HAProxy's status of the last health check, for example `L7OK` or `L4CON`; empty without checks. */
     readonly lastCheck: string;
-    /** How `poundctl` addresses it, where Pound has it. */
+    /** For a server of Pound: its path for `poundctl`. */
     readonly path?: string;
 }
 
 /** A server of a declared backend. */
 export interface ServerView extends Pick<BalancerServer, "backend" | "label" | "administrative" | "sessions" | "path"> {
-    /** Host of the balancer, or `OWN_BALANCER`. */
+    /** The load balancer's host, or `OWN_BALANCER`. */
     readonly balancer: string;
     readonly purpose: "api" | "ingress";
     /** Host of the server. */
     readonly host: string;
     readonly up: boolean;
-    /** Result of the last health check in HAProxy's words; missing or empty when nobody has asked. */
+    /** HAProxy's status of the last health check; missing or empty if there was no check. */
     readonly lastCheck?: string;
 }
 
-/** The servers that one balancer runs, or why it did not answer. */
+/** The servers of one load balancer, or why it is unreachable. */
 export interface BalancerView {
     readonly balancer: string;
-    /** Empty when it answered. */
+    /** The error; empty if it responded. */
     readonly unreachable: string;
     /** None for a hand-written HAProxy without an admin socket. */
     readonly servers: readonly ServerView[];
 }
 
-/** What the balancers tell, by their admin sockets or the hook. */
+/** Reads the load balancers' state, through their admin sockets or the hook. */
 export interface BalancerReadings {
-    /** All that one load balancer runs, also in backends that are not declared. */
+    /** All servers of one load balancer, including those in undeclared backends. */
     servers(balancer: string): Promise<readonly BalancerServer[]>;
     /** Which units, frontends and backends of a load balancer do not serve. */
     unserved(host: string, down?: readonly Pick<ServerView, "backend" | "host">[]): Promise<readonly string[]>;
@@ -72,21 +74,24 @@ export interface BalancerReadings {
     ingressServers(host: string): Promise<readonly ServerView[]>;
 }
 
-/** What they are told. */
+/** Changes the state of servers on the load balancers. */
 export interface BalancerChanges {
-    /** Sets them on every balancer and reads back. @throws naming the balancer that did not take it */
+    /**
+     * Sets the state of a host's ingress servers on every load balancer, and verifies it.
+     * @throws Error naming the load balancer that did not apply it
+     */
     setIngress(host: string, state: ServerAdminState): Promise<void>;
     /**
-     * Same for its API server. It leaves by `/readyz` in any case; `drain` keeps new connections away before that, so that the
-     * old ones can be ended first. quorate's HAProxy still uses a drained server while no other is ready, unless it `isLost`: that one
-     * may come back with another etcd cluster.
+     * Sets the state of a host's API server. A failing `/readyz` takes it out of rotation anyway; `drain` stops new
+     * connections earlier, so that the existing ones can be closed first. quorate's HAProxy still uses a drained server
+     * while no other is ready, unless it `isLost`: such a server may come back with another etcd cluster.
      */
     setApi(host: string, state: "ready" | "drain", options?: { readonly isLost?: boolean }): Promise<void>;
-    /** Ends each API connection to the host at a moment when nothing is under way on it. @returns how many are left */
+    /** Closes each API connection to the host while it has no request in flight. @returns how many remain open */
     endApiConnections(host: string): Promise<number>;
     /** Closes those ingress connections to the host that are between two requests, where the load balancer can. */
     endIngressConnections(host: string): Promise<void>;
 }
 
-/** The balancers' admin sockets, or the hook of the user's own balancer. */
+/** Controls the load balancers, through their admin sockets or the hook of an external load balancer. */
 export interface BalancerControl extends BalancerReadings, BalancerChanges {}

@@ -2,63 +2,74 @@ import { Duration } from "../../model/duration";
 import { CERTIFICATE_FILES } from "../../steps/loadBalancer/behindPound";
 import type { Report } from "./report";
 
-/** A certificate and its last moment. */
+/** A certificate and its expiry. */
 export interface CertificateFacts {
     /** File on the host; for a kubeconfig, the client certificate inside it. */
     readonly path: string;
     readonly notAfter: Date;
-    /** Of the certificate that ends first; no two of one authority have the same. */
+    /** The serial number of the certificate that expires first. It is unique for each CA. */
     readonly serial: string;
-    /** On another installer's host: a renewal leaves it alone, whatever its name. */
+    /** On another installer's host: quorate does not renew it, whatever its name. */
     readonly isUnmanaged?: boolean | undefined;
 }
 
-/** With fewer days left people are warned (TRAPS 52: kubeadm's live for a year, and a forgotten one takes the cluster with it). */
+/**
+ * With fewer days left, quorate warns. kubeadm's certificates last a year, and an expired one takes the cluster down
+ * (TRAPS 52).
+ */
 export const WARN_DAYS = 30;
-/** With fewer it is a problem: a weekend and a holiday later nothing works any more. */
+/** With fewer days left, it is reported as a problem: the certificate could expire over a long weekend. */
 export const LAST_DAYS = 7;
 
-/** Whole days until a certificate ends, rounded down; negative once it has ended. */
+/** Whole days until a certificate expires, rounded down; negative once it has expired. */
 export function daysLeft({ notAfter }: Pick<CertificateFacts, "notAfter">, now: Date): number {
     return Math.floor((notAfter.getTime() - now.getTime()) / Duration.days(1).milliseconds);
 }
 
-/** Whether one that `quorate certs renew` makes anew has ended by then. */
+/** Whether any certificate that `quorate certs renew` can renew has expired by `moment`. */
 export function endsBy(certificates: readonly CertificateFacts[], moment: Date): boolean {
     return certificates.some((each) => isRenewable(each) && each.notAfter.getTime() <= moment.getTime());
 }
 
-/** By host, what is on it, or why it could not be asked. */
+/** The certificates on each host, or the error that prevented reading them. */
 export type HostCertificates = Readonly<Record<string, readonly CertificateFacts[] | string>>;
 
-/** What hosts tell of their certificates. */
+/** Reads the certificates on hosts. */
 export interface CertificateReadings {
-    /** Every Kubernetes and etcd certificate that is there; an empty list where nothing is installed. */
+    /** Every Kubernetes and etcd certificate on the host; empty if nothing is installed. */
     onHost(host: string): Promise<readonly CertificateFacts[]>;
 }
 
-/** Makes them anew. */
+/** Renews certificates. */
 export interface CertificateChanges {
     /**
-     * Leaves a new client certificate for a node's kubelet beside the one in use; its key never leaves the host. The cluster signs it,
-     * and a control plane its own, with no API; a host of etcd alone needs none. A load balancer that ends TLS gets its own two in the same
-     * way, signed by a control plane. To be done first: all that can refuse a renewal does so here, and nothing has changed yet.
-     * @throws when nobody signs it, or a host with servers has not the keys of their authorities
+     * Stages a new client certificate for a node's kubelet next to the current one; its key never leaves the host. The
+     * cluster signs a worker's certificate, and a control plane signs its own without the API. An etcd-only host needs
+     * none. A load balancer that terminates TLS stages its two certificates in the same way, signed by a control plane.
+     * Call this first: everything that can refuse a renewal does so here, before anything has changed.
+     * @throws if the certificate is not signed, or a control plane or etcd host lacks the keys of its CAs
      */
     prepare(host: string): Promise<void>;
-    /** Gives kubelet what was prepared. It is restarted where it runs, and has to prove itself with it. */
+    /**
+     * Activates kubelet's staged certificate. A running kubelet is restarted, and verified with the new certificate.
+     */
     renewKubelet(host: string, report?: Report): Promise<void>;
-    /** Gives a load balancer what was prepared. Its connections break: to be called while another one has the virtual address. */
+    /**
+     * Activates a load balancer's staged certificates. This breaks its connections, so call it only while another host
+     * holds the VIP.
+     */
     renewBalancer(host: string, report?: Report): Promise<void>;
     /**
-     * Renews all that kubeadm has made for the servers of a host. On a control plane, whose API server and kubelet are stopped, it ends the
-     * etcd member, if there is one, which begins anew with kubelet; a member on a host of its own begins anew at once.
+     * Renews the certificates that kubeadm has issued for a host's control plane components and etcd. On a control
+     * plane, the API server and kubelet must already be stopped; its etcd member, if any, is stopped too, and restarts
+     * with kubelet. An external etcd member restarts immediately.
      */
     renewServers(host: string, report?: Report): Promise<void>;
     /**
-     * Stops the servers of a host, kubelet's included, renews all of its certificates and starts them again; pods go on. For
-     * where no API answers meanwhile: it needs none, and the host does it to its end alone. One that is under way is joined.
-     * @throws when it failed, or the API server does not become ready
+     * Stops a host's control plane components, etcd and kubelet, renews all of its certificates, and starts them again.
+     * Other pods keep running. It works while the API is down, and the host finishes it even if quorate disconnects. If
+     * a renewal is already in progress, this waits for that one.
+     * @throws if the renewal fails, or the API server does not become ready
      */
     renewInPlace(host: string, report?: Report): Promise<void>;
 }
@@ -66,23 +77,23 @@ export interface CertificateChanges {
 /** Certificates of the cluster's hosts. */
 export interface CertificateControl extends CertificateReadings, CertificateChanges {}
 
-/** Under this name the operator's own kubeconfig stands among the hosts, with the certificate that it shows to the cluster. */
+/** The pseudo host name under which the client certificate of the operator's kubeconfig is listed. */
 export const KUBECONFIG = "(kubeconfig)";
 export const CLIENT_CERTIFICATE = "client certificate";
-/** The same in the kubeconfig of another installer's cluster, where no stack renews it. */
+/** Replaces {@link CLIENT_CERTIFICATE} for another installer's cluster, where no stack renews the kubeconfig. */
 export const USER_CERTIFICATE = "user certificate";
 
-/** Who sees to it that a certificate does not end. */
+/** What renews a certificate. */
 export type Renewer = "kubelet" | "quorate certs renew" | "pulumi up" | "whoever made it" | "nobody";
 
-/** What kubeadm renews (kubernetes.io/docs/reference/setup-tools/kubeadm/kubeadm-certs), and kubelet's own beside it. */
-const RENEWED = [
+/** The certificates that kubeadm renews (kubernetes.io/docs/reference/setup-tools/kubeadm/kubeadm-certs). */
+const KUBEADM_CERTIFICATES = [
     ...["apiserver", "apiserver-etcd-client", "apiserver-kubelet-client", "front-proxy-client"],
     ...["etcd/server", "etcd/peer", "etcd/healthcheck-client"],
 ].map((name) => `/etc/kubernetes/pki/${name}.crt`);
-/** What an API server shows to its clients. */
+/** The API server's serving certificate. */
 export const SHOWN_BY_API = "/etc/kubernetes/pki/apiserver.crt";
-/** Without one of them a host's API server or etcd member serves nobody, or kubelet does not start them. */
+/** If one of these expires, the host's API server or etcd member cannot serve, or kubelet does not start them. */
 export const NEEDED_TO_SERVE: readonly string[] = [
     SHOWN_BY_API,
     "/etc/kubernetes/pki/apiserver-etcd-client.crt",
@@ -93,25 +104,31 @@ export const NEEDED_TO_SERVE: readonly string[] = [
 const KUBECONFIGS = ["admin", "super-admin", "controller-manager", "scheduler"].map(
     (name) => `/etc/kubernetes/${name}.conf`,
 );
-const OF_BALANCERS: readonly string[] = [CERTIFICATE_FILES.endpoint, CERTIFICATE_FILES.frontProxyClient];
-const SERVED_BY_KUBELET = "/var/lib/kubelet/pki/kubelet.crt";
+const BALANCER_CERTIFICATES: readonly string[] = [CERTIFICATE_FILES.endpoint, CERTIFICATE_FILES.frontProxyClient];
+const KUBELET_SERVING_CERTIFICATE = "/var/lib/kubelet/pki/kubelet.crt";
 
 /** Whether a file is one of these, in kubeadm's default certificate directory or in another one. */
 export function isAmong(paths: readonly string[], path: string): boolean {
     return paths.some((each) => path.endsWith(each.replace("/etc/kubernetes/pki/", "/")));
 }
 
-/** By its file, or by the address where an API server presents it. A CA signs all others: a new one is a new cluster to every client. */
+/**
+ * What renews a certificate, by its path or by the URL at which an API server presents it. Nothing renews a CA: with a
+ * new CA, every client would see another cluster.
+ */
 export function renewerOf(path: string, isUnmanaged = false): Renewer {
     if (path.endsWith("/ca.crt") || path.endsWith("/front-proxy-ca.crt")) return "nobody";
     if (/\/kubelet-(client|server)-current\.pem$/.test(path)) return "kubelet";
     if (path === CLIENT_CERTIFICATE) return "pulumi up";
-    const isOurs =
-        isAmong([...RENEWED, ...KUBECONFIGS, ...OF_BALANCERS, SERVED_BY_KUBELET], path) || path.startsWith("https://");
-    return isOurs && !isUnmanaged ? "quorate certs renew" : "whoever made it";
+    const isManaged =
+        isAmong(
+            [...KUBEADM_CERTIFICATES, ...KUBECONFIGS, ...BALANCER_CERTIFICATES, KUBELET_SERVING_CERTIFICATE],
+            path,
+        ) || path.startsWith("https://");
+    return isManaged && !isUnmanaged ? "quorate certs renew" : "whoever made it";
 }
 
-/** Whether `quorate certs renew` makes it anew. */
+/** Whether `quorate certs renew` renews it. */
 export function isRenewable({ path, isUnmanaged }: Pick<CertificateFacts, "path" | "isUnmanaged">): boolean {
     return isUnmanaged !== true && ["kubelet", "quorate certs renew"].includes(renewerOf(path));
 }

@@ -2,7 +2,7 @@
 export interface ComponentReadings {
     /** Requests `/readyz` over one route. @throws when there is no response in time */
     readiness(path: ApiServerPath): Promise<Readiness>;
-    /** Of the API server that responds, for example `v1.36.3`. */
+    /** The version of the API server that responds, for example `v1.36.3`. */
     version(): Promise<string>;
     /** Nodes that are out of service need no ready pod. */
     daemonSets(): Promise<readonly ReplicaCount[]>;
@@ -21,26 +21,29 @@ export interface ReplicaCount {
     readonly ready: number;
 }
 
-/** One way to an API server. */
+/** One route to an API server: direct, or through a load balancer. */
 export interface ApiServerPath {
     readonly address: string;
     readonly port: number;
-    /** Address or name that the certificate must carry; the balancers pass TLS through, so it may differ from `address`. */
+    /**
+     * The address or name that the certificate must have. Load balancers pass TLS through, so it may differ from
+     * `address`.
+     */
     readonly identity: string;
 }
 
-/** What came back from `GET /readyz`. */
+/** The response to `GET /readyz`. */
 export interface Readiness {
     readonly status: number;
-    /** First line of the answer: `ok`, or what is not. */
+    /** The first line of the body: `ok`, or the failed check. */
     readonly answer: string;
     readonly milliseconds: number;
-    /** Empty when the certificate is the cluster's own and carries the identity. */
+    /** Empty if the cluster's CA signed the certificate, and it has the expected address or name. */
     readonly certificateProblem: string;
     readonly certificateNotAfter: Date;
 }
 
-/** A schedule of Velero with what came of it. */
+/** A Velero Schedule and its latest backups. */
 export interface BackupSchedule {
     readonly namespace: string;
     readonly name: string;
@@ -48,9 +51,9 @@ export interface BackupSchedule {
     readonly schedule: string;
     readonly paused: boolean;
     readonly createdAt: Date;
-    /** The newest backup that has ended, well or not. */
+    /** The newest backup that has finished, successfully or not. */
     readonly last: EndedBackup | undefined;
-    /** When the newest one was begun that has all it should. */
+    /** The start time of the newest complete backup. */
     readonly completedAt: Date | undefined;
 }
 
@@ -58,7 +61,7 @@ export interface EndedBackup {
     readonly name: string;
     /** `Completed`, `PartiallyFailed`, `Failed` or `FailedValidation`. */
     readonly phase: string;
-    /** What Velero says of a failure; empty where it has put that into the backup's log. */
+    /** Velero's failure reason; empty if Velero wrote it only to the backup's log. */
     readonly reason: string;
     readonly startedAt: Date;
 }

@@ -47,7 +47,7 @@ export interface DrainControl extends DrainStore, DrainedServices {
     withdraw?(): Promise<void>;
 }
 
-/** What a host runs of which the cluster can spare only one at a time. */
+/** The host's roles of which the cluster can lose only one instance at a time. */
 export function dutiesOf(inventory: ClusterInventory, host: string): DrainedHost["duties"] {
     return [
         ...(hasApiServer(inventory, host) ? ["control plane" as const] : []),

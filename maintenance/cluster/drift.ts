@@ -17,14 +17,14 @@ export interface Drift {
 /** The steps whose objects belong to the whole cluster, although one control plane applies them. */
 export const CLUSTER_STEPS: readonly string[] = ["addons", "nodes"];
 
-/** What is known of one host, or of all. */
+/** The differences of one host, or of all hosts. */
 export interface Comparison {
     readonly drift: readonly Drift[];
     /** What could not be compared, and why. */
     readonly unknown: readonly string[];
 }
 
-/** Hosts against the baseline that `pulumi up` has recorded on them. */
+/** Compares hosts with the baseline that `pulumi up` has recorded on them, and repairs them. */
 export interface DriftControl {
     /** Never throws: an unreachable host is unknown. */
     compare(host: string): Promise<Comparison>;

@@ -1,13 +1,13 @@
-/** A member of etcd, with what it says when it is asked itself. */
+/** An etcd member and the result of querying it directly. */
 export interface EtcdMemberView {
-    /** Host in the inventory; empty for a member that is on none of them. */
+    /** Its host in the inventory; empty if it runs on none of them. */
     readonly host: string;
     readonly id: string;
-    /** In etcd; missing until it has started. */
+    /** Its name in etcd; missing until it has started. */
     readonly name?: string;
     readonly started: boolean;
     readonly learner: boolean;
-    /** Empty when it answers a linearizable read. */
+    /** The error; empty if it serves a linearizable read. */
     readonly unhealthy: string;
 }
 
@@ -15,11 +15,11 @@ export interface EtcdView {
     readonly members: readonly EtcdMemberView[];
     /** Host of the leader; undefined while there is none. */
     readonly leader: string | undefined;
-    /** Each with its member's host, or with `member ID` where that is none of ours. */
+    /** `host` is the member's host, or `member ID` for a member that is not in the inventory. */
     readonly alarms: readonly { readonly host: string; readonly alarm: string }[];
 }
 
-/** Whether it can lead, and counts for quorum. */
+/** Whether a member counts toward quorum and could become the leader. */
 export function isHealthyVoter({ started, learner, unhealthy }: EtcdMemberView): boolean {
     return started && !learner && unhealthy === "";
 }
@@ -37,24 +37,27 @@ export function isCorrupt({ host, id }: EtcdMemberView, { alarms }: Pick<EtcdVie
     return alarms.some((each) => each.alarm === "CORRUPT" && each.host === (host || `member ${id}`));
 }
 
-/** What etcd tells of itself. */
+/** Reads etcd's state. */
 export interface EtcdReadings {
-    /** Asked through consensus, at any member that answers. @throws when none does */
+    /** A linearizable read through any reachable member. @throws if no member responds */
     view(): Promise<EtcdView>;
-    /** This and the following query only the member on that host. */
+    /** This method and the following ones query only the member on `host`. */
     members(host: string): Promise<readonly EtcdMember[]>;
     status(host: string): Promise<EtcdStatus>;
     health(host: string): Promise<EtcdHealth>;
     alarms(host: string): Promise<readonly EtcdAlarm[]>;
 }
 
-/** What is done with its members. */
+/** Changes etcd's leadership and membership. */
 export interface EtcdChanges {
-    /** Hands leadership from this host's member to another healthy voter; nothing when it does not lead. */
+    /**
+     * Transfers leadership from this host's member to another healthy voting member. Does nothing if it is not the
+     * leader.
+     */
     moveLeaderAway(host: string): Promise<void>;
     /**
-     * Takes this host's member out, through another one, and reads back through consensus that it is; nothing when it has none
-     * (TRAPS 4). Clears the alarms of removed members in both cases.
+     * Removes this host's member through another member, and verifies the removal with a linearizable read. A host
+     * without a member is not an error (TRAPS 4). In both cases, it clears the alarms of removed members.
      */
     removeMember(host: string): Promise<void>;
 }
@@ -62,7 +65,7 @@ export interface EtcdChanges {
 /** The cluster's etcd. */
 export interface EtcdControl extends EtcdReadings, EtcdChanges {}
 
-/** A member as the cluster's list has it. `id` is hexadecimal, as etcdctl takes it. */
+/** An entry of `etcdctl member list`. `id` is hexadecimal, as etcdctl expects. */
 export interface EtcdMember {
     readonly id: string;
     /** Empty until the member has started for the first time (TRAPS 4). */
@@ -73,24 +76,24 @@ export interface EtcdMember {
     readonly started: boolean;
 }
 
-/** What a member says of itself. */
+/** A member's own status, as in `etcdctl endpoint status`. */
 export interface EtcdStatus {
     readonly id: string;
     /** Absent while there is no leader. */
     readonly leaderId: string | undefined;
     readonly learner: boolean;
     readonly revision: number;
-    /** Entries of the log that it has applied: the same changes have the same number everywhere. */
+    /** The index of the last Raft log entry that it has applied. It is comparable between members. */
     readonly raftIndex: number;
     readonly version: string;
     readonly databaseBytes: number;
     readonly databaseBytesInUse: number;
-    /** 0 when the member does not tell it. */
+    /** 0 if the member does not report it. */
     readonly databaseQuotaBytes: number;
     readonly errors: readonly string[];
 }
 
-/** Whether a member answers a linearizable read. */
+/** Whether a member serves a linearizable read. */
 export interface EtcdHealth {
     readonly healthy: boolean;
     readonly reason: string;
@@ -101,12 +104,12 @@ export interface EtcdAlarm {
     readonly alarm: string;
 }
 
-/** The disk that a member's data lies on. */
+/** The disk that holds a member's data. */
 export interface MemberDisk {
     readonly freeBytes: number;
     readonly totalBytes: number;
-    /** 99 of 100 writes of the log have taken no longer since the member began; undefined until there were enough. */
+    /** The 99th percentile of its log write latency since it started; undefined until there are enough samples. */
     readonly usualSeconds: number | undefined;
-    /** What those of the last seconds took on average; undefined when there was none. */
+    /** The mean log write latency in the last few seconds; undefined if there was no write. */
     readonly nowSeconds: number | undefined;
 }

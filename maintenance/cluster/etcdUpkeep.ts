@@ -1,18 +1,18 @@
-/** What a member says of its database. All sizes are bytes. */
+/** A member's database status. All sizes are bytes. */
 export interface MemberDatabase {
     readonly revision: number;
     readonly bytes: number;
-    /** The rest is free inside the file, and only a defragmentation gives it back. */
+    /** The rest is free space inside the file, which only defragmentation releases. */
     readonly bytesInUse: number;
-    /** From which size on etcd refuses writes; 0 when the member does not tell it. */
+    /** The size at which etcd rejects writes; 0 if the member does not report it. */
     readonly quotaBytes: number;
 }
 
-/** What a member's data comes to at one revision. Two are comparable when all but `hash` is equal. */
+/** The hash of a member's data at one revision. Two hashes are comparable only if their other fields are equal. */
 export interface MemberHash {
     readonly hash: number;
     readonly revision: number;
-    /** Up to which revision the member had forgotten old values. */
+    /** The member's compact revision. */
     readonly compactedTo: number;
 }
 
@@ -20,34 +20,35 @@ export interface MemberHash {
 export interface KindSize {
     readonly prefix: string;
     readonly count: number;
-    /** Reckoned up from some of them. */
+    /** Estimated from a sample. */
     readonly bytes: number;
 }
 
 export interface UpkeepReadings {
-    /** Asks the host's own member, as all questions here do. */
+    /** Like every method here, it queries the host's own member. */
     database(host: string): Promise<MemberDatabase>;
-    /** Undefined while the member has not come to that revision, or has forgotten it. */
+    /** Undefined if the member has not reached that revision, or has compacted it. */
     hash(host: string, revision: number): Promise<MemberHash | undefined>;
     /**
-     * A revision that is at least so old and not much older, by a lease that Kubernetes renews all the time; undefined when all such
-     * revisions are forgotten already. @throws RemoteError when there is no such lease
+     * A revision that is at least this old, and not much older, found from a Lease that Kubernetes renews continually.
+     * Undefined if all such revisions are compacted.
+     * @throws RemoteError if there is no such Lease
      */
     revisionBefore(host: string, ageMilliseconds: number): Promise<number | undefined>;
-    /** What the database is full of, the largest kind first. */
+    /** The space used by each kind of object, the largest first. */
     fill(host: string): Promise<readonly KindSize[]>;
 }
 
 export interface UpkeepChanges {
-    /** Forgets all values that were replaced or deleted before a revision, and returns when this member is through with it. */
+    /** Compacts the history before a revision, and returns when this member has finished. */
     compact(host: string, revision: number): Promise<void>;
-    /** Gives free room back to the disk. The member answers nobody meanwhile. */
+    /** Releases free space to the file system. The member serves no requests meanwhile. */
     defragment(host: string): Promise<void>;
     /** Clears all alarms of all members. */
     disarm(host: string): Promise<void>;
-    /** Has the member take a write that leaves nothing behind. @throws RemoteError when it refuses */
+    /** Verifies that the member accepts a write, without leaving a key behind. @throws RemoteError if it is rejected */
     proveWrite(host: string): Promise<void>;
 }
 
-/** What keeps etcd's data small and whole. */
+/** etcd maintenance: compaction, defragmentation, alarms and consistency checks. */
 export interface EtcdUpkeep extends UpkeepReadings, UpkeepChanges {}

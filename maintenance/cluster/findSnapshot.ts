@@ -4,25 +4,26 @@ import { StoredFormatError } from "../../model/storedFormat";
 import { systemClock } from "../base/clock";
 import { momentOf, type OpenedSnapshot, type PlaceContents, type SnapshotManifest, type Snapshots } from "./snapshots";
 
-/** A cluster that takes snapshots, with open connections to its hosts alone: its API may be what is to be restored. */
+/** A cluster with SSH connections only, because its API may be down and about to be restored. */
 export interface SnapshotCluster {
     readonly inventory: ClusterInventory;
     readonly snapshots: Snapshots;
 }
 
-/** A snapshot, and everywhere it lies. */
+/** A snapshot, and every location that stores it. */
 export interface FoundSnapshot {
     readonly snapshot: SnapshotManifest;
     readonly places: readonly PlaceContents["place"][];
 }
 
-/** By how much the clocks of control planes may differ from this machine's. */
+/** The tolerated clock skew between the control planes and this machine. */
 const CLOCK_MILLISECONDS = 5 * 60_000;
 
 /**
- * The named one, or the newest of this very cluster. One of a time to come is not the newest: a wrong clock has named it.
- * @throws ConfigError when there is none, or its manifest is newer or damaged
- * @throws Error when there is none and a place did not say what it has
+ * Finds the named snapshot, or else the newest one with this cluster's ID. A snapshot dated in the future never counts
+ * as the newest, because a wrong clock has dated it.
+ * @throws ConfigError if there is none, or its manifest is newer or damaged
+ * @throws Error if there is none, and a location could not be listed
  */
 export function findSnapshot(
     contents: readonly PlaceContents[],
@@ -30,20 +31,20 @@ export function findSnapshot(
     name: string | undefined,
 ): FoundSnapshot {
     const latest = systemClock.now().getTime() + CLOCK_MILLISECONDS;
-    const isNewest = ({ founding, takenAt }: SnapshotManifest) =>
+    const isCandidate = ({ founding, takenAt }: SnapshotManifest) =>
         founding === foundingId && Date.parse(takenAt) <= latest;
     const [snapshot] = contents
         .flatMap(({ snapshots }) => snapshots)
-        .filter((candidate) => (name === undefined ? isNewest(candidate) : candidate.name === name))
+        .filter((candidate) => (name === undefined ? isCandidate(candidate) : candidate.name === name))
         .toSorted((left, right) => right.takenAt.localeCompare(left.takenAt));
     refuseUnreadable(contents, name, snapshot);
     if (snapshot !== undefined) {
-        const having = contents.filter(({ snapshots }) => snapshots.some((other) => other.name === snapshot.name));
-        return { snapshot, places: having.map(({ place }) => place) };
+        const holders = contents.filter(({ snapshots }) => snapshots.some((other) => other.name === snapshot.name));
+        return { snapshot, places: holders.map(({ place }) => place) };
     }
-    const silent = contents.flatMap(({ place, why }) => (why === undefined ? [] : [`${place.name} ${why}`]));
-    if (silent.length > 0)
-        throw new Error(`no snapshot was found, and some locations could not be listed: ${silent.join("; ")}`);
+    const unlisted = contents.flatMap(({ place, why }) => (why === undefined ? [] : [`${place.name} ${why}`]));
+    if (unlisted.length > 0)
+        throw new Error(`no snapshot was found, and some locations could not be listed: ${unlisted.join("; ")}`);
     const message =
         name === undefined
             ? `${clusterName} has no snapshot, or only ones dated in the future; run quorate snapshot create`
@@ -51,7 +52,10 @@ export function findSnapshot(
     throw new ConfigError("command line", [{ path: name ?? "snapshot", message }]);
 }
 
-/** An older snapshot must not silently stand in for the newest one, nor must a snapshot that exists be reported as missing. */
+/**
+ * Fails if an unreadable manifest may be the wanted snapshot. Otherwise an older snapshot would silently be used, or an
+ * existing one be reported as missing.
+ */
 function refuseUnreadable(
     contents: readonly PlaceContents[],
     wanted: string | undefined,
@@ -70,7 +74,7 @@ function refuseUnreadable(
     }
 }
 
-/** What a snapshot that opens has in it, compared with what it says of itself. */
+/** The problems of a decrypted snapshot: missing encryption keys, and differences from its manifest. */
 export function whatIsWrong(
     { databaseSha256, caHash, encryptionProblems = [] }: OpenedSnapshot,
     snapshot: Pick<SnapshotManifest, "databaseSha256" | "caHash">,

@@ -14,7 +14,7 @@ export interface HealthResult {
     readonly updated?: string | undefined;
 }
 
-/** Those of a series or an alert. */
+/** The labels of a series or an alert. */
 export type Labels = Readonly<Record<string, string>>;
 
 /** An alert, series or pod that keeps a gate from passing. */
@@ -22,13 +22,15 @@ export interface Blocker {
     /** For example `alert DiskFull`. */
     readonly name: string;
     readonly labels?: Labels;
-    /** Only of a pod. */
+    /** Only for a pod. */
     readonly node?: string;
 }
 
 /** The cluster's health checks. */
 export interface HealthReadings {
-    /** Evaluates those on objects. One whose objects cannot be read fails. @throws when no API server responds */
+    /**
+     * Evaluates the checks on objects. A check whose objects cannot be read fails. @throws if no API server responds
+     */
     results(): Promise<readonly HealthResult[]>;
     /** Evaluates one gate. @throws Error, without credentials, if that is not possible */
     blockers(gate: GateSource): Promise<readonly Blocker[]>;

@@ -1,6 +1,6 @@
 import type { BalancerView } from "./balancers";
 
-/** What the API server's own table says of a node. */
+/** A node's state in the API server's table format, as in `kubectl get nodes`. */
 export interface NodeState {
     readonly name: string;
     /** `Ready`, `NotReady` or `Unknown`. */
@@ -9,16 +9,16 @@ export interface NodeState {
 }
 
 /**
- * What is looked at while a run goes on. Each question is cheap enough to be asked every few seconds of a cluster of
- * hundreds of hosts, changes nothing, and may fail.
+ * The state that is sampled during a run, for the lanes of its timeline. Each query is read-only, may fail, and is
+ * cheap enough to repeat every few seconds in a cluster of hundreds of hosts.
  */
 export interface LaneSources {
-    /** One SSH command for each balancer. A balancer that does not answer is told as such. */
+    /** Costs one SSH command for each load balancer. An unreachable one is reported in the result. */
     balancers(): Promise<readonly BalancerView[]>;
-    /** Host that has the endpoint's address; undefined while nobody has it, or several have. One SSH command for each balancer. */
+    /** The host that holds the VIP; undefined if none or several do. Costs one SSH command for each load balancer. */
     addressOwner(): Promise<string | undefined>;
-    /** Host of etcd's leader; undefined while there is none. One SSH command on one control plane. */
+    /** The host of etcd's leader; undefined if there is none. Costs one SSH command on one control plane. */
     etcdLeader(): Promise<string | undefined>;
-    /** One request to the Kubernetes API, answered from the server's memory. */
+    /** Costs one API request, which is served from the API server's cache. */
     nodeStates(): Promise<readonly NodeState[]>;
 }

@@ -1,14 +1,14 @@
-/** Who leads among schedulers or among controller managers. */
+/** The leader election Lease of kube-scheduler or kube-controller-manager. */
 export interface LeaseFacts {
     readonly name: string;
-    /** `<host>_<uuid>`; empty when nobody holds it. */
+    /** `<host>_<uuid>`; empty if there is no holder. */
     readonly holder: string;
     readonly renewedAt: Date | undefined;
     readonly durationSeconds: number;
 }
 
-/** What the API tells of who leads. */
+/** Reads the leader election Leases. */
 export interface LeaderReadings {
-    /** The scheduler's and the controller manager's. */
+    /** The Leases of kube-scheduler and kube-controller-manager. */
     leases(): Promise<readonly LeaseFacts[]>;
 }

@@ -14,17 +14,19 @@ export function holderText({ user, machine, pid, runId }: LockHolder): string {
     return `${user}@${machine} pid ${pid} run ${runId}`;
 }
 
-/** The same while the run has changed nothing yet, so that nobody has to see to it when it is killed. */
+/**
+ * The holder's identity while the run has changed nothing yet. If such a run is killed, it needs no resume or abort.
+ */
 export function planningText(holder: LockHolder): string {
     return `${holderText(holder)}${PLANNING}`;
 }
 
-/** Whether the holder had changed nothing when it wrote this. */
+/** Whether a holder identity is that of a run that had changed nothing yet. */
 export function isPlanning(text: string): boolean {
     return parseHolder(text) !== undefined && text.endsWith(PLANNING);
 }
 
-/** Undefined for what was not written by quorate. */
+/** Parses a holder identity; undefined if quorate did not write it. */
 export function parseHolder(text: string): LockHolder | undefined {
     const [, user, machine, pid, runId] = NOTATION.exec(text) ?? [];
     if (user === undefined || machine === undefined || runId === undefined) return undefined;

@@ -1,31 +1,33 @@
 import type { EtcdMemberView } from "./etcd";
 import type { Report } from "./report";
 
-/** Who leads etcd, and who could lead it, by what the members say of themselves. */
+/** etcd's leader and its possible successors, according to each member's own status. */
 export interface Leadership {
-    /** Host of the leader; undefined while no member says that it leads. */
+    /** The leader's host; undefined if no member reports that it is the leader. */
     readonly leader: string | undefined;
-    /** Hosts of the voters that answer and follow it, the one with the newest data first. */
+    /** The hosts of the reachable voting members that follow the leader, the most up-to-date first. */
     readonly successors: readonly string[];
 }
 
-/** What is asked before its members change. */
+/** What is read before a membership change. */
 export interface MembershipReadings {
-    /** Also answered while the leader is too slow for any write. */
+    /** Works even while the leader is too slow to commit a write. */
     leadership(): Promise<Leadership>;
 }
 
-/** Changes of etcd's membership that a person orders. Each is asked of a member that stays, and may be repeated. */
+/**
+ * The etcd membership changes that an operator can request. Each goes through a remaining member, and is idempotent.
+ */
 export interface MembershipChanges {
-    /** Hands leadership to this host's member; nothing when it has it. */
+    /** Transfers leadership to this host's member, unless it is already the leader. */
     moveLeaderTo(host: string): Promise<void>;
-    /** Takes a member out, and reads back through consensus that it is. */
+    /** Removes a member, and verifies the removal with a linearizable read. */
     remove(member: Pick<EtcdMemberView, "id" | "host">): Promise<void>;
     /**
-     * Has the cluster expect a new member on this host, which has no vote yet; nothing when it does already. Returns all members as
-     * etcd's `--initial-cluster` names them.
+     * Adds a learner for this host, unless it already has one. Returns all members in the format of
+     * `--initial-cluster`.
      */
     expect(host: string): Promise<string>;
-    /** Waits until this host's learner has what the others have and gives it its vote; nothing when it has one. */
+    /** Waits until this host's learner has caught up, and promotes it. Does nothing for a voting member. */
     promote(host: string, report: Report): Promise<void>;
 }

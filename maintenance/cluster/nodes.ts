@@ -1,18 +1,21 @@
 import { EXCLUSION_LABEL } from "../../model/drainLabel";
 
-/** The label that a run sets. Its value tells a run's from a user's. */
+/**
+ * The label that excludes a node from Service load balancers. The value distinguishes quorate's label from a user's.
+ */
 export const EXCLUSION = { label: EXCLUSION_LABEL, value: "quorate" } as const;
 
 /**
- * medik8s' Node Health Check (0.8 and later) and Self Node Remediation ignore a cordon, and skip a node whose `label` is `true`. A run
- * that sets it also sets the label `marker`, which tells it from an operator's. A restore keeps labels, and so both.
+ * medik8s' Node Health Check (0.8 and later) and Self Node Remediation ignore a cordon, and skip a node whose `label`
+ * is `true`. A run that sets it also sets the label `marker`, which distinguishes it from an operator's. A restore
+ * keeps node labels, so it keeps both.
  */
 export const REMEDIATION_EXCLUSION = {
     label: "remediation.medik8s.io/exclude-from-remediation",
     marker: "quorate.dev/excluded-from-remediation",
 } as const;
 
-/** CPU in thousandths, memory in bytes. */
+/** CPU in millicores, memory in bytes. */
 export interface Resources {
     readonly cpu: number;
     readonly memory: number;
@@ -32,29 +35,35 @@ export interface NodeView extends NodeFacts {
     readonly excluded: boolean;
     /** Whether a run has excluded it from remediation. */
     readonly excludedFromRemediation: boolean;
-    /** Run that has cordoned it, from our annotation; undefined when it was someone else (TRAPS 36). */
+    /** The run that cordoned it, from quorate's annotation; undefined for any other cordon (TRAPS 36). */
     readonly cordonedByRun: string | undefined;
-    /** Taints that the cluster has put on it because it was not Ready; each is taken off up to 5 s after it is (TRAPS 64). */
+    /**
+     * The taints that Kubernetes added while it was not Ready. Each is removed up to 5 s after it becomes Ready (TRAPS
+     * 64).
+     */
     readonly notReadyTaints: readonly string[];
-    /** Whether our PreferNoSchedule taint is on it. */
+    /** Whether it has quorate's PreferNoSchedule taint. */
     readonly avoided: boolean;
-    /** Whether the taint of control planes is on it, which few pods tolerate. */
+    /** Whether it has the control-plane taint, which few pods tolerate. */
     readonly reserved: boolean;
-    /** Boot id that the kubelet has reported; empty before it has. */
+    /** The boot ID that kubelet has reported; empty until then. */
     readonly bootId: string;
     readonly allocatable: Resources;
-    /** Sum of the requests of all pods on it; without end where they were not asked for. */
+    /** The sum of its pods' requests; infinite if the pods were not read. */
     readonly requested: Resources;
-    /** How many more pods it takes by their number; none where they were not asked for. */
+    /** How many more pods it can take before its pod limit; 0 if the pods were not read. */
     readonly podRoom: number;
 }
 
-/** What runs on a node though nobody moves it there: one pod of each DaemonSet, and static pods. Finished pods do not count. */
+/**
+ * The pods that belong to a node and that a drain does not move: DaemonSet pods and static pods. Finished pods do not
+ * count.
+ */
 export interface OwnWork {
     readonly daemonSets: readonly OwnDaemonSet[];
     /** `namespace/name`. */
     readonly staticPods: readonly string[];
-    /** Ids of all their containers: no boot has those of another. */
+    /** The IDs of all their containers. They change with every boot. */
     readonly containers: readonly string[];
 }
 
@@ -90,13 +99,16 @@ export interface Remediators {
     readonly machines: readonly { readonly node: string; readonly namespace: string; readonly name: string }[];
 }
 
-/** What the API tells of nodes. */
+/** Reads nodes from the API. */
 export interface NodeReadings {
-    /** @param options whether the requests of all pods are asked for as well, which costs by far the most; they are when it is left out */
+    /**
+     * @param options `withRequests` (the default) also sums the requests of all pods, which is by far the most
+     * expensive part
+     */
     list(options?: { readonly withRequests?: boolean }): Promise<readonly NodeView[]>;
     /** Names of the nodes that match a label selector, which the API server evaluates. @throws ApiError 400 for an invalid one */
     matching(selector: string): Promise<readonly string[]>;
-    /** Undefined when there is no such node. Its pods are not asked for. */
+    /** Undefined if there is no such node. Does not read its pods. */
     node(name: string): Promise<NodeView | undefined>;
     /**
      * Volumes of these claims that are still attached to the node, apart from those that a pod there uses.
@@ -106,37 +118,43 @@ export interface NodeReadings {
     /** The other tools that may reboot a node now. */
     rebooters(): Promise<readonly Rebooter[]>;
     remediators(): Promise<Remediators>;
-    /** What runs on the node by itself now. */
+    /** The node's current DaemonSet pods and static pods. */
     ownWork(name: string): Promise<OwnWork>;
     /**
-     * What of the node's own pods is not ready: DaemonSet pods, mirror pods, their endpoints. Empty: all is well.
-     * @param before what ran before a reboot: nothing that is seen of it may be a memory of then
+     * Lists the node's DaemonSet pods, mirror pods and their endpoints that are not ready; empty if all are.
+     * @param before what ran before a reboot, so that a stale status from that time does not count as ready
      * @param excused keys of the pods that need not be ready, as in a run's baseline
      */
     unreadyWork(name: string, before?: OwnWork, excused?: readonly string[]): Promise<readonly string[]>;
-    /** What ran before a reboot and does not now. Its DaemonSet may be about to make it, or not want the node any more. */
+    /**
+     * Lists the pods that ran before a reboot and are missing now. A DaemonSet may be about to recreate its pod, or may
+     * no longer select the node.
+     */
     absentWork(name: string, before: OwnWork): Promise<readonly string[]>;
 }
 
-/** What a run does with them. */
+/** The changes that a run makes to nodes. */
 export interface NodeChanges {
     /**
-     * Remembers the run and the state before. A node that someone else has cordoned stays theirs. The same patch excludes the node
-     * from remediation, unless it has that label already.
+     * Cordons a node, and records the run and the previous state on it. An existing cordon keeps its owner. The same
+     * patch excludes the node from remediation, unless it has that label already.
      * @param options whether the node is also excluded from the load balancers of Services
      */
     cordon(name: string, runId: string, options?: { readonly exclude: boolean }): Promise<void>;
     /** Reverts both exclusions, and the cordon if it is this run's. Another run's cordon keeps the node excluded from remediation. */
     uncordon(name: string, runId: string): Promise<void>;
-    /** Sets or removes our PreferNoSchedule taint, so that evicted pods move once (TRAPS 34). */
+    /**
+     * Sets or removes quorate's PreferNoSchedule taint, so that evicted pods avoid nodes that are drained later (TRAPS
+     * 34).
+     */
     setAvoided(names: readonly string[], avoided: boolean): Promise<void>;
     /**
-     * Deletes the node's DaemonSet pods that the host's shutdown has ended, and returns their names. Their DaemonSets do that, too,
-     * but wait up to 15 min where they have done so before within half an hour (`failedPodsBackoff` in kubernetes'
-     * daemon_controller.go).
+     * Deletes the node's DaemonSet pods that the host's shutdown has terminated, and returns their names. The DaemonSet
+     * controller does that too, but backs off for up to 15 minutes if it has done so within the last half hour
+     * (`failedPodsBackoff` in Kubernetes' daemon_controller.go).
      */
     removeEnded(name: string): Promise<readonly string[]>;
-    /** Takes the node out of the cluster; one already gone is success. */
+    /** Deletes the Node. Succeeds if it is already gone. */
     remove(name: string): Promise<void>;
 }
 
@@ -154,11 +172,11 @@ export interface NodeEvent {
 /** Creates an Event. Never throws: a run does not depend on it. */
 export type NodeEvents = (event: NodeEvent) => Promise<void>;
 
-/** A node as the API has it. */
+/** The basic status of a Node. */
 export interface NodeFacts {
     readonly name: string;
     readonly ready: boolean;
-    /** Kubelet's or the node controller's words when the node is not ready. */
+    /** The reason from kubelet or the node controller, if the node is not ready. */
     readonly notReadyReason: string;
     readonly cordoned: boolean;
     /** For example `v1.36.3`. */

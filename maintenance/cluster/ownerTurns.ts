@@ -2,15 +2,15 @@ import pLimit, { type LimitFunction } from "p-limit";
 import type { EvictablePod, Workload } from "./pods";
 
 /**
- * Whose turn it is to lose a pod: shared by hosts that go together, so that no owner loses one on each of them at once.
- * Turns of different owners go side by side, those of one owner in the order in which they were asked for.
+ * A queue of evictions for each pod owner. Hosts that drain in parallel share it, so that a workload does not lose a
+ * pod on each of them at once. Different owners proceed in parallel; each owner's evictions run in request order.
  */
 export class OwnerTurns {
     private readonly queues = new Map<string, LimitFunction>();
-    /** By owner, the uids of pods that are on their way out, or were. */
+    /** By owner, the UIDs of pods that are terminating or already gone. */
     private readonly leaving = new Map<string, Set<string>>();
 
-    /** Does the work when no other pod of the same owner has its turn. */
+    /** Runs `work` after the earlier work for the same owner has finished. */
     take<T>(pod: EvictablePod, work: () => Promise<T>): Promise<T> {
         const owner = ownerKey(pod);
         const queue = this.queues.get(owner) ?? pLimit(1);
@@ -18,19 +18,19 @@ export class OwnerTurns {
         return queue(work);
     }
 
-    /** Notes that a pod was evicted, or is ending anyway. */
+    /** Records that a pod was evicted, or is terminating for another reason. */
     noteLeaving(pod: EvictablePod): void {
         const owner = ownerKey(pod);
         this.leaving.set(owner, (this.leaving.get(owner) ?? new Set<string>()).add(pod.uid));
     }
 
-    /** Uids of the pods of the same owner that were noted so. */
+    /** The UIDs that {@link noteLeaving} has recorded for this pod's owner. */
     leftBefore(pod: EvictablePod): ReadonlySet<string> {
         return this.leaving.get(ownerKey(pod)) ?? new Set();
     }
 }
 
-/** The same for pods of one owner. Bare pods have nothing in common. */
+/** A key that is equal for pods of the same owner. Each bare pod has its own key. */
 export function ownerKey({ namespace, owner, uid = "" }: Workload & { readonly uid?: string }): string {
     return owner === "" ? uid : `${namespace}/${owner}`;
 }

@@ -2,44 +2,56 @@ import type { Report } from "./report";
 
 /** What is left of an etcd member on its host. */
 export interface MemberRemains {
-    /** False when the host was installed anew. */
+    /** False if the host was reinstalled. */
     readonly isMember: boolean;
-    /** Undefined when it is lost. */
+    /** Undefined if the data is lost. */
     readonly data: MemberData | undefined;
 }
 
 export interface MemberData {
     /** In bytes. */
     readonly size: number;
-    /** Left on that disk. */
+    /** Free bytes on that disk. */
     readonly free: number;
 }
 
-/** Names an entry of etcd's log. Whoever has a later one has everything that was committed, if anybody has. */
+/** A position in etcd's Raft log. If any member has all committed entries, the one with the latest position does. */
 export interface LogEntry {
-    /** Of the election after which it was written; this decides first. */
+    /** The Raft term, which is compared before the index. */
     readonly term: number;
     readonly index: number;
 }
 
-/** What a host of an etcd member gives and does when quorum is lost for good. Each change may be repeated after an interruption anywhere. */
+/**
+ * The steps on an etcd host that recover from a permanent loss of quorum. Each can be repeated after an interruption at
+ * any point.
+ */
 export interface Recovery {
     remains(host: string): Promise<MemberRemains>;
-    /** The newest that the member has while there is no quorum; undefined when it does not run. Takes until its next election. */
+    /**
+     * The member's last log entry, read without quorum; undefined if it is not running. Waits for its next election
+     * attempt.
+     */
     lastEntry(host: string): Promise<LogEntry | undefined>;
-    /** Has a member run again that a command has stopped which broke off, as far as it does not come back by itself. Returns at once. */
+    /** Starts a member that an interrupted command has stopped, unless it restarts by itself. Returns immediately. */
     wake(host: string): Promise<void>;
-    /** Keeps what reads the data later; while the member runs, or did before. @param id names the recovery */
+    /**
+     * Saves the binary that will read the member's data later. The member must be running, or have run before.
+     * @param id the recovery's ID
+     */
     keepProgram(host: string, id: string): Promise<void>;
     /**
-     * Makes data for a cluster of this host's member alone, of all that the member has; it has ended.
+     * Builds the data directory of a single-member cluster from all of this member's data. The member must be stopped.
      * @throws RemoteError with `mustBeIntact`, if that data has the alarm CORRUPT for this member
      */
     makeData(host: string, id: string, report: Report, how?: { readonly mustBeIntact: boolean }): Promise<void>;
-    /** The hosts of etcd whose members the API server of a control plane asks that has none of its own. */
+    /** External etcd: the etcd hosts in this control plane's `--etcd-servers`. */
     askedBy(host: string): Promise<readonly string[]>;
-    /** Has it ask only these. It begins anew for that, when its kubelet runs. */
+    /** Sets `--etcd-servers` to these members. The API server restarts if its kubelet is running. */
     askOnly(host: string, members: readonly string[]): Promise<void>;
-    /** Has the API name no other API servers than those of these hosts. @param host whose etcd member is asked for that */
+    /**
+     * Removes all API servers except those on `hosts` from the API's endpoints.
+     * @param host the host whose etcd member makes the change
+     */
     forgetOthers(host: string, hosts: readonly string[]): Promise<void>;
 }

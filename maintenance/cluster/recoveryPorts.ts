@@ -15,7 +15,7 @@ import type { RestoreChanges, RestoreClaim, RestoreReadings, RestoreTraces } fro
 import type { RunLease } from "./runStore";
 import type { Snapshots } from "./snapshots";
 
-/** Everything of a cluster that is reached over SSH alone, for commands that must work when its API does not. */
+/** The parts of a cluster that SSH alone can reach, for commands that must work while the API is down. */
 export interface RecoveryPorts {
     readonly clock: Clock;
     readonly etcd: EtcdControl;

@@ -57,7 +57,7 @@ export interface PackageUpdates {
 
 /** The operating system's packages. */
 export interface PackageControl {
-    /** Refreshes the host's package lists. @param report told who holds the package manager's lock */
+    /** Refreshes the host's package lists. @param report receives the holder of the package manager's lock */
     updates(host: string, scope: PackageScope, report: Report): Promise<PackageUpdates>;
     /** Lets {@link install} work without the repositories. Both warn of a repository that has failed since {@link updates}. */
     download(host: string, scope: PackageScope, reporter: Reporter): Promise<void>;

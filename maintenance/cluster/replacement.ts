@@ -1,19 +1,19 @@
-/** How far the replacement of an etcd member has come on its host. */
+/** The progress of an etcd member's replacement, as recorded on its host. */
 export interface ReplacementTraces {
-    /** Its data lies aside, and nothing starts the old member any more. */
+    /** The old data has been moved aside, and nothing starts the old member any more. */
     readonly aside: boolean;
     /** A new member may start. */
     readonly begun: boolean;
 }
 
-/** What is done on the host of a member that is replaced. Each may be repeated after an interruption anywhere. */
+/** The steps that replace an etcd member on its host. Each can be repeated after an interruption at any point. */
 export interface Replacement {
-    /** @param id names the replacement */
+    /** @param id the replacement's ID */
     traces(host: string, id: string): Promise<ReplacementTraces>;
-    /** @throws Error where a new member has no room beside the data of the old one */
+    /** @throws Error if the disk lacks space for a new member in addition to the old member's data */
     checkRoom(host: string): Promise<void>;
-    /** Keeps the data of a member that has ended as `/var/lib/etcd/replaced-ID`. */
+    /** Moves a stopped member's data to `/var/lib/etcd/replaced-ID`. */
     layAside(host: string, id: string): Promise<void>;
-    /** Has a new member start without data. @param members all of them, as etcd's `--initial-cluster` names them */
+    /** Starts a new member without data. @param members all members, in the format of `--initial-cluster` */
     begin(host: string, members: string): Promise<void>;
 }

@@ -1,7 +1,7 @@
-/** Told what is seen while a change is waited for. */
+/** Receives a line of progress while a change is in flight. */
 export type Report = (line: string) => void;
 
-/** The same, for a change that may also warn, for example of an edit by hand that it has replaced. */
+/** Receives progress and warnings, for example about a manual edit that a change has overwritten. */
 export interface Reporter {
     report(line: string): void;
     warn(line: string): void;

@@ -1,31 +1,37 @@
 /** The Lease as it is stored. */
 export interface LeaseRecord {
-    /** Who holds it; empty when it was given up. */
+    /** The holder's identity; empty if the lock was released. */
     readonly holder: string;
-    /** A stopped run whose lock the holder has borrowed: it is that run's again when the holder's time is over. Empty for nobody. */
+    /**
+     * The stopped run from which the holder has borrowed the lock, and to which it reverts when the holder's Lease
+     * expires. Empty if the lock is not borrowed.
+     */
     readonly lender: string;
     readonly acquiredAt: Date;
     readonly renewedAt: Date;
     readonly durationSeconds: number;
-    /** Compared by the server on every replacement. */
+    /** For optimistic concurrency in `replace`. */
     readonly resourceVersion: string;
 }
 
-/** Lease `quorate-maintenance` in kube-system: one request each, no retries, at any API server that answers. */
+/**
+ * The cluster lock: the Lease `quorate-maintenance` in kube-system. Each method sends one request to any reachable API
+ * server, without retries.
+ */
 export interface RunLease {
-    /** Undefined when there is none yet. */
+    /** Undefined if the Lease does not exist. */
     read(): Promise<LeaseRecord | undefined>;
-    /** Undefined when somebody was faster. */
+    /** Undefined if another client created it first. */
     create(record: Omit<LeaseRecord, "resourceVersion">): Promise<LeaseRecord | undefined>;
-    /** Undefined when it was changed since `resourceVersion`, or is gone. */
+    /** Undefined if it was changed since `resourceVersion`, or deleted. */
     replace(record: LeaseRecord): Promise<LeaseRecord | undefined>;
 }
 
-/** ConfigMap `quorate-run` in kube-system: the state of the run as others see it, one text. */
+/** The ConfigMap `quorate-run` in kube-system: the run's status as one text, for other machines to read. */
 export interface RunMirror {
-    /** Undefined when there is none. */
+    /** Undefined if the ConfigMap does not exist. */
     read(): Promise<string | undefined>;
     write(text: string): Promise<void>;
-    /** Gone already is success. */
+    /** Succeeds if it is already gone. */
     remove(): Promise<void>;
 }

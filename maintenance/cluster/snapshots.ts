@@ -2,22 +2,22 @@ import { z } from "zod";
 import { versionProblem } from "../../model/storedFormat";
 import type { Report } from "./report";
 
-/** What a snapshot says of itself in the clear, in the file beside it; steps/snapshot/take.sh writes it. */
+/** The unencrypted metadata file that is stored next to a snapshot. steps/snapshot/take.sh writes it. */
 const manifestSchema = z.looseObject({
     format: z.literal(1).default(1),
     name: z.string(),
     cluster: z.string(),
-    /** Tells clusters of one name apart; empty for those of early versions. */
+    /** The cluster ID, which distinguishes clusters with the same name; empty for clusters from early versions. */
     founding: z.string(),
     caHash: z.string(),
     takenAt: z.iso.datetime(),
-    /** Whose etcd member it was taken from. */
+    /** The host whose etcd member it was taken from. */
     host: z.string(),
     kubernetes: z.string(),
     etcd: z.string(),
     database: z.looseObject({ revision: z.number(), totalKey: z.number(), totalSize: z.number() }),
     databaseSha256: z.string(),
-    /** Of the encrypted file. */
+    /** The size of the encrypted file. */
     bytes: z.number(),
     sha256: z.string(),
     recipients: z.array(z.string()),
@@ -38,28 +38,30 @@ export function isOnDemand(name: string): boolean {
     return name.endsWith(".on-demand");
 }
 
-/** When a snapshot was taken, by its name; null for what is no such name. */
+/** The time in a snapshot's name; null if the text is not a snapshot's name. */
 export function momentOf(name: string): Date | null {
     const [, year, month, day, hour, minute, second] = /-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z-/.exec(name) ?? [];
     return year === undefined ? null : new Date(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);
 }
 
-/** What a control plane found when it looked last whether a snapshot is due. */
+/** The result of a control plane's last check of whether a snapshot is due. */
 export interface SnapshotLook {
     readonly lookedAt: Date;
-    /** By store, when its newest whole snapshot was taken; null: it has none. Missing: it did not say. */
+    /**
+     * By store, the time of its newest complete snapshot. Null if it has none; missing if the store did not respond.
+     */
     readonly newest: Readonly<Record<string, Date | null>>;
-    /** What was in the way; empty when nothing was. */
+    /** The error; empty if there was none. */
     readonly failure: string;
 }
 
-/** Where snapshots lie: a store, or a control plane's own disk. */
+/** A location of snapshots: a store, or a control plane's own disk. */
 export interface SnapshotPlace {
-    /** Of the store, or of the control plane. */
+    /** The name of the store or of the control plane. */
     readonly name: string;
-    /** The control plane that is asked for it. */
+    /** The control plane through which quorate accesses it. */
     readonly host: string;
-    /** What its program calls it. */
+    /** Its name in the snapshot script on that host. */
     readonly store: string;
     /** Path of the encrypted file on this machine, for a snapshot that was pulled; `host` then decrypts an upload of it. */
     readonly file?: string;
@@ -67,7 +69,7 @@ export interface SnapshotPlace {
 
 /** The manifest of a snapshot that this quorate cannot use. */
 export interface UnreadableManifest {
-    /** Of the snapshot; missing when the manifest does not reveal it. */
+    /** The snapshot's name; missing if the manifest does not reveal it. */
     readonly name?: string | undefined;
     /** Whether it has a newer format; otherwise it is damaged. */
     readonly isNewer: boolean;
@@ -75,24 +77,24 @@ export interface UnreadableManifest {
     readonly why: string;
 }
 
-/** What lies in a place, the newest first. */
+/** The snapshots in one location, the newest first. */
 export interface PlaceContents {
     readonly place: SnapshotPlace;
     readonly snapshots: readonly SnapshotManifest[];
     /** Missing when there are none. */
     readonly unreadable?: readonly UnreadableManifest[];
-    /** Why nobody knows; missing when it was asked. */
+    /** Why the location could not be listed; missing if it was. */
     readonly why?: string;
 }
 
-/** Whether one stays, and why. */
+/** The retention policy's decision about one snapshot. */
 export interface Judgement {
     readonly decision: "keep" | "remove";
     readonly name: string;
     readonly why: string;
 }
 
-/** Reads a manifest; undefined for what is none, or of a later version. */
+/** Parses a manifest; undefined if the line is not one, or has a newer format. */
 export function readManifest(line: string): SnapshotManifest | undefined {
     try {
         return manifestSchema.safeParse(JSON.parse(line)).data;
@@ -118,25 +120,29 @@ export function unreadIn({ why, unreadable = [] }: PlaceContents): readonly stri
     return [...(why === undefined ? [] : [why]), ...unreadable.map((manifest) => manifest.why)];
 }
 
-/** What control planes do about snapshots, when they are asked. */
+/** The snapshot operations that run on control planes. */
 export interface Snapshots {
     /**
-     * Every place with what it has of clusters of this name, or of another one.
-     * @throws when no control plane can tell
+     * Lists each location's snapshots of clusters with this cluster's name, or with the name `cluster`.
+     * @throws if no control plane responds
      */
     contents(cluster?: string): Promise<readonly PlaceContents[]>;
     /** The first control plane that responds; contacts no store. */
     reachableHost(): Promise<string>;
-    /** Takes one now and returns its name. @param host whose member is asked; the first that can be reached when left out */
+    /**
+     * Takes a snapshot now, and returns its name.
+     * @param host the host whose member to use; by default the first reachable one
+     */
     create(host: string | undefined, report: Report, label?: string): Promise<string>;
-    /** The sha256 of the encrypted file as its place gives it back. */
+    /** The SHA-256 of the encrypted file, as read back from its location. */
     checksum(place: SnapshotPlace, snapshot: SnapshotManifest, report: Report): Promise<string>;
-    /** What the policy says of each snapshot of this cluster there. */
+    /** The retention decision for each snapshot of this cluster in a location. */
     judged(place: SnapshotPlace): Promise<readonly Judgement[]>;
     /** Removes what the policy does not keep. */
     prune(place: SnapshotPlace): Promise<void>;
     /**
-     * Has a control plane open it, which gets a key for this one file and not those that are given here, and check its database.
+     * Decrypts a snapshot on a control plane, and checks its database. The host receives only this file's key, never
+     * the operator's secret keys.
      */
     open(place: SnapshotPlace, snapshot: SnapshotManifest, how: OpenOptions, report: Report): Promise<OpenedSnapshot>;
     /** A part of the encrypted file. */
@@ -144,22 +150,22 @@ export interface Snapshots {
 }
 
 export interface OpenOptions {
-    /** Secret keys as `age-keygen` writes them. */
+    /** Secret keys, in the format of `age-keygen`. */
     readonly identities: string;
-    /** Restores it into an etcd of its own as well, and counts objects. */
+    /** Also restores it into a temporary etcd, and counts the objects. */
     readonly deep: boolean;
 }
 
 /** What was found in a snapshot. */
 export interface OpenedSnapshot {
     readonly databaseSha256: string;
-    /** Hash of the certificate authority whose key is inside, as inventories have it. */
+    /** The hash of the CA whose key it contains, in the inventory's format. */
     readonly caHash: string;
-    /** Of the cluster as it was when the snapshot was taken, in JSON. */
+    /** The cluster's inventory at the time of the snapshot, as JSON. */
     readonly inventory: string;
-    /** How many of each kind a restored etcd has, by its keys; empty unless asked for. */
+    /** The number of objects of each kind, by etcd key prefix; empty without `deep`. */
     readonly objects: Readonly<Record<string, number>>;
-    /** UIDs of namespaces by their names, of a hundred at most; empty unless asked for. */
+    /** The UIDs of at most 100 namespaces, by name; empty without `deep`. */
     readonly uids: Readonly<Record<string, string>>;
     /** Which control planes lack one of the snapshot's encryption keys, and what to add. */
     readonly encryptionProblems?: readonly string[];
