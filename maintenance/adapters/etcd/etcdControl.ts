@@ -9,11 +9,11 @@ import { EtcdViews, hostOfMember } from "./etcdViews";
 import type { Etcd } from "./etcdctl";
 import { leadElsewhere } from "./leadership";
 
-/** The other members write it down at once. */
+/** The other members commit a removal immediately. */
 const REMOVAL_DEADLINE = Duration.seconds(10);
 const POLL = Duration.milliseconds(250);
 
-/** etcd as a whole, asked at any control plane that answers. */
+/** Reads and changes the etcd cluster, through any reachable member. */
 export function openEtcdControl(etcd: Etcd, inventory: ClusterInventory, clock: Clock): EtcdControl {
     const views = new EtcdViews(etcd, inventory);
     const at = (host: string) => inventoryHost(inventory, host);
@@ -29,22 +29,25 @@ export function openEtcdControl(etcd: Etcd, inventory: ClusterInventory, clock: 
         moveLeaderAway: (host) => leadElsewhere(host, { etcd, inventory, clock }),
         async removeMember(host) {
             const { on, members } = await views.list(host);
-            const going = members.find((member) => hostOfMember(inventory, member) === host);
-            if (going === undefined) return clearOrphanedAlarms(etcd, views, host);
+            const removed = members.find((member) => hostOfMember(inventory, member) === host);
+            if (removed === undefined) return clearOrphanedAlarms(etcd, views, host);
             if (on.name === host) throw new Error(`no etcd member is reachable except the one on ${host}`);
-            await removeById({ etcd, views, clock }, going.id, host);
+            await removeById({ etcd, views, clock }, removed.id, host);
         },
     };
 }
 
-/** Whom a removal asks. */
+/** The dependencies of {@link removeById}. */
 export interface Removing {
     readonly etcd: Etcd;
     readonly views: EtcdViews;
     readonly clock: Clock;
 }
 
-/** Removes a member and reads back through consensus that it is. @param host whose member it is; empty for none of ours */
+/**
+ * Removes a member, and verifies the removal with a linearizable read.
+ * @param host the member's host; empty if it is not in the inventory
+ */
 export async function removeById({ etcd, views, clock }: Removing, id: string, host: string): Promise<void> {
     const { on } = await views.list(host);
     await etcd.removeMember(on, id);
@@ -54,8 +57,8 @@ export async function removeById({ etcd, views, clock }: Removing, id: string, h
         interval: POLL,
         clock,
         observe: () => views.list(host).then((now) => now.members.some((member) => member.id === id), errorLine),
-        satisfied: (isThere) => isThere === false,
-        describe: (isThere) => (isThere === true ? "it is still listed" : String(isThere)),
+        satisfied: (isListed) => isListed === false,
+        describe: (isListed) => (isListed === true ? "it is still listed" : String(isListed)),
     });
     await clearOrphanedAlarms(etcd, views, host);
 }
@@ -64,8 +67,8 @@ export async function removeById({ etcd, views, clock }: Removing, id: string, h
  * Alarms outlive their members. They can only be cleared all at once, so they stay while a remaining member may be corrupt. A member that is
  * full raises NOSPACE again at its next write.
  */
-async function clearOrphanedAlarms(etcd: Etcd, views: EtcdViews, askLast: string): Promise<void> {
-    const { on, members } = await views.list(askLast);
+async function clearOrphanedAlarms(etcd: Etcd, views: EtcdViews, queryLast: string): Promise<void> {
+    const { on, members } = await views.list(queryLast);
     const alarms = await etcd.alarms(on);
     const current = alarms.filter(({ memberId }) => memberId === "0" || members.some(({ id }) => id === memberId));
     if (current.length < alarms.length && current.every(({ alarm }) => alarm === "NOSPACE")) await etcd.disarm(on);

@@ -4,9 +4,9 @@ import { hostOfMember } from "./etcdViews";
 import type { Etcd } from "./etcdctl";
 
 /**
- * Asks who leads by one command on one control plane, the one that answered last. A member's name is asked for when it
- * leads for the first time. The returned question yields undefined while there is no leader.
- * @throws when no control plane answers
+ * Returns a function that finds the leader's host, or undefined if there is no leader. A call normally costs one
+ * command, on the host that responded last. The member list is read only when an unknown member leads.
+ * @throws from that function, if no member is reachable
  */
 export function openEtcdLeader(etcd: Etcd, inventory: ClusterInventory): () => Promise<string | undefined> {
     const names = new Map<string, string>();

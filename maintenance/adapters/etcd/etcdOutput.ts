@@ -1,10 +1,10 @@
 import { z } from "zod";
 import type { EtcdMember, EtcdStatus, EtcdHealth, EtcdAlarm } from "../../cluster/etcd";
 
-/** Ids exceed what a JavaScript number holds, so they are read as text. */
+/** IDs exceed JavaScript's safe integers, so they are read as strings. */
 const ID_FIELDS = /"(ID|memberID|member_id|cluster_id|leader)":(\d+)/g;
 
-/** Decimal text of an unsigned 64-bit id to the hexadecimal of etcdctl. */
+/** Converts an unsigned 64-bit ID from decimal to the hexadecimal that etcdctl expects. */
 const idSchema = z.string().transform((text) => BigInt(text).toString(16));
 
 const memberListSchema = z.object({
@@ -40,7 +40,7 @@ const alarmListSchema = z.object({
     alarms: z.array(z.object({ memberID: idSchema.default("0"), alarm: z.number().default(0) })).default([]),
 });
 
-/** Reads `etcdctl member list -w json`. @throws Error naming the output that does not fit */
+/** Parses `etcdctl member list -w json`. @throws Error quoting unexpected output */
 export function parseMemberList(text: string): EtcdMember[] {
     return read(memberListSchema, text, "member list").members.map((member) => ({
         id: member.ID,
@@ -52,7 +52,7 @@ export function parseMemberList(text: string): EtcdMember[] {
     }));
 }
 
-/** Reads `etcdctl endpoint status -w json` of one endpoint. @throws Error naming the output that does not fit */
+/** Parses `etcdctl endpoint status -w json` for one endpoint. @throws Error quoting unexpected output */
 export function parseEndpointStatus(text: string): EtcdStatus {
     const [{ Status: status }] = read(statusListSchema, text, "endpoint status");
     return {
@@ -75,15 +75,18 @@ export function hasCorruptAlarm({ id, errors }: Pick<EtcdStatus, "id" | "errors"
     return errors.some((error) => alarm.test(error));
 }
 
-/** What etcdctl says of a member that has answered, while any member has an alarm. Alarms are told by themselves. */
+/**
+ * etcdctl reports this error for a responsive member whenever any member has an alarm. quorate reports alarms
+ * separately.
+ */
 const ALARMED = /^Active Alarm\(s\)/;
 
-/** Reads `etcdctl endpoint health -w json` of one endpoint. @throws Error naming the output that does not fit */
+/** Parses `etcdctl endpoint health -w json` for one endpoint. @throws Error quoting unexpected output */
 export function parseEndpointHealth(text: string): EtcdHealth {
     return healthOf(read(z.tuple([healthSchema]), text, "endpoint health")[0]);
 }
 
-/** The same of several, which it lists in the order of their answers. */
+/** Parses the health of several endpoints, by URL, because etcdctl lists them in the order of their responses. */
 export function parseHealthByEndpoint(text: string): Map<string, EtcdHealth> {
     return new Map(read(z.array(healthSchema), text, "endpoint health").map((one) => [one.endpoint, healthOf(one)]));
 }
@@ -92,7 +95,7 @@ function healthOf({ health, error }: z.output<typeof healthSchema>): EtcdHealth 
     return ALARMED.test(error) ? { healthy: true, reason: "" } : { healthy: health, reason: error.trim() };
 }
 
-/** Reads `etcdctl alarm list -w json`. @throws Error naming the output that does not fit */
+/** Parses `etcdctl alarm list -w json`. @throws Error quoting unexpected output */
 export function parseAlarms(text: string): EtcdAlarm[] {
     return read(alarmListSchema, text, "alarm list").alarms.map(({ memberID, alarm }) => ({
         memberId: memberID,
@@ -100,7 +103,10 @@ export function parseAlarms(text: string): EtcdAlarm[] {
     }));
 }
 
-/** Reads what etcdctl prints as JSON. @param what was asked @throws Error naming the output that does not fit */
+/**
+ * Parses and validates etcdctl's JSON. @param what the subcommand, for the error @throws Error quoting unexpected
+ * output
+ */
 export function read<T extends z.ZodType>(schema: T, text: string, what: string): z.output<T> {
     const quoted = text.replace(ID_FIELDS, '"$1":"$2"');
     try {

@@ -7,24 +7,27 @@ const getSchema = z.object({
     kvs: z.array(z.object({ mod_revision: z.number(), value: z.string().default("") })).default([]),
 });
 
-/** What a key of etcd holds. */
+/** The value of an etcd key. */
 export interface StoredValue {
     readonly value: Buffer;
-    /** When it was written. */
+    /** The revision at which it was last written. */
     readonly revision: number;
 }
 
 /**
- * Reads `etcdctl endpoint hashkv -w json` of one endpoint.
- * @param revision of the request; etcd 3.5 does not repeat it
- * @throws Error naming the output that does not fit
+ * Parses `etcdctl endpoint hashkv -w json` for one endpoint.
+ * @param revision the requested revision, which etcd 3.5 omits from its response
+ * @throws Error quoting unexpected output
  */
 export function parseHash(text: string, revision: number): MemberHash {
-    const [{ HashKV: said }] = read(hashListSchema, text, "endpoint hashkv");
-    return { hash: said.hash, revision, compactedTo: said.compact_revision };
+    const [{ HashKV: response }] = read(hashListSchema, text, "endpoint hashkv");
+    return { hash: response.hash, revision, compactedTo: response.compact_revision };
 }
 
-/** The first that `etcdctl get -w json` prints; undefined when there is none. @throws Error naming the output that does not fit */
+/**
+ * The first value that `etcdctl get -w json` prints; undefined if there is none. @throws Error quoting unexpected
+ * output
+ */
 export function parseFirstValue(text: string): StoredValue | undefined {
     const [first] = read(getSchema, text, "get").kvs;
     if (first === undefined) return undefined;

@@ -8,12 +8,12 @@ import type { Etcd } from "./etcdctl";
 /** How long the first host is queried alone. It usually responds sooner, so a poll costs one command. */
 const HEAD_START_MS = 500;
 
-/** Control plane that answered. */
-interface Asked {
+/** The host that responded. */
+interface Responder {
     readonly on: InventoryHost;
 }
 
-/** Looks at etcd as a whole, at any control plane that answers through consensus. */
+/** Reads the state of the whole etcd cluster, through any member that serves a linearizable read. */
 export class EtcdViews {
     constructor(
         private readonly etcd: Etcd,
@@ -21,14 +21,14 @@ export class EtcdViews {
     ) {}
 
     /**
-     * The member list. Unreachable hosts are waited for concurrently, so together they cost one timeout.
-     * @param askLast host whose response is used only if all others fail
-     * @throws when no host responds
+     * The member list. Unreachable hosts are queried concurrently, so together they cost one timeout.
+     * @param queryLast a host whose response is used only if all others fail
+     * @throws if no host responds
      */
-    async list(askLast?: string): Promise<Asked & { readonly members: readonly EtcdMember[] }> {
+    async list(queryLast?: string): Promise<Responder & { readonly members: readonly EtcdMember[] }> {
         const all = inventoryMembers(this.inventory);
-        const preferred = all.filter(({ name }) => name !== askLast);
-        const hosts = [...preferred, ...all.filter(({ name }) => name === askLast)];
+        const preferred = all.filter(({ name }) => name !== queryLast);
+        const hosts = [...preferred, ...all.filter(({ name }) => name === queryLast)];
         const query = async (on: InventoryHost) => ({ on, members: await this.etcd.members(on, { consistent: true }) });
         const queries = hosts.slice(0, 1).map(query);
         const headStart = setTimeout(HEAD_START_MS, undefined, { ref: false });
@@ -41,9 +41,9 @@ export class EtcdViews {
         return result;
     }
 
-    /** The same, with what each member says when it is asked itself. */
-    async view(askLast?: string): Promise<Asked & EtcdView> {
-        const { on, members } = await this.list(askLast);
+    /** The member list with each member's health, the leader and the alarms. */
+    async view(queryLast?: string): Promise<Responder & EtcdView> {
+        const { on, members } = await this.list(queryLast);
         // A drained member may be off, and would cost every poll a timeout.
         const inService = members.filter((member) => !drainOf(this.inventory, hostOfMember(this.inventory, member)));
         const addresses = inService.flatMap(({ clientUrls }) => clientUrls.slice(0, 1));
@@ -74,12 +74,12 @@ export function etcdView(
     return { members, leader: found.leaderId && nameOf(found.leaderId), alarms };
 }
 
-/** Host in the inventory at whose address a member is; empty for a member that is on none of them. */
+/** The inventory host at a member's address; empty if there is none. */
 export function hostOfMember(inventory: ClusterInventory, { peerUrls, started }: EtcdMember): string {
     const at = (address: string) => peerUrls.some((url) => new URL(url).hostname === address);
     const declared = inventory.etcd.members.find(({ peerUrl }) => peerUrls.includes(peerUrl));
     if (declared !== undefined) return declared.host;
-    // Added with a wrong port, next to that host's real member.
+    // It was added with a wrong port, and is not that host's real member.
     if (!started && inventory.etcd.members.some(({ peerUrl }) => at(new URL(peerUrl).hostname))) return "";
     return inventoryMembers(inventory).find(({ address }) => at(address))?.name ?? "";
 }

@@ -19,33 +19,38 @@ import { systemClock, type Clock } from "../../base/clock";
 import { execOk, RemoteError, tail, type Remote, type RemoteHost } from "../ssh/remote";
 import { whileWritersPause } from "./pausedWriters";
 
-/** etcd as seen from its own hosts. A question goes to the member on the host that is named, unless another is. */
+/** etcdctl, run on etcd's own hosts. Unless stated otherwise, a request goes to the member on the host `on`. */
 export interface Etcd {
-    /** `consistent` asks through consensus and fails without quorum; otherwise it is what this member knows. */
+    /**
+     * With `consistent`, the read is linearizable and fails without quorum. Otherwise it returns this member's local
+     * view.
+     */
     members(on: RemoteHost, options: { readonly consistent: boolean }): Promise<EtcdMember[]>;
     /** `withQuota` costs a second command with etcd 3.5, which has its quota only in its metrics. */
     status(on: RemoteHost, options?: { readonly withQuota: boolean }): Promise<EtcdStatus>;
     /** A linearizable read through the member on this host. */
     health(on: RemoteHost): Promise<EtcdHealth>;
-    /** The same through the member at each of these, all at once from this host; by address. */
+    /** A linearizable read through each of these URLs, in parallel from this host. The results are keyed by URL. */
     healthAt(on: RemoteHost, clientUrls: readonly string[]): Promise<ReadonlyMap<string, EtcdHealth>>;
     alarms(on: RemoteHost): Promise<EtcdAlarm[]>;
     /** Clears all alarms: etcdctl cannot clear a single one. */
     disarm(on: RemoteHost): Promise<void>;
-    /** Asks the leader to hand over to a voter. */
+    /** Transfers leadership to a voting member. */
     moveLeader(on: RemoteHost, options: MoveLeaderOptions): Promise<void>;
-    /** Removes through the member on `on`, which must be another one. A member already gone is success (TRAPS 4). */
+    /**
+     * Removes a member through the one on `on`, which must be another member. Succeeds if it is already gone (TRAPS 4).
+     */
     removeMember(on: RemoteHost, id: string): Promise<void>;
-    /** Has the cluster expect a member without a vote. */
+    /** Adds a non-voting member. */
     addLearner(on: RemoteHost, member: { readonly name: string; readonly peerUrl: string }): Promise<void>;
-    /** Gives a learner its vote. @throws RemoteError while it is behind */
+    /** Promotes a learner to a voting member. @throws RemoteError if it has not caught up */
     promote(on: RemoteHost, id: string): Promise<void>;
 }
 
 export interface MoveLeaderOptions {
-    /** Those of the leader. With those of others etcdctl gives up at the first that is silent. */
+    /** Only the leader's client URLs. Given those of other members, etcdctl gives up at the first unreachable one. */
     readonly clientUrls: readonly string[];
-    /** Id of the voter. */
+    /** The ID of the new leader. */
     readonly to: string;
     /** Hosts whose API servers write to etcd. */
     readonly writers: readonly RemoteHost[];
@@ -53,28 +58,28 @@ export interface MoveLeaderOptions {
 
 const LIST = "member list -w json";
 
-/** etcdctl bounds itself; this bounds a host that hangs. */
+/** etcdctl has its own timeout; this one covers a host that hangs. */
 const EXEC_TIMEOUT = Duration.seconds(COMMAND_SECONDS + 3);
 
 /** etcdctl on the hosts, over SSH, with the client certificate of each host's layout. */
 export function openEtcd(remote: Remote, clock: Clock = systemClock): Etcd {
-    const ask = (on: RemoteHost, command: string) =>
+    const run = (on: RemoteHost, command: string) =>
         execOk(remote, on, etcdctlScript(on, command), { timeout: EXEC_TIMEOUT, what: `etcdctl ${command}` });
     return {
         async members(on, { consistent }) {
-            return parseMemberList((consistent ? undefined : await listLocally(remote, on)) ?? (await ask(on, LIST)));
+            return parseMemberList((consistent ? undefined : await listLocally(remote, on)) ?? (await run(on, LIST)));
         },
         async status(on, options) {
-            const status = parseEndpointStatus(await ask(on, "endpoint status -w json"));
+            const status = parseEndpointStatus(await run(on, "endpoint status -w json"));
             if (!options?.withQuota || status.databaseQuotaBytes !== 0) return status;
             return { ...status, databaseQuotaBytes: await readQuota(remote, on).catch(() => 0) };
         },
-        alarms: async (on) => parseAlarms(await ask(on, "alarm list -w json")),
+        alarms: async (on) => parseAlarms(await run(on, "alarm list -w json")),
         disarm: async (on) => {
-            await ask(on, "alarm disarm");
+            await run(on, "alarm disarm");
         },
-        health: async (on) => parseEndpointHealth(await askHealth(remote, on)),
-        healthAt: async (on, clientUrls) => parseHealthByEndpoint(await askHealth(remote, on, clientUrls)),
+        health: async (on) => parseEndpointHealth(await queryHealth(remote, on)),
+        healthAt: async (on, clientUrls) => parseHealthByEndpoint(await queryHealth(remote, on, clientUrls)),
         moveLeader: async (on, { clientUrls, to, writers }) => {
             const command = etcdctl(on, `move-leader ${shellQuote(to)}`, clientUrls);
             await whileWritersPause(remote, clock, {
@@ -87,10 +92,10 @@ export function openEtcd(remote: Remote, clock: Clock = systemClock): Etcd {
         },
         removeMember: (on, id) => removeMember(remote, on, id),
         addLearner: async (on, { name, peerUrl }) => {
-            await ask(on, `member add ${shellQuote(name)} --learner --peer-urls=${shellQuote(peerUrl)}`);
+            await run(on, `member add ${shellQuote(name)} --learner --peer-urls=${shellQuote(peerUrl)}`);
         },
         promote: async (on, id) => {
-            await ask(on, `member promote ${shellQuote(id)}`);
+            await run(on, `member promote ${shellQuote(id)}`);
         },
     };
 }
@@ -102,7 +107,7 @@ async function readQuota(remote: Remote, on: RemoteHost): Promise<number> {
     return bytes < 0 ? Infinity : bytes || 0;
 }
 
-/** Undefined with etcdctl 3.5, which can list members only through consensus. */
+/** Undefined with etcdctl 3.5, whose member list always needs quorum. */
 async function listLocally(remote: Remote, on: RemoteHost): Promise<string | undefined> {
     const script = etcdctlScript(on, `${LIST} --consistency=s`);
     const { code, stdout, stderr } = await remote.exec(on, script, { timeout: EXEC_TIMEOUT });
@@ -111,8 +116,8 @@ async function listLocally(remote: Remote, on: RemoteHost): Promise<string | und
     throw new RemoteError(on.name, `etcdctl member list failed with exit status ${code}`, code, tail(stderr));
 }
 
-/** An unhealthy member makes etcdctl exit with 1 and still print its answer. */
-async function askHealth(remote: Remote, on: RemoteHost, clientUrls?: readonly string[]): Promise<string> {
+/** For an unhealthy member, etcdctl exits with 1 and still prints its result. */
+async function queryHealth(remote: Remote, on: RemoteHost, clientUrls?: readonly string[]): Promise<string> {
     const result = await remote.exec(on, etcdctlScript(on, "endpoint health -w json", clientUrls), {
         timeout: EXEC_TIMEOUT,
     });

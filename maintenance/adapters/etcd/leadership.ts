@@ -8,94 +8,106 @@ import { until } from "../../base/until";
 import { hostOfMember } from "./etcdViews";
 import type { Etcd } from "./etcdctl";
 
-/** An election takes one to two and a half seconds; a hand-over far less. */
+/** An election takes 1 to 2.5 s, and a leadership transfer far less. */
 const LEADER_DEADLINE = Duration.seconds(10);
 
-interface Voice extends EtcdStatus {
+interface MemberStatus extends EtcdStatus {
     readonly on: InventoryHost;
 }
 
-/** What every member that answers says of itself, without consensus: a leader with a slow disk holds all of that up (FAILURES F18). */
-export async function voices(etcd: Pick<Etcd, "status">, inventory: ClusterInventory): Promise<readonly Voice[]> {
-    const answers = await Promise.allSettled(
+/** The own status of every reachable member. It needs no quorum, so a leader with a slow disk cannot delay it. */
+export async function voices(
+    etcd: Pick<Etcd, "status">,
+    inventory: ClusterInventory,
+): Promise<readonly MemberStatus[]> {
+    const results = await Promise.allSettled(
         inventoryMembers(inventory).map(async (host) => ({ ...(await etcd.status(host)), on: host })),
     );
-    return answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
+    return results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
 }
 
-/** Who leads, and who could. */
-export function leadershipOf(heard: readonly Voice[]): Leadership {
+/** The leader, and the members that could succeed it. */
+export function leadershipOf(heard: readonly MemberStatus[]): Leadership {
     return { leader: leaderOf(heard)?.on.name, successors: successorsOf(heard).map(({ on }) => on.name) };
 }
 
-function leaderOf(heard: readonly Voice[]): Voice | undefined {
+function leaderOf(heard: readonly MemberStatus[]): MemberStatus | undefined {
     return heard.find(({ id, leaderId }) => id === leaderId);
 }
 
-function successorsOf(heard: readonly Voice[]): readonly Voice[] {
+function successorsOf(heard: readonly MemberStatus[]): readonly MemberStatus[] {
     const leader = leaderOf(heard);
-    const others = heard.filter((voice) => voice !== leader && !voice.learner && voice.leaderId !== undefined);
+    const others = heard.filter((status) => status !== leader && !status.learner && status.leaderId !== undefined);
     return others.toSorted((a, b) => b.raftIndex - a.raftIndex);
 }
 
-/** Whom a change of leader asks. */
+/** The dependencies of a leadership transfer. */
 export interface Leading {
     readonly etcd: Etcd;
     readonly inventory: ClusterInventory;
     readonly clock: Clock;
 }
 
-/** Has another voter lead when this host's member does. Waits for the end of an election first. */
-export async function leadElsewhere(host: string, leading: Leading): Promise<void> {
-    const led = (what: string, satisfied: (leader?: string) => boolean, why = "") =>
+/** Transfers leadership away from this host's member, if it is the leader. Waits for a running election first. */
+export async function leadElsewhere(host: string, context: Leading): Promise<void> {
+    const waitForLeader = (what: string, satisfied: (leader?: string) => boolean, why = "") =>
         until({
             what: `an etcd leader${what}`,
             deadline: LEADER_DEADLINE,
-            clock: leading.clock,
-            observe: () => whoLeads(leading),
+            clock: context.clock,
+            observe: () => findLeader(context),
             satisfied: ({ leader }) => satisfied(leader),
             describe: ({ leader }) => why || (leader === undefined ? "no leader" : `${leader} is the leader`),
         });
-    const { heard, leader } = await led("", (now) => now !== undefined);
+    const { heard, leader } = await waitForLeader("", (now) => now !== undefined);
     if (leader !== host) return;
     const [successor] = successorsOf(heard);
     if (successor === undefined) throw new Error(`no healthy voter can take etcd's leadership from ${host}`);
-    const refusal = await order(successor, leading);
-    // Another one than the successor may have been faster.
-    await led(` other than ${host}`, (now) => now !== undefined && now !== host, refusal);
+    const refusal = await requestTransfer(successor, context);
+    // A member other than the chosen successor may win the election.
+    await waitForLeader(` other than ${host}`, (now) => now !== undefined && now !== host, refusal);
 }
 
-/** Has this host's member lead; nothing when it does. @throws RemoteError when it does not answer, DeadlineError when it does not lead then */
-export async function leadAt(host: string, leading: Leading): Promise<void> {
-    const { etcd, inventory, clock } = leading;
+/**
+ * Makes this host's member the leader, unless it already is.
+ * @throws RemoteError if the member is unreachable
+ * @throws DeadlineError if it does not become the leader
+ */
+export async function leadAt(host: string, context: Leading): Promise<void> {
+    const { etcd, inventory, clock } = context;
     const on = inventoryMembers(inventory).find(({ name }) => name === host);
     if (on === undefined) throw new Error(`${host} has no etcd member in the inventory`);
     const own = await etcd.status(on);
     if (own.leaderId === own.id) return;
-    const refusal = await order({ ...own, on }, leading);
+    const refusal = await requestTransfer({ ...own, on }, context);
     await until({
         what: `${host} to become the etcd leader`,
         deadline: LEADER_DEADLINE,
         clock,
         observe: () => etcd.status(on).then((now) => now.leaderId === own.id, errorLine),
-        satisfied: (answer) => answer === true,
-        describe: (answer) => (answer === false ? refusal || "another member is the leader" : String(answer)),
+        satisfied: (result) => result === true,
+        describe: (result) => (result === false ? refusal || "another member is the leader" : String(result)),
     });
 }
 
-/** Host of the leader, by what any member says of it: the leader itself may be silent. Undefined while there is none. */
-async function whoLeads({ etcd, inventory }: Leading) {
+/**
+ * The leader's host according to any member, because the leader itself may be unreachable. Undefined if there is none.
+ */
+async function findLeader({ etcd, inventory }: Leading) {
     const heard = await voices(etcd, inventory);
-    const voice = heard.find(({ leaderId }) => leaderId !== undefined);
-    const leading = heard.find(({ id }) => id === voice?.leaderId);
-    if (voice === undefined || leading !== undefined) return { heard, leader: leading?.on.name };
-    const members = await etcd.members(voice.on, { consistent: false });
-    const leader = members.find(({ id }) => id === voice.leaderId);
+    const status = heard.find(({ leaderId }) => leaderId !== undefined);
+    const leaderStatus = heard.find(({ id }) => id === status?.leaderId);
+    if (status === undefined || leaderStatus !== undefined) return { heard, leader: leaderStatus?.on.name };
+    const members = await etcd.members(status.on, { consistent: false });
+    const leader = members.find(({ id }) => id === status.leaderId);
     return { heard, leader: leader && hostOfMember(inventory, leader) };
 }
 
-/** Tells the leader to hand over to this member. Returns its refusal: one with a slow disk may do it and say so too late. */
-async function order(to: Voice, { etcd, inventory }: Leading): Promise<string> {
+/**
+ * Asks the leader to transfer leadership to this member. Returns any error instead of throwing it: a leader with a slow
+ * disk may complete the transfer and still respond too late.
+ */
+async function requestTransfer(to: MemberStatus, { etcd, inventory }: Leading): Promise<string> {
     const members = await etcd.members(to.on, { consistent: false });
     const clientUrls = members.find(({ id }) => id === to.leaderId)?.clientUrls ?? [];
     const writers = inventoryHosts(inventory, "control-plane");

@@ -1,12 +1,15 @@
-/** What Kubernetes writes before each object that it stores as protobuf. */
+/** The prefix of every object that Kubernetes stores as protobuf. */
 const MAGIC = "k8s\0";
-/** Numbers of fields: `raw` of an object in its envelope, `spec` of a Lease, its `renewTime`, and the seconds of that. */
+/**
+ * Protobuf field numbers: the envelope's `raw`, the Lease's `spec`, and its `renewTime`. SECONDS is that time's
+ * `seconds`.
+ */
 const PATH = [2, 2, 4] as const;
 const SECONDS = 1;
 
 /**
- * When a Lease was renewed last, in milliseconds since 1970, from its bytes in etcd; undefined for anything else. Fields are those of
- * k8s.io/api/coordination/v1/generated.proto and k8s.io/apimachinery/pkg/runtime/generated.proto.
+ * A Lease's last renewal in milliseconds since 1970, from its bytes in etcd; undefined for any other value. The fields
+ * are defined in k8s.io/api/coordination/v1/generated.proto and k8s.io/apimachinery/pkg/runtime/generated.proto.
  */
 export function leaseTime(stored: Buffer): number | undefined {
     if (stored.subarray(0, MAGIC.length).toString("latin1") !== MAGIC) return undefined;
@@ -15,7 +18,7 @@ export function leaseTime(stored: Buffer): number | undefined {
     return typeof message === "number" ? message * 1000 : undefined;
 }
 
-/** The first field of that number: a number, or the bytes of a text or an inner message. */
+/** The first field with this number: a varint, or the bytes of a string or a nested message. */
 function field(message: Buffer, wanted: number): Buffer | number | undefined {
     let at = 0;
     const number = () => {
@@ -28,7 +31,7 @@ function field(message: Buffer, wanted: number): Buffer | number | undefined {
     while (at < message.length) {
         const tag = number();
         const kind = tag % 8;
-        // A Lease has no other kinds of fields.
+        // A Lease has only varint (0) and length-delimited (2) fields.
         if (kind !== 0 && kind !== 2) return undefined;
         const value = number();
         const found = kind === 0 ? value : message.subarray(at, (at += value));

@@ -9,12 +9,12 @@ import { EtcdViews, hostOfMember } from "./etcdViews";
 import type { Etcd } from "./etcdctl";
 import { leadAt, leadershipOf, voices } from "./leadership";
 
-/** After a change etcd wants all voters to have been connected for 5 s (its HealthInterval). */
+/** etcd accepts a membership change only if all voting members have been connected for 5 s (its HealthInterval). */
 const ADD_DEADLINE = Duration.seconds(30);
-/** A whole database goes to the new member first. */
+/** The new member must first receive the whole database. */
 const SYNC_DEADLINE = Duration.parse("15m");
 
-/** etcd's membership, changed through any control plane that answers. */
+/** Changes etcd's membership, through any reachable member. */
 export function openMembership(
     etcd: Etcd,
     inventory: ClusterInventory,
@@ -45,7 +45,7 @@ export function openMembership(
                 satisfied: ({ why }) => why === "",
                 describe: ({ why }) => why,
             });
-            // Whoever has not started yet has no name.
+            // A member that has not started yet has no name.
             return members.map(({ name, peerUrls: [url] }) => `${name || declared.name}=${url}`).join(",");
         },
         async promote(host, report) {

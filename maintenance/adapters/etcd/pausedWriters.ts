@@ -10,17 +10,17 @@ import {
 import type { Clock } from "../../base/clock";
 import { execOk, RemoteError, type Remote, type RemoteHost } from "../ssh/remote";
 
-/** For one short command on a host that has just answered. */
+/** For one short command on a host that has just responded. */
 const TIMEOUT = Duration.seconds(5);
 const ATTEMPTS = 5;
 /** Milliseconds at the start of a scheduled pause, for systemd to start it, and at the end of any, for etcd to elect the new leader. */
 const MARGIN = { start: 200, end: 100 };
 
-interface Found {
+interface ApiServerProcess {
     readonly host: RemoteHost;
-    /** Process ids of its API server; empty without one. */
+    /** The process IDs of its API server; empty if it has none. */
     readonly pids: string;
-    /** Added to a time of our clock, it gives the host's uptime then, less the delay of its response. */
+    /** Converts the local monotonic time to the host's uptime, with an error of at most the response's delay. */
     readonly offset: number;
 }
 
@@ -37,12 +37,14 @@ export interface Transfer {
 }
 
 /**
- * Makes a change of etcd's leader while no API server sends it anything. A leader that hands over drops what it is sent until
- * another one leads (raft's ErrProposalDropped), so writes of that moment fail at once, or after 7 s where another member has
- * passed them on: 116 of 12,715 in twelve changes under 280 writes a second, and none of 13,421 with their senders paused.
- * Requests wait meanwhile. Hosts that do not answer, and those without an API server, are left out.
+ * Transfers etcd's leadership while all API servers are paused. During a transfer, the leader drops proposals until the
+ * new one is elected (raft's ErrProposalDropped). Those writes fail immediately, or after 7 s if another member
+ * forwarded them. Measured over twelve transfers at 280 writes a second, 116 of 12,715 writes failed without the pause,
+ * and none of 13,421 with it. Client requests wait during the pause. Unreachable hosts, and hosts without an API
+ * server, are skipped.
  *
- * The host does not start the transfer once the pause is over. Retries schedule both ahead, so that slow SSH does not use up the pause.
+ * The host does not start the transfer once the pause is over. Retries schedule both ahead, so that slow SSH does not
+ * use up the pause.
  */
 export async function whileWritersPause(remote: Remote, clock: Clock, transfer: Transfer): Promise<void> {
     const { on, setup, command, timeout } = transfer;
@@ -54,14 +56,14 @@ export async function whileWritersPause(remote: Remote, clock: Clock, transfer: 
     // A slow host must not delay the API servers that are already paused.
     const hosts = [on, ...transfer.writers.filter(({ name }) => name !== on.name)];
     const found = await Promise.all(hosts.map((host) => find(remote, clock, host)));
-    const writers = found.filter((each): each is Found => each !== undefined && each.pids !== "");
+    const writers = found.filter((each): each is ApiServerProcess => each !== undefined && each.pids !== "");
     const [runner] = found;
     if (writers.length === 0) {
         await run(command);
         return;
     }
     if (runner === undefined) throw new RemoteError(on.name, "it is unreachable, so leadership was not transferred");
-    const signalAll = (signal: (writer: Found) => string) =>
+    const signalAll = (signal: (writer: ApiServerProcess) => string) =>
         Promise.allSettled(writers.map((writer) => remote.exec(writer.host, signal(writer), { timeout: TIMEOUT })));
     for (let attempt = 0, lead = 0; attempt < ATTEMPTS; attempt++) {
         const started = clock.monotonic();
@@ -85,7 +87,7 @@ export async function whileWritersPause(remote: Remote, clock: Clock, transfer: 
     );
 }
 
-async function find(remote: Remote, clock: Clock, host: RemoteHost): Promise<Found | undefined> {
+async function find(remote: Remote, clock: Clock, host: RemoteHost): Promise<ApiServerProcess | undefined> {
     const result = await remote.exec(host, FIND_WITH_UPTIME, { timeout: TIMEOUT }).catch(() => undefined);
     const [, pids = "", uptime] = /^([\d\s]*)uptime (\d+)$/m.exec(result?.stdout ?? "") ?? [];
     if (uptime === undefined) return undefined;

@@ -9,9 +9,9 @@ const interfacesSchema = z.array(
 
 /** Addresses of a host. */
 export interface HostAddresses {
-    /** Those that others can reach. */
+    /** The addresses that other hosts can reach. */
     readonly reachable: string[];
-    /** Those of the loopback interface, where an address serves nobody new. */
+    /** The addresses on the loopback interface, which receive no new clients. */
     readonly onLoopback: string[];
 }
 

@@ -5,8 +5,9 @@ import { execOk, type Remote, type RemoteHost } from "../ssh/remote";
 const TIMEOUT = Duration.seconds(10);
 
 /**
- * Why the API server of a control plane is not ready; empty when it is. Queried on the host, which may be reachable only over SSH.
- * @throws RemoteError when there is no answer
+ * Why the API server of a control plane is not ready; empty if it is. Queried on the host, which may be reachable only
+ * over SSH.
+ * @throws RemoteError if there is no response
  */
 export async function unreadyApiServer(remote: Remote, host: RemoteHost): Promise<string> {
     const answer = await execOk(remote, host, readyzScript(host), {

@@ -11,7 +11,10 @@ import { execOk, type Remote } from "../ssh/remote";
 
 const SHORT = Duration.seconds(15);
 
-/** Leaves new certificates beside those that a load balancer uses. Their keys never leave it; a control plane signs. */
+/**
+ * Stages new certificates next to a load balancer's current ones. Their keys never leave it; a control plane signs
+ * them.
+ */
 export async function prepareBalancer(remote: Remote, inventory: ClusterInventory, name: string): Promise<void> {
     const balancer = inventoryHost(inventory, name);
     const [signer] = inventoryHosts(inventory, "control-plane");

@@ -26,11 +26,11 @@ export function parseCertificates(text: string): CertificateFacts[] {
                 const text = section.slice(end + 1);
                 return { path, text: text.replace(UNMANAGED, ""), isUnmanaged: UNMANAGED.test(text) };
             })
-            // A kubeconfig may name a file of its own instead.
+            // A kubeconfig may refer to a certificate file instead of embedding one.
             .filter(({ path, text }) => text.trim() !== "" || !path.endsWith(".conf"))
             .map(({ path, text, isUnmanaged }) => ({
                 path,
-                ...firstToEnd(path, text),
+                ...firstToExpire(path, text),
                 ...(isUnmanaged && { isUnmanaged }),
             }))
     );
@@ -38,12 +38,12 @@ export function parseCertificates(text: string): CertificateFacts[] {
 
 const PEM_BLOCK = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
-/** Every certificate of a text in PEM, whatever else stands there. */
+/** Every PEM certificate in a text. Other content is ignored. */
 export function certificatesIn(pem: string): X509Certificate[] {
     return (pem.match(PEM_BLOCK) ?? []).map((block) => new X509Certificate(block));
 }
 
-function firstToEnd(path: string, text: string): Omit<CertificateFacts, "path"> {
+function firstToExpire(path: string, text: string): Omit<CertificateFacts, "path"> {
     const pem = text.startsWith("-----") ? text : Buffer.from(text, "base64").toString("utf8");
     const [first] = certificatesIn(pem)
         .map(({ validTo, serialNumber }) => ({ notAfter: new Date(Date.parse(validTo)), serial: serialNumber }))

@@ -11,7 +11,7 @@ export interface ConfigLine {
     readonly text: string;
 }
 
-/** What a script of steps/handWritten has printed. */
+/** The parsed output of a script in steps/handWritten, which describes a hand-written HAProxy or keepalived. */
 export interface Described {
     values(key: string): string[];
     has(key: string): boolean;
@@ -21,7 +21,7 @@ export interface Described {
 /** What restarts a daemon: systemd, kubelet, or nothing that quorate knows. */
 export type Supervisor = { readonly kind: "unit"; readonly unit: string } | { readonly kind: "pod" | "other" };
 
-/** Runs such a script. Its output quotes configuration files, so it reaches no error. */
+/** Runs a script of steps/handWritten. Its output quotes configuration files, so errors never include it. */
 export async function describedBy(remote: Remote, host: RemoteHost, script: string, what: string): Promise<Described> {
     return parseDescribed(await execOk(remote, host, script, { timeout: TIMEOUT, what, isOutputSecret: true }));
 }

@@ -8,7 +8,7 @@ import { openHostScripts } from "./hostScripts";
 
 const TIMEOUT = Duration.seconds(150);
 
-/** Over SSH. */
+/** Stops and starts the services of drained hosts, over SSH. */
 export function openDrainedServices(remote: Remote, inventory: ClusterInventory): DrainedServices {
     const { run, at } = openHostScripts(remote, inventory, TIMEOUT);
     const unitsOn = (host: string) => {

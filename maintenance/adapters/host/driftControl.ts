@@ -13,7 +13,7 @@ const REPAIR_DEADLINE = Duration.parse("45m");
 /** admin.conf names the endpoint in every topology. */
 const READYZ = "timeout 5 kubectl --kubeconfig /etc/kubernetes/admin.conf get --raw /readyz";
 
-/** Over SSH. */
+/** Detects and repairs drift on hosts, over SSH. */
 export function openDriftControl(remote: Remote, inventory: ClusterInventory): DriftControl {
     const { run, change } = openHostScripts(remote, inventory, COMPARE_TIMEOUT);
     return {

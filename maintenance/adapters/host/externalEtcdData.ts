@@ -23,7 +23,7 @@ import { openingKey } from "./snapshotProgram";
 
 /** A database is read and written several times. */
 const DATA_DEADLINE = Duration.parse("2h");
-/** For one part, on a slow line. */
+/** For one chunk, on a slow connection. */
 const PART_DEADLINE = Duration.parse("10m");
 
 interface Hosts {
@@ -34,8 +34,9 @@ interface Hosts {
 }
 
 /**
- * Makes data of a snapshot for a member that has a host of its own. A control plane opens the snapshot, because only there is what tells
- * whether API servers could read it; the database goes on from there. Done already, it does nothing.
+ * Builds the data directory of an external etcd member from a snapshot. A control plane decrypts the snapshot, because
+ * only there can quorate check that the API servers can read it. The database is then copied to the member's host. Does
+ * nothing if the data directory already exists.
  */
 export async function makeExternalData(
     hosts: Hosts,
@@ -73,7 +74,7 @@ export async function makeExternalData(
     });
 }
 
-/** In progress, by the restore's id and the control plane. */
+/** The decryptions in progress, by restore ID and control plane. */
 const decrypting = new Map<string, Promise<string>>();
 
 /**

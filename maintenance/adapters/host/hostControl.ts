@@ -56,11 +56,11 @@ const START: Omit<DetachedStep, "script"> = {
     deadline: API_SERVER_START_DEADLINE,
 };
 
-/** What it needs beside SSH. */
+/** The dependencies of {@link openHostControl}, apart from SSH. */
 export interface HostControlOptions {
     readonly inventory: ClusterInventory;
     readonly route: IngressRoute | undefined;
-    /** For what only the cluster knows, such as the addresses of pods. */
+    /** For data that only the API has, such as the addresses of pods. */
     readonly api: ApiCaller;
     /** `--timeout` */
     readonly timeout: Duration;
@@ -137,12 +137,15 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
     };
 }
 
-/** As the marks of its hosts name the cluster; undefined for one that an earlier version has made. */
+/** The cluster's identity in its hosts' ownership markers; undefined for a cluster that an earlier version created. */
 function markOf({ clusterName, foundingId }: ClusterInventory): ClusterMark | undefined {
     return foundingId === undefined ? undefined : { name: clusterName, foundingId };
 }
 
-/** The connection broke under the command, which is what a reboot does. A refusal and an unreachable host are not that. */
+/**
+ * Whether the connection broke during the command, as it does in a reboot. A failed command or an unreachable host does
+ * not count.
+ */
 function mayHaveRebooted(error: unknown): boolean {
     if (!(error instanceof RemoteError)) return false;
     return !(error instanceof UnreachableError) && !(error instanceof HostKeyError) && error.exit === undefined;

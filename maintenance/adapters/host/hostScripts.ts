@@ -5,15 +5,18 @@ import { runDetached, type DetachedStep } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, type Remote } from "../ssh/remote";
 
-/** Scripts on the hosts of a cluster, by their names. */
+/** Runs scripts on a cluster's hosts, by host name. */
 export interface HostScripts {
-    /** Runs a short one and returns what it prints. @throws RemoteError when it fails */
+    /** Runs a short script, and returns its output. @throws RemoteError if it fails */
     readonly run: (host: string, script: string, what: string, timeout?: Duration) => Promise<string>;
-    /** Runs one that is followed to its end, whatever becomes of the connection, and returns what it prints. @throws RemoteError when it fails */
+    /**
+     * Runs a script as a systemd unit, which survives a lost connection, and returns its output. @throws RemoteError if
+     * it fails
+     */
     readonly change: (host: string, step: DetachedStep, report?: Report) => Promise<string>;
 }
 
-/** Over SSH. @param short how long a script may take when nothing is said */
+/** Runs scripts over SSH. @param short the default timeout of `run` */
 export function openHostScripts(remote: Remote, inventory: ClusterInventory, short: Duration) {
     const at = (name: string): InventoryHost => inventoryHost(inventory, name);
     const run: HostScripts["run"] = (host, script, what, timeout = short) =>

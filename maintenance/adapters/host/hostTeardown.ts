@@ -4,18 +4,21 @@ import { type ClusterMark, type HostTraces, parseTraces, RESET } from "./hostTra
 import { resetScript, SHOW_TRACES, STOP_KEEPALIVED, STOP_KUBELET } from "../../../steps/teardown/teardownScripts";
 import { execOk, type Remote, type RemoteHost } from "../ssh/remote";
 
-/** What is done on a host that goes. */
+/** The steps on a host that is being removed. */
 export interface HostTeardown {
-    /** What tells whose the host is. Nothing below is done on a host that is not ours. */
+    /**
+     * Reads the on-host state that shows which cluster owns the host. The other methods are only for this cluster's
+     * hosts.
+     */
     traces(host: RemoteHost): Promise<HostTraces>;
-    /** Keeps a deleted node from registering itself again. */
+    /** Stops kubelet, so that a deleted node does not register again. */
     stopKubelet(host: RemoteHost): Promise<void>;
-    /** Hands the virtual address over while HAProxy still serves (TRAPS 70). */
+    /** Moves the VIP away while HAProxy still serves (TRAPS 70). */
     stopKeepalived(host: RemoteHost): Promise<void>;
     /**
-     * Takes everything away that was installed, the mark last. The host itself looks at its mark again.
-     * @param cluster as in the mark; undefined for a host that an earlier version has set up
-     * @throws RemoteError when anything is left, naming it
+     * Removes everything that quorate installed, the ownership marker last. The host checks its marker again itself.
+     * @param cluster the cluster that the marker must name; undefined for a host that an earlier version set up
+     * @throws RemoteError naming anything that is left
      */
     reset(host: RemoteHost, cluster: ClusterMark | undefined): Promise<void>;
 }
@@ -23,7 +26,7 @@ export interface HostTeardown {
 const SERVICE = Duration.seconds(60);
 const RESET_DEADLINE = Duration.seconds(540);
 
-/** The changes as steps of the host's systemd: a host half taken down is worse than one that took longer (F50). */
+/** These run as systemd units, so that a lost connection cannot leave a host half removed. */
 const STEPS = {
     stopKubelet: {
         unit: "quorate-leave-stop-kubelet",
@@ -48,7 +51,7 @@ function resetStep(cluster: ClusterMark | undefined): DetachedStep {
     };
 }
 
-/** Shell on the hosts, over SSH. @param report told which host does not answer while it is waited for */
+/** Removes hosts over SSH. @param report receives a line while a host is unreachable */
 export function openHostTeardown(remote: Remote, report: (line: string) => void = () => undefined): HostTeardown {
     const run = (host: RemoteHost, step: DetachedStep) =>
         runDetached(remote, host, step, { report: (line) => report(`${host.name}: ${line}`) });

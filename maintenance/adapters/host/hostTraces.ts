@@ -1,27 +1,30 @@
 import type { Role } from "../../../model/clusterConfig";
 import { refuseNewerFormat } from "../../../model/storedFormat";
 
-/** The program on a host that takes everything away that was installed. */
+/** The script on a host that removes everything that quorate installed. */
 export const RESET = "/usr/local/lib/quorate/reset";
 
-/** A cluster as the marks of its hosts name it. */
+/** A cluster's identity in its hosts' ownership markers. */
 export interface ClusterMark {
     readonly name: string;
     readonly foundingId: string;
 }
 
-/** What tells whose a host is. */
+/** The on-host state that shows which cluster owns a host. */
 export interface HostTraces {
     readonly mark?: { readonly cluster: string; readonly host: string; readonly founding: string } | undefined;
     /** Hash of its CA's public key, in kubeadm's notation; empty without a CA. */
     readonly caHash: string;
-    /** Addresses that its HAProxy sends to by quorate's configuration. */
+    /** The server addresses in its HAProxy configuration, if quorate wrote it. */
     readonly servers: readonly string[];
-    /** As what quorate has made it a member of a cluster; a control plane may look like a worker as well. */
+    /** The roles in which quorate has joined it to a cluster. A control plane may also appear as a worker. */
     readonly joinedAs: readonly Role[];
-    /** A control plane of a cluster that was brought up; before that its administrators have no rights in it. */
+    /**
+     * It is a control plane of a cluster that has finished bootstrapping. Until then, admin.conf has no RBAC
+     * permissions.
+     */
     readonly isFormed: boolean;
-    /** Paths of a cluster that are there. */
+    /** The paths of cluster files that exist on the host. */
     readonly found: readonly string[];
 }
 

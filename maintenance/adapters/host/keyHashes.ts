@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { certificatesIn } from "./certificateFiles";
 
-/** Of the public key of each certificate, as kubeadm writes them and the inventory has that of the cluster's. */
+/** The hash of each certificate's public key, in kubeadm's `sha256:...` notation, like the inventory's `caHash`. */
 export function keyHashes(pem: string): readonly string[] {
     return certificatesIn(pem).map(({ publicKey }) => {
         const key = publicKey.export({ type: "spki", format: "der" });

@@ -20,7 +20,7 @@ export function openKubernetesPackages(remote: Remote, inventory: ClusterInvento
     return kubernetesPackages(openHostScripts(remote, inventory, DEADLINE));
 }
 
-/** The same over any way to run scripts. */
+/** Kubernetes' packages, through any script runner. */
 export function kubernetesPackages({ run, change }: HostScripts): KubernetesPackages {
     const detached = (verb: PackagesVerb, what: string) => (host: string, version: string, report: Report) => {
         const script = kubernetesPackagesScript(verb, version);

@@ -18,8 +18,8 @@ import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
 
 const SHORT = Duration.seconds(30);
-/** For an image that is mounted, or many keys that are read. */
-const PATIENT = Duration.parse("3m");
+/** For mounting an image, or reading many keys. */
+const LONG = Duration.parse("3m");
 /** A database is copied, read and written several times. */
 const DATA_DEADLINE = Duration.parse("4h");
 
@@ -29,27 +29,27 @@ export function openRecovery(remote: Remote, inventory: ClusterInventory): Recov
     const { members } = inventory.etcd;
     return {
         async remains(host) {
-            const said = await run(
+            const output = await run(
                 host,
                 lookForDataScript(inventory, inventoryHost(inventory, host)),
                 "checking for etcd data",
             );
-            const [, size, free] = /^data (\d+) +(\d+)$/m.exec(said) ?? [];
+            const [, size, free] = /^data (\d+) +(\d+)$/m.exec(output) ?? [];
             const data = size === undefined ? undefined : { size: Number(size), free: Number(free) };
-            return { isMember: said.startsWith("member\n"), data };
+            return { isMember: output.startsWith("member\n"), data };
         },
         async lastEntry(host) {
             const script = showLastEntryScript(inventory);
-            const said = await run(host, script, "reading the last entry of etcd's log", LAST_ENTRY_TIMEOUT);
-            const [, term, index] = /^last (\d+) (\d+)$/m.exec(said) ?? [];
+            const output = await run(host, script, "reading the last entry of etcd's log", LAST_ENTRY_TIMEOUT);
+            const [, term, index] = /^last (\d+) (\d+)$/m.exec(output) ?? [];
             return term === undefined ? undefined : { term: Number(term), index: Number(index) };
         },
         async wake(host) {
-            // Kubelets come back by themselves, and start theirs.
+            // With stacked etcd, kubelet restarts by itself and starts the member.
             if (inventory.etcd.topology === "external") await run(host, wakeMemberScript(inventory), "starting etcd");
         },
         async keepProgram(host, id) {
-            await run(host, keepProgramScript(inventory, id), "saving the etcd binary", PATIENT);
+            await run(host, keepProgramScript(inventory, id), "saving the etcd binary", LONG);
         },
         async makeData(host, id, report, how) {
             const own = members.find((member) => member.host === host);
@@ -75,13 +75,13 @@ export function openRecovery(remote: Remote, inventory: ClusterInventory): Recov
             return members.filter(({ clientUrl }) => urls.includes(clientUrl)).map((member) => member.host);
         },
         async askOnly(host, hosts) {
-            // In their order, as `pulumi up` writes them.
+            // In the inventory's order, as `pulumi up` writes them.
             const urls = members.filter((member) => hosts.includes(member.host)).map(({ clientUrl }) => clientUrl);
             await run(host, askMembersScript(urls), "setting its API server's --etcd-servers");
         },
         async forgetOthers(host, hosts) {
             const addresses = hosts.map((name) => inventoryHost(inventory, name).address);
-            await run(host, forgetApiServersScript(addresses), "removing the addresses of lost API servers", PATIENT);
+            await run(host, forgetApiServersScript(addresses), "removing the addresses of lost API servers", LONG);
         },
     };
 }

@@ -13,8 +13,8 @@ import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
 
 const SHORT = Duration.seconds(30);
-/** A kubelet that is busy takes its time to start. */
-const PATIENT = Duration.seconds(130);
+/** A busy kubelet can be slow to start the member. */
+const START_TIMEOUT = Duration.seconds(130);
 
 /** Replaces etcd members on their hosts, over SSH. */
 export function openReplacement(remote: Remote, inventory: ClusterInventory): Replacement {
@@ -35,7 +35,7 @@ export function openReplacement(remote: Remote, inventory: ClusterInventory): Re
             await run(host, layAsideScript(inventory, id), "moving etcd's data directory aside");
         },
         async begin(host, members) {
-            await run(host, beginMemberScript(inventory, members), "starting a new etcd member", PATIENT);
+            await run(host, beginMemberScript(inventory, members), "starting a new etcd member", START_TIMEOUT);
         },
     };
 }

@@ -37,10 +37,10 @@ import { openingKey } from "./snapshotProgram";
 import { startEtcd } from "./startEtcd";
 
 const SHORT = Duration.seconds(30);
-/** For questions that read all keys, and for what waits for API servers. */
-const PATIENT = Duration.parse("10m");
+/** For queries that read all keys, and for steps that wait for API servers. */
+const LONG = Duration.parse("10m");
 
-/** Restores on control planes and hosts of etcd, over SSH alone. */
+/** The steps of a restore on control planes and etcd hosts, over SSH alone. */
 export function openRestoreControl(remote: Remote, options: SnapshotCallerOptions): RestoreReadings & RestoreChanges {
     const { inventory } = options;
     const caller = new SnapshotCaller(remote, options);
@@ -55,14 +55,14 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
     return {
         traces: async (host) =>
             parseTraces(await run(host, showRestoresScript(on(host)), "reading the host lock and restore state"), host),
-        newerThan: async (host, revision) => parseNewer(await caller.ask(host, ["newer", String(revision)], PATIENT)),
+        newerThan: async (host, revision) => parseNewer(await caller.ask(host, ["newer", String(revision)], LONG)),
         async kubernetesVersion(host) {
             return Version.parse((await run(host, restore.versionScript, "reading its Kubernetes version")).trim())
                 .bare;
         },
         async formerRevision(host, id) {
             if (snapshots.areInstalled) return (await previousData(hosts.scripts, host, id)).revision;
-            return Number(/"revision":(\d+)/.exec(await caller.ask(host, ["former_revision", id], PATIENT))?.[1] ?? 0);
+            return Number(/"revision":(\d+)/.exec(await caller.ask(host, ["former_revision", id], LONG))?.[1] ?? 0);
         },
         snapshotOfFormer: (host, id, report) =>
             (isExternal
@@ -71,10 +71,10 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
             ).then((name) => name.trim()),
         async claim(host, claim, instead) {
             const script = claimScript(claimText(claim), instead === undefined ? "" : claimText(instead));
-            const standing = parseClaim(await run(host, script, "acquiring the host lock"), host);
-            if (standing === undefined)
+            const currentLock = parseClaim(await run(host, script, "acquiring the host lock"), host);
+            if (currentLock === undefined)
                 throw new RemoteError(host, "the host lock could not be written; check its disk");
-            return standing;
+            return currentLock;
         },
         async release(host, claim) {
             await run(host, releaseScript(claimText(claim), claim.id), "releasing the host lock");
@@ -91,7 +91,7 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
                 : makeData(caller, inventory, host, source, report),
         async stageKeys(host, source, report) {
             await decryptOnce(caller, host, source, report);
-            // The members copy it from that one only.
+            // The members copy the database only from the snapshot's own host.
             if (host !== source.place.host) await deleteDatabase(host);
         },
         deleteDatabase,
@@ -108,10 +108,10 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
                 host,
                 settleScript(inventory, id, revision, on(host)),
                 "reconciling the restored cluster",
-                PATIENT,
+                LONG,
             );
             if (hasStack)
-                await run(host, renderHostScript(renderInventoryRecord(inventory)), "storing the inventory", PATIENT);
+                await run(host, renderHostScript(renderInventoryRecord(inventory)), "storing the inventory", LONG);
             return parseRestored(said);
         },
         restoreNodes: (host, id, unknown, report) => restoreNodes({ run, inventory, report }, host, id, unknown),
@@ -136,25 +136,29 @@ async function restoreNodes(
         report(`${name} is out of service; skipped. When it is back, ${remediesFor(inventory).resyncNode}`);
     const nodes = inventoryNodes(inService(inventory)).map(({ name }) => name);
     const tryOn = (node: string, script: string, what: string) =>
-        run(node, script, what, PATIENT).catch((error: unknown) => {
+        run(node, script, what, LONG).catch((error: unknown) => {
             report(errorLine(error));
             return undefined;
         });
     const recreated = byNode(
-        await run(host, recreateNodesScript(id, inventoryHost(inventory, host)), "recreating nodes", PATIENT),
+        await run(host, recreateNodesScript(id, inventoryHost(inventory, host)), "recreating nodes", LONG),
         "recreated",
     );
     const restarted = nodes.filter((node) => unknown.includes(node) || recreated.has(node));
     const results = await Promise.all(
         restarted.map((node) => tryOn(node, "systemctl restart kubelet", "restarting kubelet")),
     );
-    const silent = restarted.filter((_, index) => results[index] === undefined);
-    const beginning = restarted.filter((node) => !silent.includes(node));
-    const script = restoreNodesScript(id, beginning, silent, inventoryHost(inventory, host));
+    const notRestarted = restarted.filter((_, index) => results[index] === undefined);
+    const starting = restarted.filter((node) => !notRestarted.includes(node));
+    const script = restoreNodesScript(id, starting, notRestarted, inventoryHost(inventory, host));
     const said = await run(host, script, "restoring node labels, taints and cordons", REGISTER_DEADLINE);
-    for (const [node, had] of byNode(said, "absent"))
-        report(`${node} registers when its kubelet starts${had && `; then set its labels and taints again: ${had}`}`);
-    const networks = [...byNode(said, "network")].filter(([node]) => nodes.includes(node) && !silent.includes(node));
+    for (const [node, previous] of byNode(said, "absent"))
+        report(
+            `${node} registers when its kubelet starts${previous && `; then set its labels and taints again: ${previous}`}`,
+        );
+    const networks = [...byNode(said, "network")].filter(
+        ([node]) => nodes.includes(node) && !notRestarted.includes(node),
+    );
     if (hasOwnCni(inventory)) {
         const names = networks.map(([node]) => node).join(", ");
         if (names !== "") report(`Nodes were recreated; restart the pods of your CNI plugin on ${names}`);

@@ -7,14 +7,14 @@ import type { NewerObjects, RestoreClaim, RestoredState, RestoreTraces } from ".
 const claimSchema = z.object({ id: z.string(), snapshot: z.string(), holder: z.string(), since: z.iso.datetime() });
 
 /**
- * A claim as hosts keep it. Hosts compare this text byte for byte to take a lock over or release it, so version 1 has no
+ * Serializes a host lock. Hosts compare this text byte for byte to take over or release a lock, so version 1 has no
  * `formatVersion`, and its fields keep their order.
  */
 export function claimText({ id, snapshot, holder, since }: RestoreClaim): string {
     return JSON.stringify({ id, snapshot, holder, since });
 }
 
-/** Undefined when there is none. @throws StoredFormatError for one that is newer or damaged */
+/** Parses a host lock; undefined if there is none. @throws StoredFormatError if it is newer or damaged */
 export function parseClaim(text: string, host: string): RestoreClaim | undefined {
     if (text.trim() === "") return undefined;
     const subject = `host lock ${CLAIM.file} on ${host}`;
@@ -26,7 +26,7 @@ export function parseClaim(text: string, host: string): RestoreClaim | undefined
     throw new StoredFormatError(subject, "(whole)", message);
 }
 
-/** Reads the answer to `SHOW_RESTORES`. @throws StoredFormatError */
+/** Parses the output of `SHOW_RESTORES`. @throws StoredFormatError */
 export function parseTraces(stdout: string, host: string): RestoreTraces {
     const adopting = /^adopting (\S+)$/m.exec(stdout)?.[1];
     return {
@@ -38,7 +38,7 @@ export function parseTraces(stdout: string, host: string): RestoreTraces {
     };
 }
 
-/** Reads the answer to the snapshot program's `newer`. */
+/** Parses the output of the snapshot script's `newer`. */
 export function parseNewer(stdout: string): NewerObjects {
     return {
         revision: Number(/^revision (\d+)$/m.exec(stdout)?.[1]),
@@ -60,7 +60,7 @@ export function uidsIn(stdout: string): Readonly<Record<string, string>> {
     );
 }
 
-/** Reads the answer to `settleScript`. */
+/** Parses the output of `settleScript`. */
 export function parseRestored(stdout: string): RestoredState {
     const undecryptable = /^undecryptable (.*)$/m.exec(stdout)?.[1];
     return {

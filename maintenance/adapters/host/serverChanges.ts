@@ -18,7 +18,7 @@ import { inventoryHost } from "../ssh/inventoryHost";
 import type { HostScripts } from "./hostScripts";
 import { startMemberStep } from "./startEtcd";
 
-/** Stops and starts what a host has of API server and etcd member. */
+/** Stops and starts a host's API server and etcd member, whichever it has. */
 export function serverChanges(
     { change }: HostScripts,
     inventory: ClusterInventory,

@@ -10,23 +10,23 @@ import { execOk, RemoteError, UnreachableError, type ExecResult, type Remote } f
 export interface SnapshotCallerOptions {
     readonly inventory: ClusterInventory;
     readonly clock: Clock;
-    /** Longest wait for a short answer. */
+    /** The timeout of short commands. */
     readonly timeout: Duration;
 }
 
-/** As long as the program itself gives a transfer, and some more. */
+/** Slightly longer than the script's own timeout for a transfer. */
 export const LONG = Duration.parse("4h");
-/** How much of a file is carried at once: SSH carries it as text, which stands in memory. */
+/** The chunk size of a file transfer. Each chunk is sent as text over SSH, and held in memory. */
 export const PART_BYTES = 16 * 2 ** 20;
-const LOOK_MILLISECONDS = 1000;
-/** As long as the program waits for one store that does not answer, and some more. */
-const STORE_ANSWER = Duration.seconds(150);
-/** What bash says of a program that is not there. */
+const POLL_MILLISECONDS = 1000;
+/** Slightly longer than the script waits for one unresponsive store. */
+const STORE_TIMEOUT = Duration.seconds(150);
+/** bash's exit status for a command that is not found. */
 const NOT_FOUND = 127;
 /** From ownMember.sh, before anything is stored. A drain stops a member that is a systemd unit. */
 const MEMBER_DOWN = "its etcd member does not respond";
 
-/** How the program on control planes that takes snapshots is asked. */
+/** Calls the snapshot script on the control planes. */
 export class SnapshotCaller {
     constructor(
         private readonly remote: Remote,
@@ -38,31 +38,31 @@ export class SnapshotCaller {
         return (this.options.inventory.snapshotPolicy?.stores ?? []).length > 0;
     }
 
-    /** @throws RemoteError with what the program says is wrong */
+    /** Runs a subcommand, and returns its output. @throws RemoteError with the script's error */
     async ask(host: string, words: readonly string[], timeout = this.options.timeout): Promise<string> {
         return execOk(this.remote, this.host(host), this.call(host, words), {
             timeout,
-            // It may end with the snapshot's encryption file.
+            // Its output may end with the snapshot's encryption file.
             isOutputSecret: words[0] === "inspected",
             what: `snapshot ${words[0]}`,
         });
     }
 
-    /** The same for a long one, and tells how far it is. */
+    /** Runs a long subcommand, and reports its progress. */
     async watch(host: string, words: readonly string[], report: Report): Promise<string> {
         const work = this.ask(host, words, LONG);
         let ended = false;
         const end = () => void (ended = true);
-        const over = work.then(end, end);
+        const settled = work.then(end, end);
         for (;;) {
-            await Promise.race([over, this.options.clock.pause(LOOK_MILLISECONDS)]);
+            await Promise.race([settled, this.options.clock.pause(POLL_MILLISECONDS)]);
             if (ended) return work;
-            const said = await this.ask(host, ["progress"]).catch(() => "");
-            if (said.trim() !== "") report(said.trim());
+            const progress = await this.ask(host, ["progress"]).catch(() => "");
+            if (progress.trim() !== "") report(progress.trim());
         }
     }
 
-    /** Gives the program something to read. */
+    /** Runs a subcommand with text on its standard input. */
     async tell(host: string, words: readonly string[], stdin: string): Promise<void> {
         await execOk(this.remote, this.host(host), this.call(host, words), {
             timeout: LONG,
@@ -71,17 +71,20 @@ export class SnapshotCaller {
         });
     }
 
-    /** What the program says of a part of a file, in bytes. */
+    /** Runs a subcommand whose output is binary. */
     async bytes(host: string, words: readonly string[]): Promise<Buffer> {
         const command = `set -o pipefail; ${this.call(host, words)} | base64 -w0`;
         const options = { timeout: LONG, what: `snapshot ${words[0]}` };
         return Buffer.from(await execOk(this.remote, this.host(host), command, options), "base64");
     }
 
-    /** What all stores say, as it is: one that fails, or is slow, does not make the others' answers worthless. */
+    /**
+     * Runs a subcommand that queries every store, and returns its result even if it fails: one failed or slow store
+     * must not discard the responses of the others.
+     */
     async answer(host: string, words: readonly string[]): Promise<ExecResult> {
         const stores = this.options.inventory.snapshotPolicy?.stores ?? [];
-        const timeout = this.options.timeout.plus(STORE_ANSWER.times(stores.length));
+        const timeout = this.options.timeout.plus(STORE_TIMEOUT.times(stores.length));
         const result = await this.remote.exec(this.host(host), this.call(host, words), {
             timeout,
         });
@@ -90,14 +93,17 @@ export class SnapshotCaller {
         throw new RemoteError(host, `snapshots are not set up on this host; ${next}`, result.code);
     }
 
-    /** Asks the first control plane that can be reached, and whose etcd member responds if that is needed. Those with a member come first: they have etcd's tools. */
-    async any<T>(question: (host: string) => Promise<T>): Promise<T> {
+    /**
+     * Runs a request on the first control plane that is reachable, and whose etcd member responds if the request needs
+     * it. Control planes with a member are tried first, because they have etcd's tools.
+     */
+    async any<T>(request: (host: string) => Promise<T>): Promise<T> {
         const failures: string[] = [];
         const { inventory } = this.options;
         const rank = ({ name }: InventoryHost): number => (hasMember(inventory, name) ? 0 : 1);
         for (const { name } of inventoryHosts(inventory, "control-plane").toSorted((a, b) => rank(a) - rank(b))) {
             try {
-                return await question(name);
+                return await request(name);
             } catch (error) {
                 const isMemberDown = error instanceof RemoteError && error.stderrTail.includes(MEMBER_DOWN);
                 if (!(error instanceof UnreachableError || isMemberDown)) throw error;

@@ -1,10 +1,10 @@
 import { createCipheriv, createHmac, createPublicKey, diffieHellman, generateKeyPairSync, hkdfSync } from "node:crypto";
 import { bech32 } from "@scure/base";
 
-/** The beginning of an encrypted file for one more reader, which stands in place of its own. */
+/** A replacement header that lets another recipient decrypt an age file. */
 export interface ForeignHeader {
     readonly header: Buffer;
-    /** Bytes of the file's own header. */
+    /** The length of the file's original header, in bytes. */
     readonly ownLength: number;
 }
 
@@ -12,22 +12,23 @@ export interface ForeignHeader {
 const X25519_PREFIX = Buffer.from("302a300506032b656e032100", "hex");
 
 /**
- * Lets another key open one file of age's, and no other: the file's own key is unwrapped here and wrapped anew, so a secret
- * key need not go where the file is opened (C2SP age specification, "Header" and "The X25519 recipient type").
- * @param beginning of the file, with its whole header
- * @param identities secret keys as `age-keygen` writes them
- * @param recipient `age1...`, the other key's public half
- * @throws Error when none of the identities opens the file, or its header was changed
+ * Lets another key decrypt this one age file. The file key is unwrapped here and wrapped again for the recipient, so
+ * the operator's secret key never reaches the host that decrypts (C2SP age specification, "Header" and "The X25519
+ * recipient type").
+ * @param fileStart the start of the file, including its whole header
+ * @param identities secret keys, in the format of `age-keygen`
+ * @param recipient the other public key, `age1...`
+ * @throws Error if no identity decrypts the file, or its header was modified
  */
-export async function headerFor(beginning: Buffer, identities: string, recipient: string): Promise<ForeignHeader> {
-    const mac = beginning.indexOf("\n--- ");
-    const ownLength = beginning.indexOf("\n", mac + 1) + 1;
+export async function headerFor(fileStart: Buffer, identities: string, recipient: string): Promise<ForeignHeader> {
+    const mac = fileStart.indexOf("\n--- ");
+    const ownLength = fileStart.indexOf("\n", mac + 1) + 1;
     if (mac === -1 || ownLength === 0) throw new Error("the file has no age header; it is damaged");
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- slow to load, and `quorate status` does not need it
     const { Decrypter } = require("age-encryption") as typeof import("age-encryption");
     const decrypter = new Decrypter();
     identitiesIn(identities).forEach((identity) => decrypter.addIdentity(identity));
-    const fileKey = Buffer.from(await decrypter.decryptHeader(beginning.subarray(0, ownLength)));
+    const fileKey = Buffer.from(await decrypter.decryptHeader(fileStart.subarray(0, ownLength)));
     const start = `age-encryption.org/v1\n${wrapped(fileKey, recipient)}\n---`;
     const code = createHmac("sha256", derive(fileKey, "", "header"))
         .update(start)
@@ -50,7 +51,7 @@ function wrapped(fileKey: Buffer, recipient: string): string {
     const publicKey = createPublicKey({ key: Buffer.concat([X25519_PREFIX, key]), format: "der", type: "spki" });
     const secret = diffieHellman({ privateKey: own.privateKey, publicKey });
     const wrappingKey = derive(secret, Buffer.concat([share, key]), "age-encryption.org/v1/X25519");
-    // Each such key wraps once, so the nonce may be all zeros.
+    // Each wrapping key is used only once, so the nonce may be all zeros.
     const cipher = createCipheriv("chacha20-poly1305", wrappingKey, Buffer.alloc(12), { authTagLength: 16 });
     const body = Buffer.concat([cipher.update(fileKey), cipher.final(), cipher.getAuthTag()]);
     return `-> X25519 ${unpadded(share)}\n${unpadded(body)}`;

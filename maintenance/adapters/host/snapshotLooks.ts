@@ -6,7 +6,7 @@ import { execOk, type Remote, type RemoteHost } from "../ssh/remote";
 
 const TIMEOUT = Duration.seconds(5);
 
-/** The file that the snapshots' program leaves (steps/snapshot/report.sh), over SSH. */
+/** Reads the status file of scheduled snapshots (steps/snapshot/report.sh), over SSH. */
 export async function readSnapshotStatus(remote: Remote, host: RemoteHost): Promise<SnapshotLook | undefined> {
     const command = `[ ! -e ${SNAPSHOT_STATE} ] || cat ${SNAPSHOT_STATE}`;
     const text = await execOk(remote, host, command, { timeout: TIMEOUT, what: "reading the snapshot status" });
@@ -15,7 +15,10 @@ export async function readSnapshotStatus(remote: Remote, host: RemoteHost): Prom
     return parseLook(text);
 }
 
-/** Reads that file: `looked SECONDS`, `newest NAME STORE` for each store, `failure TEXT` after a look that failed. */
+/**
+ * Parses the status file: `looked SECONDS`, `newest NAME STORE` for each store, and `failure TEXT` if the last check
+ * failed.
+ */
 export function parseLook(text: string): SnapshotLook | undefined {
     const [, looked] = /^looked (\d+)$/m.exec(text) ?? [];
     if (looked === undefined) return undefined;

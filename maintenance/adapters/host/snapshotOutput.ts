@@ -9,17 +9,17 @@ import {
 
 import { counted, uidsIn } from "./restoreOutput";
 
-/** What the program's `list` says of one store. */
+/** One store in the output of the snapshot script's `list`. */
 export interface ListedStore {
     readonly store: string;
-    /** Whose encrypted file is there as well, whole; the newest first. */
+    /** The snapshots whose encrypted file is present and complete, the newest first. */
     readonly snapshots: readonly SnapshotManifest[];
     readonly unreadable?: readonly UnreadableManifest[];
-    /** Why it does not say what it has. */
+    /** Why the store could not be listed. */
     readonly why?: string;
 }
 
-/** Reads the answer to `list`: for each store its name, files with their sizes, and manifests. */
+/** Parses the output of `list`: for each store its name, its files with their sizes, and its manifests. */
 export function parseStores(stdout: string, stderr: string): ListedStore[] {
     const [, ...sections] = `\n${stdout}`.split("\nstore ");
     return sections.map((section) => {
@@ -43,7 +43,7 @@ export function parseStores(stdout: string, stderr: string): ListedStore[] {
     });
 }
 
-/** Reads the answer to `inspected`. */
+/** Parses the output of `inspected`. */
 export function parseOpened(stdout: string): OpenedSnapshot {
     return {
         databaseSha256: /^sha256 (\S+)$/m.exec(stdout)?.[1] ?? "",
@@ -55,7 +55,7 @@ export function parseOpened(stdout: string): OpenedSnapshot {
     };
 }
 
-/** Reads the answer to `judged`. */
+/** Parses the output of `judged`: the retention decision for each snapshot. */
 export function parseJudgements(stdout: string): Judgement[] {
     return stdout.split("\n").flatMap((line) => {
         const [, decision, name = "", why = ""] = /^(keep|remove) (\S+) (.*)$/.exec(line) ?? [];

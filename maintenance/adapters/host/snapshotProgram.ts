@@ -16,7 +16,7 @@ import { withSnapshotOn } from "./snapshotFile";
 import { headerFor } from "./snapshotHeader";
 import { parseJudgements, parseOpened, parseStores } from "./snapshotOutput";
 
-/** Snapshots through the program on control planes that takes them, over SSH. */
+/** Snapshot operations through the snapshot script on the control planes, over SSH. */
 export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): Snapshots {
     const { clusterName, foundingId = "" } = options.inventory;
     const hosts = inventoryHosts(options.inventory, "control-plane");
@@ -37,11 +37,15 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
         contentsBy(host, wanted).catch((error: unknown): PlaceContents[] => [
             { place: { name: host, host, store: "" }, snapshots: [], why: errorLine(error) },
         ]);
-    /** A host that does not respond is skipped: a restore needs it, and checks again there. */
-    const lacking = async (needed: readonly string[]) => {
+    /**
+     * Reports the control planes that lack one of these encryption keys. An unreachable host is skipped: a restore
+     * needs that host, and checks again there.
+     */
+    const missingKeyProblems = async (needed: readonly string[]) => {
         if (needed.length === 0) return [];
-        const ask = (host: RemoteHost) => execOk(remote, host, keyFingerprintsScript(), { timeout: options.timeout });
-        const found = await Promise.all(hosts.map((host) => ask(host).catch(() => undefined)));
+        const readFingerprints = (host: RemoteHost) =>
+            execOk(remote, host, keyFingerprintsScript(), { timeout: options.timeout });
+        const found = await Promise.all(hosts.map((host) => readFingerprints(host).catch(() => undefined)));
         const names = hosts.flatMap(({ name }, at) =>
             needed.every((key) => found[at]?.includes(key) ?? true) ? [] : name,
         );
@@ -84,7 +88,7 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
             }
             // A restore of another cluster's snapshot brings its keys along.
             const needed = snapshot.founding === foundingId ? (output.match(/^key \w+$/gm) ?? []) : [];
-            return { ...parseOpened(output), encryptionProblems: await lacking(needed) };
+            return { ...parseOpened(output), encryptionProblems: await missingKeyProblems(needed) };
         },
         slice({ host, store }, snapshot, { offset, bytes }) {
             return caller.bytes(host, ["slice", store, bundleOf(snapshot), String(offset), String(bytes)]);
@@ -93,8 +97,8 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
 }
 
 /**
- * Words for the program that let a host open one snapshot, and nothing else that the identities open.
- * @param identities secret keys as `age-keygen` writes them
+ * Arguments for the snapshot script that let a host decrypt this one snapshot, and no other file.
+ * @param identities secret keys, in the format of `age-keygen`
  */
 export async function openingKey(
     caller: SnapshotCaller,
@@ -102,8 +106,8 @@ export async function openingKey(
     { name }: SnapshotManifest,
     identities: string,
 ): Promise<readonly string[]> {
-    // The key that the host makes for this, and the beginning of the file.
-    const [recipient = "", beginning = ""] = (await caller.ask(host, ["header", store, name])).split("\n");
-    const { header, ownLength } = await headerFor(Buffer.from(beginning, "base64"), identities, recipient);
+    // The host returns a public key that it generates for this purpose, and the start of the file.
+    const [recipient = "", fileStart = ""] = (await caller.ask(host, ["header", store, name])).split("\n");
+    const { header, ownLength } = await headerFor(Buffer.from(fileStart, "base64"), identities, recipient);
     return [recipient, String(ownLength), header.toString("base64")];
 }

@@ -37,7 +37,7 @@ export async function startEtcd(
     const alarms = started.map((each) => (each.status === "fulfilled" ? each.value : "")).join();
     const upkeep = openEtcdUpkeep(remote, inventory);
     const [first = ""] = hosts;
-    // First, because etcd refuses to compact while it has this one.
+    // Cleared first, because etcd refuses to compact while it has the alarm CORRUPT.
     if (alarms.includes("CORRUPT")) {
         report(
             "clearing the alarm CORRUPT that came with the data; if the data is the corrupt member's, restore an earlier snapshot",

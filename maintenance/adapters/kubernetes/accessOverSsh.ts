@@ -5,24 +5,24 @@ import { execOk, type Remote, type RemoteHost, type Tunnels } from "../ssh/remot
 import { dialDirectly } from "./dial";
 import { readKubeconfig, type ClusterAccess } from "./kubeconfig";
 
-/** Where kubeadm keeps the administrator's credentials on a control plane. */
+/** kubeadm's admin kubeconfig on a control plane. */
 const ADMIN = "/etc/kubernetes/admin.conf";
-/** No certificate names the loopback that a forwarded connection begins at; kubeadm's name every API server so. */
+/** Tunnels start at 127.0.0.1, which no certificate names. kubeadm puts this name in every API server's certificate. */
 const CERTIFICATE_NAME = "kubernetes";
 const TIMEOUT = Duration.seconds(10);
 
 type ControlPlane = RemoteHost & { readonly layout?: HostLayout | undefined };
 
-/** Access that lives as long as its forwarded connections. */
+/** API access that lasts until its tunnels are closed. */
 export interface AccessOverSsh extends ClusterAccess {
     readonly forwards: readonly string[];
     close(): void;
 }
 
 /**
- * The cluster's API for whoever has nothing but SSH: the credentials of the first control plane, and a forwarded connection to the
- * API server of each.
- * @param controlPlanes those that serve; one at least
+ * API access for a caller that has only SSH: the admin kubeconfig of the first control plane, and a tunnel to each API
+ * server.
+ * @param controlPlanes the control planes whose API server is ready; at least one
  */
 export async function openAccessOverSsh(
     remote: Remote & Tunnels,

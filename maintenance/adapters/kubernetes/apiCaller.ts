@@ -13,48 +13,54 @@ import { KeptConnections, type Connection } from "./keptConnections";
 import type { ClusterAccess } from "./kubeconfig";
 import { endedNote } from "./ownCertificates";
 
-/** One reason of a refusal. */
+/** One entry of an error's `details.causes`. */
 export interface ApiCause {
     readonly reason: string;
     readonly message: string;
-    /** Path of the field that it is about, such as `.spec.replicas`; empty when it is about none. */
+    /** The path of the field that it refers to, such as `.spec.replicas`; empty if there is none. */
     readonly field: string;
 }
 
-/** An answer of the API server that is not a success. */
+/** An error response of the API server. */
 export class ApiError extends Error {
     constructor(
         readonly code: number,
-        /** The server's own words. */
+        /** The server's message. */
         readonly reason: string,
-        /** Why exactly, for example the budgets that refuse an eviction. */
+        /** The details, for example the PDBs that block an eviction. */
         readonly causes: readonly ApiCause[],
     ) {
         super(`the API server returned ${code}: ${reason}`);
         this.name = "ApiError";
     }
 
-    /** Whether admission has refused: webhooks and policies choose the code, whatever it means elsewhere. */
+    /**
+     * Whether admission has denied the request. Webhooks and policies can choose any status code, so the code means
+     * nothing then.
+     */
     get isDenial(): boolean {
         return /denied (the )?request/.test(this.reason);
     }
 
-    /** Whether the server has too much to do, or has just come up. Budgets, which give causes, refuse with the same code. */
+    /** Whether the server is overloaded or has just started. A PDB also causes 429, but with `causes`. */
     get isBusy(): boolean {
         return this.code === TOO_MANY_REQUESTS && this.causes.length === 0 && !this.isDenial;
     }
 
-    /** Whether etcd is about to have a leader again. What was asked for may be done all the same. */
+    /** Whether the error is due to an etcd leader election. The request may have been applied anyway. */
     get isOfElection(): boolean {
         return /^etcdserver: (leader changed|no leader|request timed out)/.test(this.reason);
     }
 }
 
-/** No server gave an answer to go by. */
+/** No API server gave a usable response. */
 export class NoAnswerError extends Error {
     constructor(
         failures: readonly string[],
-        /** Of servers on their way down or up, or of what they have asked themselves, such as an admission webhook. */
+        /**
+         * The 502, 503 and 504 responses, from servers that are stopping or starting, or whose backend, such as a
+         * webhook, is down.
+         */
         readonly refusals: readonly ApiError[],
         /** The last failure. */
         cause?: Error,
@@ -65,11 +71,10 @@ export class NoAnswerError extends Error {
 }
 
 const TOO_MANY_REQUESTS = 429;
-/** The object was changed, or is there already. */
+/** The object was modified concurrently, or already exists. */
 export const CONFLICT = 409;
-/** Nobody that the cluster knows. */
 const UNAUTHORIZED = 401;
-/** There is no such object. */
+/** The object does not exist. */
 export const NOT_FOUND = 404;
 
 /** Turns "not found" into undefined. */
@@ -82,18 +87,27 @@ export async function orUndefined<T>(request: Promise<T>): Promise<T | undefined
     }
 }
 
-/** How a request is made. */
+/** Options for one request. */
 export interface CallOptions {
-    /** Whether another API server is asked when one does not answer; false for what must not be done twice. */
+    /**
+     * Whether to try another API server if one does not respond. Set it to false for a request that must not be applied
+     * twice.
+     */
     readonly failOver?: boolean;
     readonly contentType?: string;
-    /** Whether webhooks may be asked first, which takes its time where they do not answer, even those that may fail. */
+    /**
+     * Whether the request passes through admission, and so needs a longer timeout: an unresponsive webhook delays it,
+     * even with `failurePolicy: Ignore`.
+     */
     readonly isAdmitted?: boolean;
 }
 
-/** Requests to whichever API server answers, each bounded in time. Those of a fenced change look at the lock first. */
+/**
+ * Sends requests to any reachable API server, each with a timeout. Within a fenced change, it verifies the cluster lock
+ * first.
+ */
 export interface ApiCaller {
-    /** @throws ApiError for a refusal; NoAnswerError when no server answers */
+    /** @throws ApiError for an error response; NoAnswerError if no server responds */
     call<A extends ApiType, T>(
         api: ApiConstructor<A>,
         request: (client: A, options: ConfigurationOptions) => Promise<T>,
@@ -101,18 +115,21 @@ export interface ApiCaller {
     ): Promise<T>;
 }
 
-/** Answers of servers on their way down or up, which another server would not give. */
+/** Statuses of a server that is stopping or starting, so that another server may succeed. */
 const UNAVAILABLE = [502, 503, 504];
 
-/** What busy servers ask for in `Retry-After`, and how often they get it; client-go does as they say, too. An election takes no longer. */
+/**
+ * The `Retry-After` of a busy server, and how often it is honoured, as client-go does. This also outlasts an etcd
+ * election.
+ */
 const BUSY = { pauseMilliseconds: 1000, pauses: 4 };
 
 /** The longest that an API server waits for a webhook (admissionregistration/v1, `timeoutSeconds`). */
 const WEBHOOK = Duration.seconds(30);
 
 /**
- * Starts with the first server and stays with the one that answered last. During a rolling reboot every server is away for
- * a while, the endpoint's included.
+ * Starts with the first server, and then prefers the one that responded last. During a rolling reboot, every server is
+ * down for a while, including the one behind the endpoint.
  * @param servers URLs of the same cluster's API, the endpoint first
  */
 export function openApiCaller(access: ClusterAccess, servers: readonly string[], timeout: Duration): ApiCaller {
@@ -142,37 +159,42 @@ export function openApiCaller(access: ClusterAccess, servers: readonly string[],
                 await lookFirst();
                 try {
                     const options = requestOptions(limit, contentType, connection, route);
-                    const answer = await request(new api(config), options);
+                    const result = await request(new api(config), options);
                     preferred = index;
-                    return answer;
+                    return result;
                 } catch (error) {
                     if (connection?.wasClosed(error) === true) {
-                        // That says nothing about the server: it is asked once more.
+                        // A closed keep-alive connection says nothing about the server, so retry it on a new
+                        // connection.
                         connection = undefined;
                         attempt--;
                         continue;
                     }
-                    const seen = inWords(error, limit);
-                    const mayPass = seen instanceof ApiError && (seen.isBusy || (failOver && seen.isOfElection));
-                    if (mayPass && pauses-- > 0) {
+                    const failure = toError(error, limit);
+                    const isTransient =
+                        failure instanceof ApiError && (failure.isBusy || (failOver && failure.isOfElection));
+                    if (isTransient && pauses-- > 0) {
                         await setTimeout(BUSY.pauseMilliseconds);
                         attempt--;
                         continue;
                     }
-                    const isRejected = seen instanceof ApiError && seen.code === UNAUTHORIZED && !seen.isDenial;
+                    const isRejected =
+                        failure instanceof ApiError && failure.code === UNAUTHORIZED && !failure.isDenial;
                     if (isRejected && dropCredential !== undefined) {
                         dropCredential();
                         dropCredential = undefined;
                         attempt--;
                         continue;
                     }
-                    // The client keeps nothing of this answer but its code.
-                    if (isRejected) throw new ApiError(seen.code, `Unauthorized${endedNote(access, new Date())}`, []);
-                    if (seen instanceof ApiError && !UNAVAILABLE.includes(seen.code)) throw seen;
-                    if (seen instanceof ApiError) refusals.push(seen);
-                    last = seen;
-                    failures.push(`${servers[index]}: ${seen.message}`);
-                    // Calls run side by side: only the first to fail here moves the others on.
+                    // The Kubernetes client keeps only the status code of this response.
+                    if (isRejected)
+                        throw new ApiError(failure.code, `Unauthorized${endedNote(access, new Date())}`, []);
+                    if (failure instanceof ApiError && !UNAVAILABLE.includes(failure.code)) throw failure;
+                    if (failure instanceof ApiError) refusals.push(failure);
+                    last = failure;
+                    failures.push(`${servers[index]}: ${failure.message}`);
+                    // Calls run concurrently. Only the first one that fails on this server changes the preferred
+                    // server.
                     if (preferred === index) preferred = (index + 1) % configs.length;
                 }
             }
@@ -188,7 +210,7 @@ export function openServerCaller(access: ClusterAccess, server: string, timeout:
     return { call: (type, request, options) => api.call(type, request, { ...options, failOver: false }).catch(unwrap) };
 }
 
-/** Gives up on a request after `timeout`: the client itself waits for ever. */
+/** Aborts a request after `timeout`. The Kubernetes client has no timeout of its own. */
 function requestOptions(
     timeout: Duration,
     contentType: string | undefined,
@@ -212,7 +234,7 @@ function requestOptions(
     };
 }
 
-function inWords(error: unknown, timeout: Duration): Error {
+function toError(error: unknown, timeout: Duration): Error {
     if (error instanceof ApiException) return apiError(error.code, error.body);
     if ((error as Error).name === "AbortError") return new Error(`no response within ${timeout}`);
     return error instanceof Error ? error : new Error(String(error));
@@ -223,14 +245,14 @@ interface StatusBody {
     readonly details?: { readonly causes?: readonly Partial<ApiCause>[] };
 }
 
-/** Bodies come parsed, as text, or not at all. */
+/** The body may be parsed JSON, text, or missing. */
 function apiError(code: number, body: unknown): ApiError {
     const text = typeof body === "string" ? body : JSON.stringify(body ?? "");
     let status: StatusBody | null = null;
     try {
         status = JSON.parse(text) as StatusBody | null;
     } catch {
-        // Proxies and servers on their way up answer with plain text.
+        // Proxies, and servers that are starting, respond with plain text.
     }
     const causes = status?.details?.causes ?? [];
     return new ApiError(

@@ -2,7 +2,7 @@ import { ApiError, NoAnswerError, type ApiCaller } from "./apiCaller";
 import { readJson } from "./apiRead";
 import { readEach } from "./clusterReads";
 
-/** A kind of objects that an API serves, in one of its versions. */
+/** A resource that the API serves, in one of its versions. */
 export interface ApiResource {
     /** For example `apps/v1`, or `v1` for the core group. */
     readonly apiVersion: string;
@@ -13,16 +13,16 @@ export interface ApiResource {
     readonly verbs: readonly string[];
 }
 
-/** What could not be read of the API, and why. */
+/** A part of the API that could not be read, and why. */
 export interface Silent {
     readonly what: string;
     readonly why: string;
 }
 
 export interface ServedApis {
-    /** In every version that is served; of each group the preferred version first. */
+    /** In every served version, with each group's preferred version first. */
     readonly resources: readonly ApiResource[];
-    /** APIs that other servers answer for, such as metrics.k8s.io, and that do not answer. */
+    /** Aggregated APIs, such as metrics.k8s.io, whose server does not respond. */
     readonly silent: readonly Silent[];
 }
 
@@ -31,23 +31,26 @@ interface Group {
     readonly preferredVersion: { readonly groupVersion: string };
 }
 
-/** Asks for all kinds that the cluster has (https://kubernetes.io/docs/concepts/overview/kubernetes-api/#discovery-api). */
+/**
+ * Discovers all of the cluster's resources
+ * (https://kubernetes.io/docs/concepts/overview/kubernetes-api/#discovery-api).
+ */
 export async function readApis(api: ApiCaller): Promise<ServedApis> {
     const { groups } = await readJson<{ readonly groups: readonly Group[] }>(api, "/apis");
     const versions = groups.flatMap(({ versions: all, preferredVersion: { groupVersion: first } }) => [
         first,
         ...all.map(({ groupVersion }) => groupVersion).filter((version) => version !== first),
     ]);
-    const answers = await readEach(["v1", ...versions], (apiVersion) =>
+    const results = await readEach(["v1", ...versions], (apiVersion) =>
         orSilent(apiVersion, () => resourcesOf(api, apiVersion)),
     );
     return {
-        resources: answers.flatMap((answer) => ("why" in answer ? [] : answer)),
-        silent: answers.flatMap((answer) => ("why" in answer ? [answer] : [])),
+        resources: results.flatMap((result) => ("why" in result ? [] : result)),
+        silent: results.flatMap((result) => ("why" in result ? [result] : [])),
     };
 }
 
-/** Each kind once, in the version that its group prefers or, where that one lacks it, in the next. */
+/** Each resource once: in its group's preferred version, or else in the next version that has it. */
 export function preferred(resources: readonly ApiResource[]): readonly ApiResource[] {
     const byName = new Map<string, ApiResource>();
     for (const resource of resources) {
@@ -57,7 +60,7 @@ export function preferred(resources: readonly ApiResource[]): readonly ApiResour
     return [...byName.values()];
 }
 
-/** With its group, as `kubectl` takes it: `deployments.apps`, or `pods` for the core group. */
+/** A resource's name with its group, as `kubectl` accepts it: `deployments.apps`, or `pods` for the core group. */
 export function groupResource({ apiVersion, name }: Pick<ApiResource, "apiVersion" | "name">): string {
     return withGroup(name, apiVersion);
 }
@@ -68,14 +71,16 @@ export function withGroup(name: string, apiVersion: string): string {
     return version === undefined ? name : `${name}.${group}`;
 }
 
-/** Where its objects stand; those of one namespace, or of all when it is left out. */
+/** The URL path of a resource's objects, in one namespace or in all. */
 export function collectionPath({ apiVersion, name }: ApiResource, namespace?: string): string {
     const root = apiVersion.includes("/") ? "/apis" : "/api";
     const within = namespace === undefined ? "" : `/namespaces/${encodeURIComponent(namespace)}`;
     return `${root}/${apiVersion}${within}/${name}`;
 }
 
-/** What was asked for, or why the API refuses or cannot say it. @throws NoAnswerError when no server is there at all */
+/**
+ * The result of a read, or the error response that it got. @throws NoAnswerError if no API server is reachable at all
+ */
 export async function orSilent<T extends object>(what: string, read: () => Promise<T>): Promise<T | Silent> {
     try {
         return await read();

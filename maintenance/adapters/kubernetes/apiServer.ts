@@ -31,8 +31,8 @@ async function authenticated({ address, port, identity }: ApiServerPath, access:
 }
 
 /**
- * The certificate is judged after the handshake and not by it, so that a server with an expired or wrong certificate is
- * still seen and named. Nothing secret is sent.
+ * The certificate is verified after the handshake instead of during it, so that a server with an expired or wrong
+ * certificate can still be reported. Nothing secret is sent.
  */
 function readiness(
     path: ApiServerPath,
@@ -45,29 +45,35 @@ function readiness(
     const agent = new Agent();
     useDial(agent, dial, timeout);
     return new Promise((resolve, reject) => {
-        const asked = request({ host: path.address, port: path.port, path: "/readyz", agent, ...tls }, (response) => {
-            const socket = response.socket as TLSSocket;
-            const certificate = socket.getPeerCertificate();
-            const problem = certificateProblem(socket, certificate, path.identity);
-            const chunks: Buffer[] = [];
-            response.on("data", (chunk: Buffer) => chunks.push(chunk));
-            response.on("end", () => {
-                clearTimeout(timer);
-                resolve({
-                    status: response.statusCode ?? 0,
-                    answer: Buffer.concat(chunks).toString("utf8").split("\n", 1)[0] ?? "",
-                    milliseconds: Math.round(performance.now() - started),
-                    certificateProblem: problem,
-                    certificateNotAfter: new Date(certificate.valid_to),
+        const outgoing = request(
+            { host: path.address, port: path.port, path: "/readyz", agent, ...tls },
+            (response) => {
+                const socket = response.socket as TLSSocket;
+                const certificate = socket.getPeerCertificate();
+                const problem = certificateProblem(socket, certificate, path.identity);
+                const chunks: Buffer[] = [];
+                response.on("data", (chunk: Buffer) => chunks.push(chunk));
+                response.on("end", () => {
+                    clearTimeout(timer);
+                    resolve({
+                        status: response.statusCode ?? 0,
+                        answer: Buffer.concat(chunks).toString("utf8").split("\n", 1)[0] ?? "",
+                        milliseconds: Math.round(performance.now() - started),
+                        certificateProblem: problem,
+                        certificateNotAfter: new Date(certificate.valid_to),
+                    });
                 });
-            });
-        });
-        const timer = setTimeout(() => asked.destroy(new Error(`no response within ${timeout}`)), timeout.milliseconds);
-        asked.on("error", (error) => {
+            },
+        );
+        const timer = setTimeout(
+            () => outgoing.destroy(new Error(`no response within ${timeout}`)),
+            timeout.milliseconds,
+        );
+        outgoing.on("error", (error) => {
             clearTimeout(timer);
             reject(error);
         });
-        asked.end();
+        outgoing.end();
     });
 }
 

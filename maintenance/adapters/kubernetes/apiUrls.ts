@@ -2,7 +2,7 @@ import { layoutOf } from "../../../model/hostLayout";
 import { type ClusterInventory, inventoryHosts } from "../../../model/inventory";
 import type { ClusterAccess } from "./kubeconfig";
 
-/** URLs of the cluster's API, the endpoint first, for `openApiCaller`; only the forwarded ones where there are such. */
+/** The API URLs for `openApiCaller`, the endpoint first. With SSH tunnels, only their local URLs. */
 export function apiServers({ server, forwards }: ClusterAccess, inventory: ClusterInventory): string[] {
     if (forwards !== undefined) return [...forwards];
     const controlPlanes = inventoryHosts(inventory, "control-plane");

@@ -3,10 +3,10 @@ import { podsOnNodes } from "./podsOnNodes";
 import { claimsOf, isFinished } from "./podView";
 
 /**
- * Names of the PersistentVolumes that are attached to a node for one of these claims, unless a pod that stays there
- * uses the claim as well. Attachments of DaemonSet pods and of nobody stay through a reboot
- * (kubernetes-sigs/cluster-api#6285). Drivers older than CSI make no VolumeAttachment and are not waited for.
- * @param claims as `namespace/name`
+ * Names of the PersistentVolumes that are attached to a node for one of these PVCs, unless a pod that stays on the node
+ * also uses the PVC. Attachments of DaemonSet pods, and orphaned ones, persist through a reboot
+ * (kubernetes-sigs/cluster-api#6285). In-tree drivers create no VolumeAttachment, so they are not waited for.
+ * @param claims PVCs as `namespace/name`
  */
 export async function attachedVolumes(reads: ClusterReads, node: string, claims: readonly string[]): Promise<string[]> {
     if (claims.length === 0) return [];

@@ -9,7 +9,7 @@ interface Metadata {
     readonly labels?: Readonly<Record<string, string>>;
 }
 
-/** What is read of Velero's objects (pkg/apis/velero/v1 of its module). */
+/** The fields of Velero's objects that quorate reads (pkg/apis/velero/v1 of its module). */
 interface VeleroSchedule {
     readonly metadata: Metadata;
     readonly spec: { readonly schedule: string; readonly paused?: boolean };
@@ -29,7 +29,7 @@ const SCHEDULE_LABEL = "velero.io/schedule-name";
 const COMPLETED = "Completed";
 const ENDED = [COMPLETED, "PartiallyFailed", "Failed", "FailedValidation"];
 
-/** Every schedule of Velero; none where there is no Velero. */
+/** Every Velero Schedule; none if Velero is not installed. */
 export async function readBackupSchedules(api: ApiCaller): Promise<readonly BackupSchedule[]> {
     const list = <T>(plural: string) => listPages<T>(api, { path: `/apis/velero.io/v1/${plural}` });
     const schedules = (await orUndefined(list<VeleroSchedule>("schedules"))) ?? [];
@@ -63,7 +63,7 @@ function endedBackup({ metadata: { name, creationTimestamp }, status = {} }: Vel
         name,
         phase: status.phase ?? "",
         reason: status.failureReason ?? (status.validationErrors ?? []).join("; "),
-        // One that was refused has never started.
+        // A backup that failed validation has no start time.
         startedAt: new Date(status.startTimestamp ?? creationTimestamp),
     };
 }

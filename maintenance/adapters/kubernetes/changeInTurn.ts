@@ -1,12 +1,12 @@
 import { ApiError, CONFLICT } from "./apiCaller";
 
-/** Kubelet and controllers write, too; a write that met another is done again on what is there now. */
+/** kubelet and controllers write the same objects, so conflicts are normal. */
 const ATTEMPTS = 10;
 
 /**
- * Reads an object and writes it, again and again while somebody else has written it in between.
- * @param change one attempt, with the object's `resourceVersion` in what it writes
- * @throws ApiError as the API has it, also for a conflict after the last attempt
+ * Retries a read-modify-write on 409 Conflict, like client-go's `RetryOnConflict`.
+ * @param change one attempt, which must send the `resourceVersion` that it has read
+ * @throws ApiError, also for a conflict in the last attempt
  */
 export async function changeInTurn(change: () => Promise<unknown>): Promise<void> {
     for (let attempt = 1; ; attempt++) {
@@ -14,8 +14,8 @@ export async function changeInTurn(change: () => Promise<unknown>): Promise<void
             await change();
             return;
         } catch (error) {
-            const met = error instanceof ApiError && error.code === CONFLICT;
-            if (!met || attempt === ATTEMPTS) throw error;
+            const isConflict = error instanceof ApiError && error.code === CONFLICT;
+            if (!isConflict || attempt === ATTEMPTS) throw error;
         }
     }
 }

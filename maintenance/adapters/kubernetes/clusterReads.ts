@@ -22,7 +22,10 @@ import { listPages } from "./listPages";
 import type { Node } from "./node";
 import type { ObjectIdentity, Pod } from "./pod";
 
-/** Objects by group, version and resource, without `managedFields`. Their times are texts, as the server writes them. */
+/**
+ * Object types by group, version and resource, without `managedFields`. Timestamps are strings, as the server sends
+ * them.
+ */
 export interface Resources {
     "v1/namespaces": V1Namespace;
     "v1/nodes": Node;
@@ -42,7 +45,7 @@ export interface Resources {
     "storage.k8s.io/v1/volumeattachments": V1VolumeAttachment;
 }
 
-/** Which objects of a resource; all when it is left out. */
+/** Selects objects of a resource. Without any key, it selects all. */
 export interface Where {
     readonly namespace?: string | undefined;
     readonly name?: string;
@@ -50,41 +53,43 @@ export interface Where {
     readonly node?: string;
 }
 
-/** Any object, without what people and controllers say of it. */
+/** Any object, with only its identity and owners. */
 export interface MetadataOnly {
     readonly metadata?: ObjectIdentity;
 }
 
-/** Reads of the Kubernetes API, in the form that costs least. */
+/** Reads from the Kubernetes API, each in its cheapest form. */
 export interface ClusterReads {
     list<R extends keyof Resources>(resource: R, where?: Where): Promise<readonly Resources[R][]>;
     /** Undefined when there is no such object. */
     read<R extends keyof Resources>(resource: R, name: string, namespace?: string): Promise<Resources[R] | undefined>;
-    /** The same as `list` with nothing but who they are and whose. */
+    /** Like `list`, but returns only metadata. */
     listMetadata(resource: keyof Resources, where?: Where): Promise<readonly MetadataOnly[]>;
 }
 
 /** As in https://kubernetes.io/docs/reference/using-api/api-concepts/ ("Metadata-only fetches"). */
 export const METADATA_ONLY = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 
-/** Questions under way at once: each beyond these would need a connection of its own, which costs more than its answer. */
+/** Concurrent requests. Each further one would need a new connection, which costs more than the request itself. */
 const PARALLEL = 4;
 
-/** Asks about each of these, a few at a time, and no more after a failure. In their order. */
-export async function readEach<T, Answer>(
-    about: readonly T[],
-    read: (one: T) => Promise<Answer>,
-): Promise<readonly Answer[]> {
-    if (about.length <= PARALLEL) return Promise.all(about.map(read));
+/**
+ * Runs a read for each input, a few at a time, and starts no more after a failure. The results keep the inputs' order.
+ */
+export async function readEach<T, Result>(
+    inputs: readonly T[],
+    read: (one: T) => Promise<Result>,
+): Promise<readonly Result[]> {
+    if (inputs.length <= PARALLEL) return Promise.all(inputs.map(read));
     const limit = pLimit(PARALLEL);
     try {
-        return await Promise.all(about.map((one) => limit(() => read(one))));
+        return await Promise.all(inputs.map((one) => limit(() => read(one))));
     } finally {
         limit.clearQueue();
     }
 }
 
-/** Asks anew for every answer. */
+/** Reads without a cache: every call sends a request. */
 export function freshReads(api: ApiCaller): ClusterReads {
     const items = <T>(resource: keyof Resources, where: Where, accept = "application/json") => {
         const selectors = [

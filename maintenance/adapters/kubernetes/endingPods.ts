@@ -3,29 +3,29 @@ import type { PodObstacle } from "../../cluster/pods";
 import type { Pod } from "./pod";
 import { isFinished } from "./podView";
 
-/** A pod so long past its grace does not end by itself: kubelet needs a moment, and clocks differ. */
+/** A pod that is this far past its grace period is stuck. The margin allows for kubelet's delay and for clock skew. */
 const OVERDUE_MILLISECONDS = 60_000;
-/** On every pod of a Job, taken off by the Job's controller when it has counted the pod. */
+/** Every pod of a Job has this finalizer, until the Job controller has counted the pod. */
 const JOB_FINALIZER = "batch.kubernetes.io/job-tracking";
-const LET_GO = "wait for its controller to finish, or remove the finalizer (`kubectl edit pod`)";
+const FINALIZER_ADVICE = "wait for its controller to finish, or remove the finalizer (`kubectl edit pod`)";
 
-/** An obstacle, without the pod that it is about. */
+/** A finding, without the pod that it is about. */
 export type Found = Omit<PodObstacle, "pod" | "node">;
 
-/** It has ended and was deleted, which no drain waits for; but its namespace may. */
+/** Whether a finished, deleted pod is held by a finalizer. No drain waits for it, but its namespace's deletion may. */
 export function isHeld(pod: Pod): boolean {
     return isFinished(pod) && pod.metadata?.deletionTimestamp !== undefined && foreignFinalizers(pod) !== "";
 }
 
-/** What is to be said of such a pod. */
+/** The finding for a pod that {@link isHeld}. */
 export function held(pod: Pod, namespaces: readonly V1Namespace[]): Found {
     const own = namespaces.find(({ metadata }) => metadata?.name === pod.metadata?.namespace);
     const waiting = own?.metadata?.deletionTimestamp ? ", which blocks the deletion of its namespace" : "";
     const why = `has terminated, but is held by the finalizer ${foreignFinalizers(pod)}${waiting}`;
-    return { isLasting: false, why, next: LET_GO };
+    return { isLasting: false, why, next: FINALIZER_ADVICE };
 }
 
-/** Of a pod that was deleted and still runs. @param milliseconds since the end of its grace */
+/** The finding for a pod that is stuck terminating. @param milliseconds the time since its grace period ended */
 export function overdue(pod: Pod, milliseconds: number): Found[] {
     if (milliseconds < OVERDUE_MILLISECONDS) return [];
     const finalizers = foreignFinalizers(pod);
@@ -33,11 +33,11 @@ export function overdue(pod: Pod, milliseconds: number): Found[] {
     return [
         finalizers === ""
             ? { isLasting: true, why: since, next: "check `kubectl describe pod` and the kubelet on its node" }
-            : { isLasting: true, why: `${since}, held by the finalizer ${finalizers}`, next: LET_GO },
+            : { isLasting: true, why: `${since}, held by the finalizer ${finalizers}`, next: FINALIZER_ADVICE },
     ];
 }
 
-/** Of a pod that nobody has deleted yet. */
+/** The finding for a running pod with a finalizer, which could delay its eviction. */
 export function mayBeHeld(pod: Pod): Found[] {
     const finalizers = foreignFinalizers(pod);
     if (finalizers === "") return [];

@@ -3,8 +3,8 @@ import { orUndefined, type ApiCaller } from "./apiCaller";
 import { k8s } from "./client";
 
 /**
- * Whether an admission webhook or policy has a say in evictions: only then may one be refused for what the API's
- * objects do not show.
+ * Whether an admission webhook or policy matches evictions. Only then can an eviction be rejected for a reason that the
+ * API objects do not show.
  */
 export async function evictionsAreWatched(api: ApiCaller): Promise<boolean> {
     const [validating, mutating, policies] = await Promise.all([
@@ -27,13 +27,13 @@ export async function evictionsAreWatched(api: ApiCaller): Promise<boolean> {
         ...hooks.flatMap((hook) => hook.rules ?? []),
         ...(policies?.items ?? []).flatMap(({ spec }) => spec?.matchConstraints?.resourceRules ?? []),
     ];
-    return rules.some(takesEvictions);
+    return rules.some(matchesEvictions);
 }
 
 type Rule = Pick<V1RuleWithOperations, "apiGroups" | "operations" | "resources">;
 
-/** An eviction is made as a subresource of a pod; `*` alone stands for no subresource (admissionregistration/v1, Rule). */
-function takesEvictions({ apiGroups = [], operations = [], resources = [] }: Rule): boolean {
+/** An eviction is a subresource of a pod, and `*` alone matches no subresource (admissionregistration/v1, Rule). */
+function matchesEvictions({ apiGroups = [], operations = [], resources = [] }: Rule): boolean {
     const hasOne = (given: readonly string[], wanted: readonly string[]) => wanted.some((one) => given.includes(one));
     return (
         hasOne(apiGroups, ["*", ""]) &&

@@ -4,8 +4,8 @@ import { orUndefined, type ApiCaller } from "./apiCaller";
 import { readJson } from "./apiRead";
 
 /**
- * The inventory that the last `pulumi up` left in the cluster; undefined when it was of a version that left none. Without the hook of
- * a balancer: whoever may write into the cluster must not choose what runs on the operator's machine.
+ * The inventory that the last `pulumi up` stored in the cluster; undefined if that version stored none. The load
+ * balancer hook is dropped: write access to the cluster must not let anyone choose what runs on the operator's machine.
  */
 export async function readInventoryRecord(api: ApiCaller): Promise<ClusterInventory | undefined> {
     const { namespace, name, key } = INVENTORY_RECORD;

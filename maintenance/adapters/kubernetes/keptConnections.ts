@@ -6,39 +6,42 @@ import type { RequestContext } from "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
 
 /**
- * Questions that follow on each other share connections: a handshake costs more than most answers. Between two looks nothing stays
- * open, because the address may have moved, or its server may be gone without a word.
+ * Back-to-back requests share a connection, because a TLS handshake costs more than most requests. No connection stays
+ * open between two polls, because the VIP may have moved, or the server may have died without closing it.
  */
 const IDLE = Duration.milliseconds(200);
 
-/** What a request meets on a connection that the other side has closed. */
+/** The errors of a request on a connection that the server has closed. */
 const CLOSED: readonly unknown[] = ["ECONNRESET", "EPIPE"];
 
-/** What one request may go over. */
+/** The connection handling of one request. */
 export interface Connection {
-    /** Has the request use a kept connection where it only asks; whatever changes something has a new one, and is never sent again. */
+    /**
+     * Uses a keep-alive connection if the request is read-only. A write always gets a new connection, and is never
+     * retried.
+     */
     take(context: RequestContext): void;
     /**
-     * Whether the request failed because the server had closed a kept connection just then, which says nothing about the server
-     * (nodejs.org/api/http.html, `request.reusedSocket`).
+     * Whether the request failed because the server had just closed a keep-alive connection, which says nothing about
+     * the server's health (nodejs.org/api/http.html, `request.reusedSocket`).
      */
     wasClosed(error: unknown): boolean;
 }
 
-/** Keeps connections with the same credentials for a moment after their answer. */
+/** A pool of short-lived keep-alive connections with the same credentials. */
 export class KeptConnections {
     private kept: Agent | undefined;
     private made: object | undefined;
 
     forRequest(): Connection {
-        let isKept = false;
+        let isReused = false;
         return {
             take: (context) => {
-                const agent = onlyAsks(context) ? this.instead(context.getAgent()) : undefined;
-                isKept = agent !== undefined;
+                const agent = isReadOnly(context) ? this.instead(context.getAgent()) : undefined;
+                isReused = agent !== undefined;
                 if (agent !== undefined) context.setAgent(agent);
             },
-            wasClosed: (error) => isKept && CLOSED.includes((error as NodeJS.ErrnoException).code),
+            wasClosed: (error) => isReused && CLOSED.includes((error as NodeJS.ErrnoException).code),
         };
     }
 
@@ -48,7 +51,8 @@ export class KeptConnections {
         const { options } = agent as Agent;
         if (this.kept === undefined || !isDeepStrictEqual(this.made, options)) {
             this.made = options;
-            // Read once, and not again for each connection; nor are connections told apart by them for each request.
+            // Parse the credentials once instead of for each connection. This also keeps them out of the agent's pool
+            // key, which is built for each request.
             const { ca, cert, key, pfx, ...others } = options;
             const secureContext = createSecureContext({ ...others, ca, cert, key, pfx });
             this.kept = new Agent({ ...others, secureContext, keepAlive: true, timeout: IDLE.milliseconds });
@@ -57,6 +61,6 @@ export class KeptConnections {
     }
 }
 
-function onlyAsks(context: RequestContext): boolean {
+function isReadOnly(context: RequestContext): boolean {
     return context.getHttpMethod().toString() === "GET" || /[?&]dryRun=All(&|$)/.test(context.getUrl());
 }

@@ -8,13 +8,13 @@ import { ApiError, CONFLICT, NoAnswerError, type ApiCaller } from "./apiCaller";
 import { changeInTurn } from "./changeInTurn";
 import { k8s } from "./client";
 
-/** The controller-manager signs; another one may have to take the lead first. */
+/** The controller manager signs the request, and may first have to elect a new leader. */
 const DEADLINE = Duration.seconds(90);
 
 /**
- * Has the cluster sign a kubelet's request for a client certificate, as it signs those of kubelets that join
+ * Has the cluster sign a kubelet's CSR for a client certificate, as it does for a joining node
  * (kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests, `kube-apiserver-client-kubelet`).
- * @param request PEM
+ * @param request the CSR in PEM
  * @returns the certificate in PEM
  */
 export async function signKubeletRequest(api: ApiCaller, host: string, request: string, clock: Clock): Promise<string> {
@@ -27,34 +27,34 @@ export async function signKubeletRequest(api: ApiCaller, host: string, request: 
         what: `a certificate for the kubelet of ${host}`,
         deadline: DEADLINE,
         clock,
-        observe: () => read().then(certificateOf, unanswered),
+        observe: () => read().then(certificateOf, tolerateApiError),
         satisfied: ({ certificate }) => certificate !== "",
         describe: ({ why }) => why,
     });
-    // The cluster clears old requests by itself.
-    const forget = (client: CertificatesV1Api, options: ConfigurationOptions) =>
+    // Best effort: the cluster garbage-collects old CSRs anyway.
+    const deleteRequest = (client: CertificatesV1Api, options: ConfigurationOptions) =>
         client.deleteCertificateSigningRequest({ name }, options);
-    await api.call(k8s().CertificatesV1Api, forget).catch(unanswered);
+    await api.call(k8s().CertificatesV1Api, deleteRequest).catch(tolerateApiError);
     return Buffer.from(certificate, "base64").toString("utf8");
 }
 
-interface Answer {
+interface SigningStatus {
     /** In base64; empty while there is none. */
     readonly certificate: string;
-    /** What was seen instead. */
+    /** Why there is no certificate yet. */
     readonly why: string;
 }
 
-/** @throws Error for a request that nobody will sign any more */
-function certificateOf({ status }: V1CertificateSigningRequest): Answer {
+/** @throws Error if the CSR was denied or has failed */
+function certificateOf({ status }: V1CertificateSigningRequest): SigningStatus {
     const refusal = status?.conditions?.find(({ type }) => type === "Denied" || type === "Failed");
     if (refusal !== undefined)
         throw new Error(`the certificate signing request was rejected: ${refusal.message ?? refusal.type}`);
     return { certificate: status?.certificate ?? "", why: "the controller-manager has not signed it yet" };
 }
 
-/** API servers come and go; a lost lock ends everything. */
-function unanswered(error: unknown): Answer {
+/** API servers may be restarting, so their errors are retried. Any other error, such as a lost lock, is rethrown. */
+function tolerateApiError(error: unknown): SigningStatus {
     if (!(error instanceof ApiError || error instanceof NoAnswerError)) throw error;
     return { certificate: "", why: errorLine(error) };
 }

@@ -1,6 +1,8 @@
 import type { V1LabelSelector } from "@kubernetes/client-node";
 
-/** Tells which labels a selector takes, as Kubernetes does; an empty one takes every pod of the namespace (policy/v1). */
+/**
+ * A test for the labels that a selector matches, as in Kubernetes. An empty selector matches everything (policy/v1).
+ */
 export function labelTest({
     matchLabels = {},
     matchExpressions = [],
@@ -20,7 +22,10 @@ const OPERATORS: Readonly<Record<string, Operator>> = {
     DoesNotExist: (value) => value === undefined,
 };
 
-/** As the API takes it in a query (kubernetes.io/docs/concepts/overview/working-with-objects/labels, API). */
+/**
+ * A selector in the syntax of a `labelSelector` query
+ * (kubernetes.io/docs/concepts/overview/working-with-objects/labels).
+ */
 export function selectorText({ matchLabels = {}, matchExpressions = [] }: V1LabelSelector = {}): string {
     const equal = Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`);
     const others = matchExpressions.map(({ key, operator, values = [] }) => {

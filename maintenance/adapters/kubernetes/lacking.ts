@@ -8,15 +8,14 @@ import { readOwner, requiredPods, shortage } from "./podOwners";
 import { serves } from "./podView";
 
 /**
- * What an owner lacks of the pods that it wants, in words; empty when nothing, or when it does not say how many it
- * wants. Its own status is as old as its controller's last look, so the pods are counted as well: one that was evicted
- * a moment ago is missing already.
+ * Describes the ready pods that a workload is short of. Empty if it lacks none, or does not report its replicas. Its
+ * status may lag behind, so the pods are also counted directly: a pod that was just evicted is already missing.
  */
 export async function lacking(api: ApiCaller, pod: Workload): Promise<string[]> {
     const found = await readOwner(freshReads(api), pod);
     if (found === undefined) return [];
-    const said = shortage(found, pod);
-    if (said.length > 0) return said;
+    const reported = shortage(found, pod);
+    if (reported.length > 0) return reported;
     const wanted = found.spec?.replicas ?? 1;
     const query = { namespace: pod.namespace, labelSelector: selectorText(found.spec?.selector) };
     const { items } = await api.call(k8s().CoreV1Api, (core, options) => core.listNamespacedPod(query, options));

@@ -1,23 +1,23 @@
-/** Who has set which field of an object: nobody here asks for it, and it is half of what there is to read. */
+/** quorate never uses `managedFields`, and they make up half of a response. */
 const MANAGED_FIELDS = Buffer.from(',"managedFields":[');
-/** Of the list: within it there are no other lists. */
+/** Ends the list, which contains no nested lists. */
 const END = "]".charCodeAt(0);
 
 /**
- * Reads an API server's JSON without the `managedFields` of its objects. There is no way to ask for objects without them
- * (kubernetes.io/docs/reference/using-api/server-side-apply), and they cost as much to read as all the rest.
+ * Parses an API response without its objects' `managedFields`. The API cannot omit them
+ * (kubernetes.io/docs/reference/using-api/server-side-apply), and parsing them costs as much as all the rest.
  * @throws SyntaxError
  */
 export function parseLean(body: Buffer): unknown {
     try {
         return JSON.parse(withoutManagedFields(body));
     } catch {
-        // A key in there with such an end would have been cut in two.
+        // A key in `managedFields` contained `]`, so the list was cut in the wrong place.
         return JSON.parse(body.toString());
     }
 }
 
-/** Cut before it is made a text, which costs more than to look for bytes. */
+/** Cuts the bytes before decoding them, because searching a buffer is cheaper than decoding it. */
 function withoutManagedFields(body: Buffer): string {
     const parts: string[] = [];
     let from = 0;

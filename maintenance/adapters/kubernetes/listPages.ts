@@ -2,31 +2,31 @@ import { ApiError, type ApiCaller } from "./apiCaller";
 import { readBody, type Question } from "./apiRead";
 import { parseLean } from "./leanJson";
 
-/** Objects of one answer, as client-go has it (tools/pager). */
+/** Objects per page, as in client-go (tools/pager). */
 const PAGE = 500;
-/** The server has forgotten the state that a list began with. */
+/** 410 Gone: the continue token has expired. */
 const EXPIRED = 410;
 
-/** One answer. */
 interface Page<T> {
     readonly metadata?: { readonly continue?: string };
-    /** None, or null, when there are none. */
+    /** Missing or null for an empty list. */
     readonly items?: readonly T[] | null;
 }
 
 /**
- * All objects of a list as they were at one moment, some at a time
- * (https://kubernetes.io/docs/reference/using-api/api-concepts/#retrieving-large-results-sets-in-chunks): the same memory serves
- * each answer, where one of a hundred megabytes costs twice as much to read. A list that expires on the way is read anew as a whole.
- * @param parse reads one answer; without `managedFields` when left out
+ * Lists all objects as a consistent snapshot, in pages
+ * (https://kubernetes.io/docs/reference/using-api/api-concepts/#retrieving-large-results-sets-in-chunks). Pages reuse
+ * memory, whereas a single response of 100 MB costs twice as much to read. If the continue token expires, the list is
+ * read again in one request.
+ * @param parse parses one page; by default it drops `managedFields`
  */
 export async function listPages<T>(
     api: ApiCaller,
-    question: Question,
+    request: Question,
     parse: (body: Buffer) => unknown = parseLean,
 ): Promise<readonly T[]> {
     const read = async (query: Question["query"]) =>
-        parse(await readBody(api, { ...question, query: { ...question.query, ...query } })) as Page<T>;
+        parse(await readBody(api, { ...request, query: { ...request.query, ...query } })) as Page<T>;
     const pages: (readonly T[])[] = [];
     let next = "";
     do {

@@ -27,18 +27,22 @@ import {
 import { readRebooters } from "./rebooters";
 import { readRemediators } from "./remediation";
 
-/** On a node that a run has cordoned: the run's id (TRAPS 36). */
+/** The annotation with the ID of the run that cordoned a node (TRAPS 36). */
 export const CORDONED_BY = "quorate.dev/cordoned-by-run";
 
-/** On nodes whose reboot is still to come, so that the scheduler prefers the others. */
+/** Taints nodes that are still to be rebooted, so that the scheduler prefers the others. */
 export const AVOIDED_TAINT = "quorate.dev/reboot-pending";
 
-/** On control planes, unless they take pods (kubernetes.io/docs/reference/labels-annotations-taints). */
+/**
+ * Control planes have this taint unless they run ordinary pods
+ * (kubernetes.io/docs/reference/labels-annotations-taints).
+ */
 const CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane";
 
 /**
- * Of a node whose kubelet or network is down. The node lifecycle controller takes the NoExecute ones off when it looks at its nodes
- * again, every 5 s (`--node-monitor-period`): pods that do not tolerate them are not scheduled there before, or are put out again.
+ * The taints of a node whose kubelet or network is down. The node lifecycle controller removes the NoExecute ones at
+ * its next check, every 5 s (`--node-monitor-period`). Until then, pods without a toleration are not scheduled there,
+ * or are evicted again.
  */
 const NOT_READY_TAINTS: ReadonlySet<string> = new Set([
     "node.kubernetes.io/not-ready",
@@ -48,25 +52,28 @@ const NOT_READY_TAINTS: ReadonlySet<string> = new Set([
     "node.cilium.io/agent-not-ready",
 ]);
 
-/** What the pods of a node take of it. */
+/** The resources and pod slots that a node's pods use. */
 interface Load {
     readonly requested: Resources;
     readonly pods: number;
 }
 const EMPTY: Load = { requested: NOTHING, pods: 0 };
-/** So that nobody takes a node for free because its pods were not asked for. */
+/** If its pods were not read, a node counts as full rather than empty. */
 const UNKNOWN: Load = { requested: { cpu: Infinity, memory: Infinity }, pods: Infinity };
 /** kubelet's default for `maxPods`. */
-const USUAL_PODS = 110;
+const DEFAULT_MAX_PODS = 110;
 /** Nodes that are patched concurrently. */
 const PARALLEL = 20;
 
-/** How a patch is sent that names only what changes. */
+/** The request options for a JSON merge patch. */
 export const MERGE_PATCH = { contentType: "application/merge-patch+json", isAdmitted: true };
 
-/** Nodes over the Kubernetes API. @param reads how they are observed */
+/** Nodes over the Kubernetes API. @param reads the source of reads, which may be cached */
 export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads(api)): NodeControl {
-    /** Changes what `change` returns, on the node as it is at that moment; nothing when it returns nothing. */
+    /**
+     * Applies the patch that `change` computes from the current node, with retries on conflict. Undefined means no
+     * change.
+     */
     const patch = (name: string, change: (node: V1Node) => object | undefined): Promise<void> =>
         changeInTurn(async () => {
             const node = await api.call(k8s().CoreV1Api, (core, o) => core.readNode({ name }, o));
@@ -75,8 +82,8 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
             const body = { ...wanted, metadata: { ...metadataOf(wanted), resourceVersion: resourceVersion(node) } };
             await api.call(k8s().CoreV1Api, (core, o) => core.patchNode({ name, body }, o), MERGE_PATCH);
         });
-    /** The same; a node that was deleted has nothing that could be put back. */
-    const patchIfThere = (...args: Parameters<typeof patch>) => orUndefined(patch(...args));
+    /** Like `patch`, but ignores a deleted node, which has nothing to roll back. */
+    const patchIfExists = (...args: Parameters<typeof patch>) => orUndefined(patch(...args));
     return {
         async list({ withRequests = true } = {}) {
             const [nodes, pods] = await Promise.all([
@@ -87,19 +94,19 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
             return nodes.map((node) => nodeView(node, loads && (loads.get(node.metadata?.name ?? "") ?? EMPTY)));
         },
         async matching(labelSelector) {
-            const question = { path: "/api/v1/nodes", accept: METADATA_ONLY, query: { labelSelector } };
-            return (await listPages<MetadataOnly>(api, question)).map(({ metadata }) => metadata?.name ?? "");
+            const request = { path: "/api/v1/nodes", accept: METADATA_ONLY, query: { labelSelector } };
+            return (await listPages<MetadataOnly>(api, request)).map(({ metadata }) => metadata?.name ?? "");
         },
         async node(name) {
             const node = await reads.read("v1/nodes", name);
             return node && nodeView(node);
         },
         cordon: (name, runId, options) => patch(name, (node) => cordonPatch(node, runId, options?.exclude ?? false)),
-        uncordon: (name, runId) => patchIfThere(name, (node) => uncordonPatch(node, runId)),
+        uncordon: (name, runId) => patchIfExists(name, (node) => uncordonPatch(node, runId)),
         async setAvoided(names, avoided) {
             const limit = pLimit(PARALLEL);
-            const patches = names.map((name) => limit(() => patchIfThere(name, (node) => taintPatch(node, avoided))));
-            // None may still be on its way when a failure is told: it could come after the one that takes it back.
+            const patches = names.map((name) => limit(() => patchIfExists(name, (node) => taintPatch(node, avoided))));
+            // Wait for every patch before throwing. A patch still in flight could be applied after its rollback.
             await Promise.allSettled(patches);
             await Promise.all(patches);
         },
@@ -150,7 +157,7 @@ function nodeView(node: Node, { requested, pods }: Load = UNKNOWN): NodeView {
         bootId: node.status?.nodeInfo?.bootID ?? "",
         allocatable: readResources(node.status?.allocatable),
         requested,
-        podRoom: Math.max(0, Number(node.status?.allocatable?.["pods"] ?? USUAL_PODS) - pods),
+        podRoom: Math.max(0, Number(node.status?.allocatable?.["pods"] ?? DEFAULT_MAX_PODS) - pods),
     };
 }
 
@@ -176,8 +183,8 @@ function cordonPatch({ metadata, spec }: V1Node, runId: string, exclude: boolean
 }
 
 /**
- * The node lifecycle controller takes the taint off after the cordon, once, and not again when another write to the node
- * was faster; a node is open at once when both go together.
+ * Removes the unschedulable taint together with the cordon, so that the node is schedulable immediately. The node
+ * lifecycle controller would remove it too, but tries only once, and gives up after a conflicting write.
  */
 function uncordonPatch(node: V1Node, runId: string): object | undefined {
     const { label, marker } = REMEDIATION_EXCLUSION;
@@ -191,7 +198,7 @@ function uncordonPatch(node: V1Node, runId: string): object | undefined {
     if (cordonedBy !== runId) return labels && { metadata: labels };
     return {
         metadata: { ...labels, annotations: { [CORDONED_BY]: null } },
-        spec: { unschedulable: false, taints: taintsBut(node, CORDON_TAINT.key) },
+        spec: { unschedulable: false, taints: taintsExcept(node, CORDON_TAINT.key) },
     };
 }
 
@@ -200,13 +207,13 @@ function labelPatch(labels: Readonly<Record<string, string | null>>): object | u
 }
 
 function taintPatch(node: V1Node, avoided: boolean): object | undefined {
-    const others = taintsBut(node, AVOIDED_TAINT);
+    const others = taintsExcept(node, AVOIDED_TAINT);
     if (avoided === others.length < (node.spec?.taints ?? []).length) return undefined;
     const ours = avoided ? [{ key: AVOIDED_TAINT, effect: "PreferNoSchedule" }] : [];
     return { spec: { taints: [...others, ...ours] } };
 }
 
-function taintsBut({ spec }: V1Node, key: string): V1Taint[] {
+function taintsExcept({ spec }: V1Node, key: string): V1Taint[] {
     return (spec?.taints ?? []).filter((taint) => taint.key !== key);
 }
 

@@ -3,7 +3,7 @@ import type { NodeState } from "../../cluster/laneSources";
 import type { ApiCaller } from "./apiCaller";
 import { readBody } from "./apiRead";
 
-/** Rows as `kubectl get nodes` shows them: a few hundred bytes a node, where the object has ten thousand. */
+/** The rows of `kubectl get nodes`: a few hundred bytes for each node, instead of about 10 kB for the object. */
 const TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
 const STATUS = "Status";
 const CORDONED = "SchedulingDisabled";
@@ -14,15 +14,15 @@ const tableSchema = z.object({
 });
 
 /**
- * All nodes by one light request: a table without its objects, from the server's cache (`resourceVersion=0`), as
- * https://kubernetes.io/docs/reference/using-api/api-concepts/ describes them.
+ * The state of all nodes in one cheap request: a table without its objects, from the server's cache
+ * (`resourceVersion=0`; https://kubernetes.io/docs/reference/using-api/api-concepts/).
  */
 export async function nodeStates(api: ApiCaller): Promise<readonly NodeState[]> {
     const query = { includeObject: "None", resourceVersion: "0" };
     return parseNodeTable((await readBody(api, { path: "/api/v1/nodes", query, accept: TABLE })).toString());
 }
 
-/** Reads names and states from the table of nodes. @throws Error naming what the answer lacks */
+/** Parses names and states from the table of nodes. @throws Error if a column is missing */
 export function parseNodeTable(text: string): NodeState[] {
     const { columnDefinitions, rows } = tableSchema.parse(JSON.parse(text));
     const [name, status] = ["Name", STATUS].map((column) => columnDefinitions.findIndex((one) => one.name === column));

@@ -5,9 +5,9 @@ import type { Pod } from "./pod";
 import { belongsToNode, controllerOf, isFinished, isMirror, isReady } from "./podView";
 import { avoidsExcludedNodes } from "./remediation";
 
-/** What runs on a node by itself. @param pods all pods on the node */
+/** A node's DaemonSet pods and static pods. @param pods all pods on the node */
 export async function ownWork(reads: ClusterReads, pods: readonly Pod[]): Promise<OwnWork> {
-    const own = livingOwn(pods);
+    const own = activeNodePods(pods);
     const uids = new Set(own.map((pod) => controllerOf(pod)?.uid));
     return {
         daemonSets: (await daemonSets(reads)).filter(({ uid }) => uids.has(uid)),
@@ -17,12 +17,12 @@ export async function ownWork(reads: ClusterReads, pods: readonly Pod[]): Promis
 }
 
 /**
- * What of a node's own pods is missing or does not serve: DaemonSet and static pods, and their endpoints (TRAPS 33, 64).
+ * Describes a node's DaemonSet pods, static pods and their endpoints that are missing or not ready (TRAPS 33, 64).
  * @param pods all pods on the node
  * @param before what ran there before a reboot
  */
 export async function unreadyWork(reads: ClusterReads, pods: readonly Pod[], before?: OwnWork): Promise<string[]> {
-    const own = livingOwn(pods);
+    const own = activeNodePods(pods);
     const unready = unreadyPods(pods, before);
     if (unready.length > 0) return unready;
     const slices = await endpointSlices(
@@ -32,33 +32,33 @@ export async function unreadyWork(reads: ClusterReads, pods: readonly Pod[], bef
     return unreadyEndpoints(slices, own);
 }
 
-/** The same without endpoints. */
+/** Like {@link unreadyWork}, without the endpoints. */
 export function unreadyPods(pods: readonly Pod[], before?: OwnWork): string[] {
-    const own = livingOwn(pods);
-    const memories = new Set(before?.containers);
-    return [...endedWithoutSuccessor(pods, own), ...own.flatMap((pod) => whyUnready(pod, memories))];
+    const own = activeNodePods(pods);
+    const staleContainerIds = new Set(before?.containers);
+    return [...terminatedWithoutReplacement(pods, own), ...own.flatMap((pod) => whyUnready(pod, staleContainerIds))];
 }
 
 /**
- * What ran there before a reboot and does not now. A DaemonSet that was deleted or changed meanwhile may not want the node any
- * more, and is left out.
+ * Describes the pods that ran on a node before a reboot and are missing now. A DaemonSet that was deleted or changed
+ * meanwhile is skipped, because it may no longer select the node.
  * @param pods all pods on the node
  */
 export async function absentWork(reads: ClusterReads, pods: readonly Pod[], before: OwnWork): Promise<string[]> {
-    const own = livingOwn(pods);
+    const own = activeNodePods(pods);
     const uids = new Set(own.map((pod) => controllerOf(pod)?.uid));
     const gone = before.daemonSets.filter(({ uid }) => !uids.has(uid));
-    const asBefore = new Set((gone.length === 0 ? [] : await daemonSets(reads)).map(version));
+    const currentVersions = new Set((gone.length === 0 ? [] : await daemonSets(reads)).map(version));
     const mirrors = new Set(own.filter(isMirror).map(nameOf));
     return [
         ...gone
-            .filter((set) => asBefore.has(version(set)))
+            .filter((set) => currentVersions.has(version(set)))
             .map(({ name }) => `DaemonSet ${name} has no pod on the node`),
         ...before.staticPods.filter((pod) => !mirrors.has(pod)).map((pod) => `${pod} is missing`),
     ];
 }
 
-/** The endpoint slices of these namespaces, which may be named more than once. */
+/** The EndpointSlices of these namespaces. Duplicate names are read once. */
 export async function endpointSlices(
     reads: ClusterReads,
     namespaces: readonly string[],
@@ -67,19 +67,19 @@ export async function endpointSlices(
     return (await readEach([...new Set(namespaces)], read)).flat();
 }
 
-function livingOwn(pods: readonly Pod[]): Pod[] {
+function activeNodePods(pods: readonly Pod[]): Pod[] {
     return pods.filter((pod) => belongsToNode(pod) && !isFinished(pod));
 }
 
-/** A pod that has ended is not there, until its DaemonSet has made another. */
-function endedWithoutSuccessor(pods: readonly Pod[], own: readonly Pod[]): string[] {
-    const replaced = new Set(own.map(sameWork));
+/** A terminated pod counts as missing until its DaemonSet has replaced it. */
+function terminatedWithoutReplacement(pods: readonly Pod[], own: readonly Pod[]): string[] {
+    const replaced = new Set(own.map(replacementKey));
     return pods
-        .filter((pod) => belongsToNode(pod) && isFinished(pod) && !replaced.has(sameWork(pod)))
+        .filter((pod) => belongsToNode(pod) && isFinished(pod) && !replaced.has(replacementKey(pod)))
         .map((pod) => `${nameOf(pod)} has terminated`);
 }
 
-/** Without those whose pods return only after the uncordon. */
+/** All DaemonSets, except those whose pods return only after the uncordon. */
 async function daemonSets(reads: ClusterReads): Promise<OwnDaemonSet[]> {
     return (await reads.list("apps/v1/daemonsets"))
         .filter((set) => !avoidsExcludedNodes(set))
@@ -94,8 +94,8 @@ function version({ uid, generation }: OwnDaemonSet): string {
     return `${uid} ${generation}`;
 }
 
-/** Equal for the pods of a DaemonSet on a node; static pods have their names for themselves. */
-function sameWork(pod: Pod): string | undefined {
+/** Equal for a pod and its replacement on the same node: the DaemonSet's UID, or a static pod's name. */
+function replacementKey(pod: Pod): string | undefined {
     return isMirror(pod) ? nameOf(pod) : controllerOf(pod)?.uid;
 }
 
@@ -113,11 +113,11 @@ function containerIds({ status }: Pod): string[] {
     return (status?.containerStatuses ?? []).flatMap(({ containerID }) => containerID ?? []);
 }
 
-/** Ready is not enough: until kubelet has looked again, a pod shows the containers of before the boot. */
-function whyUnready(pod: Pod, memories: ReadonlySet<string>): string[] {
+/** Ready is not enough: until kubelet updates its status, a pod still shows its containers from before the reboot. */
+function whyUnready(pod: Pod, staleContainerIds: ReadonlySet<string>): string[] {
     const name = nameOf(pod);
     if (pod.metadata?.deletionTimestamp !== undefined) return [`${name} is being replaced`];
-    if (containerIds(pod).some((id) => memories.has(id)))
+    if (containerIds(pod).some((id) => staleContainerIds.has(id)))
         return [`${name} still reports its status from before the reboot`];
     return isReady(pod) ? [] : [`${name} is not ready`];
 }

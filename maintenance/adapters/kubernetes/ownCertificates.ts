@@ -5,7 +5,7 @@ import { CLIENT_CERTIFICATE, type CertificateFacts, USER_CERTIFICATE } from "../
 import { distributionOf } from "../../distributions/distribution";
 import type { ClusterAccess } from "./kubeconfig";
 
-/** The certificate that a kubeconfig shows to the cluster; none where it has a token or the like. */
+/** The client certificate of a kubeconfig; none if it uses other credentials, such as a token. */
 export function ownCertificates(
     { clientCertificate }: Pick<ClusterAccess, "clientCertificate">,
     inventory: Pick<ClusterInventory, "installer"> = {},
@@ -16,7 +16,9 @@ export function ownCertificates(
     return [{ path, notAfter: new Date(Date.parse(validTo)), serial }];
 }
 
-/** What to do about a kubeconfig whose certificate has ended, which the API refuses with a mere "Unauthorized"; empty for any other. */
+/**
+ * Advice for a kubeconfig whose certificate has expired, which the API reports only as "Unauthorized". Otherwise empty.
+ */
 export function endedNote(access: Pick<ClusterAccess, "clientCertificate" | "remedies">, now: Date): string {
     const notAfter = ownCertificates(access)[0]?.notAfter;
     if (notAfter === undefined || notAfter > now) return "";

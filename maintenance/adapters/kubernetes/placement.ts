@@ -8,13 +8,13 @@ import type { PodObstacle } from "../../cluster/pods";
 import type { Node, Taint } from "./node";
 import type { Pod } from "./pod";
 
-/** What keeps a pod's replacement from every other node, as the scheduler would judge it, and what to do. */
+/** Why the scheduler could place a pod's replacement on no other node, and what to do. */
 export type Misfit = Pick<PodObstacle, "why" | "next" | "isBound" | "hasLocalData">;
 
-/** Of node conditions, which come and go. */
-const PASSING_TAINTS = "node.kubernetes.io/";
+/** Taints for node conditions, which are temporary. */
+const CONDITION_TAINT_PREFIX = "node.kubernetes.io/";
 
-const DOWN_TAINTS = ["not-ready", "unreachable", "out-of-service"].map((name) => `${PASSING_TAINTS}${name}`);
+const DOWN_TAINTS = ["not-ready", "unreachable", "out-of-service"].map((name) => `${CONDITION_TAINT_PREFIX}${name}`);
 
 /** Whether a node is neither cordoned nor down. */
 export function isSchedulable({ spec }: Node): boolean {
@@ -22,24 +22,24 @@ export function isSchedulable({ spec }: Node): boolean {
 }
 
 /**
- * Why a pod could run on none of these nodes but its own, by its volumes, its node selector and affinity, and their taints;
- * undefined when it could on one. Pods' affinities to each other, and room, are not judged.
- * @param volumes those of its claims
- * @param isClosed tells more nodes that are out of the question
+ * Why a pod could run on no other node, given its volumes, its node selector and affinity, and the nodes' taints.
+ * Undefined if another node fits. Inter-pod affinity and capacity are not evaluated.
+ * @param volumes the PersistentVolumes of its PVCs
+ * @param isExcluded rules out further nodes
  */
 export function misfit(
     pod: Pod,
     volumes: readonly V1PersistentVolume[],
     nodes: readonly Node[],
-    isClosed: (node: Node) => boolean = () => false,
+    isExcluded: (node: Node) => boolean = () => false,
 ): Misfit | undefined {
-    const isOther = (node: Node) => node.metadata?.name !== pod.spec?.nodeName && !isClosed(node);
-    const isOpen = (node: Node) =>
+    const isOther = (node: Node) => node.metadata?.name !== pod.spec?.nodeName && !isExcluded(node);
+    const fits = (node: Node) =>
         isOther(node) &&
         volumes.every(({ spec }) => selectsNode(spec?.nodeAffinity?.required, node)) &&
-        isChosen(pod, node) &&
-        taintsAgainst(pod, node).length === 0;
-    if (nodes.some(isOpen)) return undefined;
+        matchesNodeAffinity(pod, node) &&
+        untoleratedTaints(pod, node).length === 0;
+    if (nodes.some(fits)) return undefined;
     const others = nodes.filter(isOther);
     const reached = volumes.map(({ metadata, spec }) => ({
         name: metadata?.name ?? "",
@@ -55,8 +55,8 @@ export function misfit(
         };
     }
     const withVolumes = others.filter((node) => reached.every(({ nodes }) => nodes.includes(node)));
-    const chosen = withVolumes.filter((node) => isChosen(pod, node));
-    if (chosen.length === 0) {
+    const matching = withVolumes.filter((node) => matchesNodeAffinity(pod, node));
+    if (matching.length === 0) {
         return {
             why: "may run on no other node by its node selector or affinity",
             next: "add those labels to another node, or relax the selector or affinity",
@@ -64,17 +64,17 @@ export function misfit(
         };
     }
     const taints = new Set(
-        chosen.flatMap((node) => taintsAgainst(pod, node)).map(({ key, effect }) => `${key}:${effect}`),
+        matching.flatMap((node) => untoleratedTaints(pod, node)).map(({ key, effect }) => `${key}:${effect}`),
     );
     return {
         why: `does not tolerate the taints of the other nodes (${[...taints].join(", ")})`,
         next: "add a worker, or tolerations",
         // If it tolerates no other node at all, the cluster lacks capacity.
-        ...(others.some((node) => taintsAgainst(pod, node).length === 0) && { isBound: true }),
+        ...(others.some((node) => untoleratedTaints(pod, node).length === 0) && { isBound: true }),
     };
 }
 
-function isChosen({ spec }: Pod, node: Node): boolean {
+function matchesNodeAffinity({ spec }: Pod, node: Node): boolean {
     const labels = node.metadata?.labels ?? {};
     return (
         Object.entries(spec?.nodeSelector ?? {}).every(([key, value]) => labels[key] === value) &&
@@ -82,7 +82,7 @@ function isChosen({ spec }: Pod, node: Node): boolean {
     );
 }
 
-/** Terms are alternatives; one without any requirement selects nothing (core/v1, NodeSelectorTerm). */
+/** Terms are ORed, and a term without requirements matches nothing (core/v1, NodeSelectorTerm). */
 function selectsNode(selector: V1NodeSelector | undefined, { metadata }: Node): boolean {
     if (selector === undefined) return true;
     const fields = { "metadata.name": metadata?.name ?? "" };
@@ -110,16 +110,16 @@ function isMet(
     }[operator as "In"];
 }
 
-function taintsAgainst({ spec }: Pod, node: Node): Taint[] {
+function untoleratedTaints({ spec }: Pod, node: Node): Taint[] {
     return (node.spec?.taints ?? []).filter(
         (taint) =>
             taint.effect !== "PreferNoSchedule" &&
-            !taint.key.startsWith(PASSING_TAINTS) &&
+            !taint.key.startsWith(CONDITION_TAINT_PREFIX) &&
             !(spec?.tolerations ?? []).some((toleration) => tolerates(toleration, taint)),
     );
 }
 
-/** Whether a toleration covers a taint: an empty key or effect stands for all of them. */
+/** Whether a toleration matches a taint. An empty key or effect matches all. */
 export function tolerates(
     { key = "", operator = "Equal", value = "", effect = "" }: V1Toleration,
     taint: Taint,

@@ -21,35 +21,38 @@ import {
     toleratesCordon,
 } from "./podView";
 
-/** What the pods are judged by. */
-interface Surroundings {
-    /** Those that take pods. */
+/** The cluster state against which pods are evaluated. */
+interface ClusterState {
+    /** The schedulable nodes. */
     readonly nodes: readonly Node[];
     /** Names of the nodes that an operator has cordoned. */
     readonly cordoned: ReadonlySet<string | undefined>;
-    /** By claim, as `namespace/name`. */
+    /** By PVC, as `namespace/name`. */
     readonly volumes: ReadonlyMap<string, V1PersistentVolume>;
-    /** Only those of which more is used than they allow. */
+    /** Only the quotas whose usage exceeds their limit. */
     readonly exceeded: readonly V1ResourceQuota[];
-    /** Of the namespaces in which a pod minds others of its owner. */
+    /** The pods of each namespace in which a pod has anti-affinity, spread constraints or a host port. */
     readonly replicas: Replicas;
-    /** By uid. */
+    /** By UID. */
     readonly jobs: ReadonlyMap<string | undefined, V1Job>;
-    /** Empty where no pod is held by a finalizer. */
+    /** Read only if a pod is held by a finalizer. */
     readonly namespaces: readonly V1Namespace[];
 }
 
 /**
- * What the pods of these nodes, and what belongs to them, say against moving them. Lists are asked for where some pod
- * needs them.
+ * Finds what would block or be lost by evicting the pods on these nodes. Each resource is listed only if a pod needs
+ * it.
  */
 export async function podObstacles(reads: ClusterReads, nodes: readonly string[]): Promise<PodObstacle[]> {
     const all = await podsOnNodes(reads, nodes);
-    const going = all.filter((pod) => !belongsToNode(pod) && (!isFinished(pod) || isHeld(pod)));
-    return [...(await againstMoving(reads, going)), ...all.filter(belongsToNode).flatMap(keptVolumes)];
+    const evicted = all.filter((pod) => !belongsToNode(pod) && (!isFinished(pod) || isHeld(pod)));
+    return [
+        ...(await evictionObstacles(reads, evicted)),
+        ...all.filter(belongsToNode).flatMap(daemonSetVolumeFindings),
+    ];
 }
 
-async function againstMoving(reads: ClusterReads, pods: readonly Pod[]): Promise<PodObstacle[]> {
+async function evictionObstacles(reads: ClusterReads, pods: readonly Pod[]): Promise<PodObstacle[]> {
     if (pods.length === 0) return [];
     const limited = new Set(pods.filter((pod) => replicaLimits(pod).length > 0).map((pod) => pod.metadata?.namespace));
     const [owners, others, quotas, volumes, neighbors, jobs, namespaces] = await Promise.all([
@@ -61,8 +64,8 @@ async function againstMoving(reads: ClusterReads, pods: readonly Pod[]): Promise
         pods.some(isOfJob) ? reads.list("batch/v1/jobs") : [],
         pods.some(isHeld) ? reads.list("v1/namespaces") : [],
     ]);
-    const around = {
-        // The search for another place ends at the first node that takes a pod.
+    const state = {
+        // Untainted nodes first, because the search stops at the first node that fits a pod.
         nodes: others.filter(isSchedulable).toSorted((a, b) => Number(isTainted(a)) - Number(isTainted(b))),
         cordoned: new Set(others.filter(isCordonedByOperator).map(({ metadata }) => metadata?.name)),
         volumes: new Map(volumes.filter(isInUse).map((one) => [claimOf(one), one])),
@@ -72,7 +75,7 @@ async function againstMoving(reads: ClusterReads, pods: readonly Pod[]): Promise
         namespaces,
     };
     return pods.flatMap((pod, index) =>
-        obstaclesOf(pod, owners[index] ?? "", around).map((found) => about(pod, found)),
+        obstaclesOf(pod, owners[index] ?? "", state).map((found) => forPod(pod, found)),
     );
 }
 
@@ -84,46 +87,46 @@ function isTainted({ spec }: Node): boolean {
     return (spec?.taints ?? []).length > 0;
 }
 
-function about({ metadata, spec }: Pod, found: Found): PodObstacle {
+function forPod({ metadata, spec }: Pod, found: Found): PodObstacle {
     return { pod: `${metadata?.namespace}/${metadata?.name}`, node: spec?.nodeName ?? "", ...found };
 }
 
-/** No drain moves a DaemonSet's pod, so none waits for its volumes. */
-function keptVolumes(pod: Pod): PodObstacle[] {
+/** A drain does not evict a DaemonSet's pod, so it does not wait for that pod's volumes to detach. */
+function daemonSetVolumeFindings(pod: Pod): PodObstacle[] {
     const claims = claimsOf(pod);
     if (claims.length === 0 || isMirror(pod) || isFinished(pod)) return [];
     const { name, uid } = controllerOf(pod) ?? {};
     const why = `belongs to DaemonSet ${name} and is not evicted, so the host reboots with the volume of ${claims.join(" and ")} attached`;
     const next = "make sure that it terminates within `kubelet.shutdownGracePeriod`";
-    return [about(pod, { isLasting: false, why, next, kin: uid })];
+    return [forPod(pod, { isLasting: false, why, next, kin: uid })];
 }
 
 function claimOf({ spec }: V1PersistentVolume): string {
     return `${spec?.claimRef?.namespace}/${spec?.claimRef?.name}`;
 }
 
-/** One that was kept when its claim was deleted still names it, beside the one of a new claim of that name. */
+/** A retained volume still names its deleted PVC, and so does the volume of a new PVC with the same name. */
 function isInUse({ status }: V1PersistentVolume): boolean {
     return status?.phase !== "Released" && status?.phase !== "Failed";
 }
 
-function obstaclesOf(pod: Pod, owner: string, around: Surroundings): Found[] {
-    if (isFinished(pod)) return [held(pod, around.namespaces)];
+function obstaclesOf(pod: Pod, owner: string, state: ClusterState): Found[] {
+    if (isFinished(pod)) return [held(pod, state.namespaces)];
     const ended = pod.metadata?.deletionTimestamp;
     if (ended !== undefined) return overdue(pod, Date.now() - new Date(ended).getTime());
     return [
         ...mayBeHeld(pod),
-        ...nowhereElse(pod, owner, around),
-        ...(kindToAwait(owner) === undefined ? [] : beyondQuota(pod, around)),
-        ...lastAttempt(pod, around),
+        ...placementFindings(pod, owner, state),
+        ...(kindToAwait(owner) === undefined ? [] : quotaFindings(pod, state)),
+        ...jobFindings(pod, state),
     ];
 }
 
-function nowhereElse(pod: Pod, owner: string, { nodes, cordoned, volumes, replicas }: Surroundings): Found[] {
+function placementFindings(pod: Pod, owner: string, { nodes, cordoned, volumes, replicas }: ClusterState): Found[] {
     const own = lastingClaimsOf(pod).flatMap((claim) => volumes.get(claim) ?? []);
     const found = misfit(pod, own, nodes) ?? crowded(pod, own, nodes, replicas);
     if (found === undefined) return [];
-    // A pod that tolerates the cordon needs no other place: it comes back, and stays through the reboot.
+    // A pod that tolerates the cordon needs no other node: it returns to this one, and stays through the reboot.
     const needsPlace = isServingOwner(owner) && !toleratesCordon(pod);
     const isLasting = needsPlace && kindToAwait(owner) !== undefined;
     const { isBound, ...reason } = found;
@@ -134,10 +137,10 @@ function nowhereElse(pod: Pod, owner: string, { nodes, cordoned, volumes, replic
 }
 
 /**
- * A quota at its limit lets a replacement in when the old pod is gone; one that was lowered below what is used does
+ * A quota at its limit admits the replacement once the old pod is gone. A quota that was lowered below its usage does
  * not.
  */
-function beyondQuota({ metadata }: Pod, { exceeded }: Surroundings): Found[] {
+function quotaFindings({ metadata }: Pod, { exceeded }: ClusterState): Found[] {
     return exceeded
         .filter((quota) => quota.metadata?.namespace === metadata?.namespace)
         .map((quota) => ({
@@ -151,17 +154,17 @@ function isOfJob(pod: Pod): boolean {
     return controllerOf(pod)?.kind === "Job";
 }
 
-const JOB_IS_LOST = {
+const FAILS_JOB = {
     isLasting: false,
     failsJob: true,
     next: "wait for the Job to complete, or rerun it afterwards",
 } as const;
 
 /**
- * An eviction counts as a failure, unless the Job says otherwise of disruptions
+ * An eviction counts as a failure of a Job's pod, unless its podFailurePolicy ignores disruptions
  * (kubernetes.io/docs/concepts/workloads/controllers/job).
  */
-function lastAttempt(pod: Pod, { jobs }: Surroundings): Found[] {
+function jobFindings(pod: Pod, { jobs }: ClusterState): Found[] {
     const job = jobs.get(controllerOf(pod)?.uid);
     if (job === undefined) return [];
     const name = `Job ${job.metadata?.name}`;
@@ -171,7 +174,7 @@ function lastAttempt(pod: Pod, { jobs }: Surroundings): Found[] {
     if (atDisruption === "Ignore") return [];
     if (atDisruption === "FailJob" || atDisruption === "FailIndex") {
         const what = atDisruption === "FailJob" ? name : `an index of ${name}`;
-        return [{ ...JOB_IS_LOST, why: `belongs to ${what}, which fails at the first disruption (podFailurePolicy)` }];
+        return [{ ...FAILS_JOB, why: `belongs to ${what}, which fails at the first disruption (podFailurePolicy)` }];
     }
     const { backoffLimit = 6, backoffLimitPerIndex = Infinity } = job.spec ?? {};
     const failedOfIndex = Number(pod.metadata?.annotations?.[INDEX_FAILURES] ?? 0);
@@ -182,7 +185,7 @@ function lastAttempt(pod: Pod, { jobs }: Surroundings): Found[] {
     return attempts
         .filter(([, failed, , limit]) => failed >= limit)
         .map(([what, , key, limit]) => ({
-            ...JOB_IS_LOST,
+            ...FAILS_JOB,
             why: `is the last attempt of ${what} (${key} ${limit}), which fails with it`,
         }));
 }

@@ -6,15 +6,21 @@ import { readEach, type ClusterReads, type Resources, type Where } from "./clust
 import type { Owner, Pod } from "./pod";
 import { controllerOf, isFinished } from "./podView";
 
-/** Pods of more ReplicaSets than this are asked about by one list of all Deployments: each has many old ReplicaSets. */
-const MANY = 200;
-/** On pods of Deployments, and the end of their ReplicaSet's name (kubernetes' pkg/controller/deployment/sync.go, getNewReplicaSet). */
+/**
+ * Beyond this many ReplicaSets, one list of all Deployments replaces the single lookups. Listing ReplicaSets would cost
+ * more, because each Deployment has many old ones.
+ */
+const MAX_SINGLE_LOOKUPS = 200;
+/**
+ * The label on a Deployment's pods, whose value is also the suffix of their ReplicaSet's name (Kubernetes'
+ * pkg/controller/deployment/sync.go, getNewReplicaSet).
+ */
 const HASH = "pod-template-hash";
 
 /**
- * The top controller of each pod that can be asked for its pods, for example `Deployment/shop`, otherwise what controls the pod
- * itself; empty for a bare pod. A ReplicaSet of somebody else, such as an Argo Rollout's, says itself what it wants and has. In
- * the order of the pods.
+ * The owner of each pod, in the pods' order: its top-level controller if that reports its replicas, for example
+ * `Deployment/shop`, and otherwise its direct controller. Empty for a bare pod. For a ReplicaSet of another controller,
+ * such as an Argo Rollout, the owner is the ReplicaSet, which reports its own replicas.
  */
 export async function ownerNames(reads: ClusterReads, pods: readonly Pod[]): Promise<string[]> {
     const parents = await parentsOf(reads, pods);
@@ -23,20 +29,20 @@ export async function ownerNames(reads: ClusterReads, pods: readonly Pod[]): Pro
         return kindToAwait(parent) === undefined ? controllerName(controller) : parent;
     };
     const controllers = pods.map(controllerOf);
-    // Each is named once, however many pods it has.
-    const different = new Map(controllers.map((controller) => [controller?.uid, controller]));
-    const names = new Map([...different].map(([uid, controller]) => [uid, nameOf(controller)]));
+    // Computed once for each controller, however many pods it has.
+    const distinct = new Map(controllers.map((controller) => [controller?.uid, controller]));
+    const names = new Map([...distinct].map(([uid, controller]) => [uid, nameOf(controller)]));
     return controllers.map((controller) => names.get(controller?.uid) ?? "");
 }
 
-/** By the uid of a ReplicaSet, what controls it. */
+/** The controller of each ReplicaSet, by the ReplicaSet's UID. */
 type Parents = ReadonlyMap<string | undefined, Owner | undefined>;
 
-/** Asked anew each time: a ReplicaSet can lose its Deployment (`kubectl delete --cascade=orphan`) and be adopted by another. */
+/** Never cached: a ReplicaSet can lose its Deployment (`kubectl delete --cascade=orphan`) and be adopted by another. */
 async function parentsOf(reads: ClusterReads, pods: readonly Pod[]): Promise<Parents> {
     const ofSets = pods.filter((pod) => controllerOf(pod)?.kind === "ReplicaSet");
     const sets = new Map(ofSets.map((pod) => [controllerOf(pod)?.uid, pod]));
-    if (sets.size > MANY) return parentsByName(reads, sets);
+    if (sets.size > MAX_SINGLE_LOOKUPS) return parentsByName(reads, sets);
     const where = [...sets.values()].map((pod): Where => {
         const { namespace } = pod.metadata ?? {};
         return { namespace, name: controllerOf(pod)?.name ?? "" };
@@ -45,22 +51,29 @@ async function parentsOf(reads: ClusterReads, pods: readonly Pod[]): Promise<Par
     return new Map(found.flat().map((set) => [set.metadata?.uid, controllerOf(set)]));
 }
 
-/** A Deployment of that name is the parent: it would have adopted a ReplicaSet that another one had left behind. */
+/**
+ * Derives each Deployment from its ReplicaSet's name. A Deployment with that name would have adopted an orphaned
+ * ReplicaSet.
+ */
 async function parentsByName(reads: ClusterReads, sets: ReadonlyMap<string | undefined, Pod>): Promise<Parents> {
     const deployments = await reads.list("apps/v1/deployments");
-    const there = new Set(deployments.map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`));
+    const existing = new Set(deployments.map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`));
     return new Map(
         [...sets].map(([uid, pod]) => {
-            const end = `-${pod.metadata?.labels?.[HASH] ?? ""}`;
+            const suffix = `-${pod.metadata?.labels?.[HASH] ?? ""}`;
             const set = controllerOf(pod)?.name ?? "";
-            const name = set.slice(0, -end.length);
-            const isParent = end !== "-" && set.endsWith(end) && there.has(`${pod.metadata?.namespace}/${name}`);
+            const name = set.slice(0, -suffix.length);
+            const isParent =
+                suffix !== "-" && set.endsWith(suffix) && existing.has(`${pod.metadata?.namespace}/${name}`);
             return [uid, isParent ? { apiVersion: "apps/v1", kind: "Deployment", name, uid: "" } : undefined];
         }),
     );
 }
 
-/** As kubectl writes it: with the group where that is a custom resource's, which has a dot (apiextensions' validation of `group`). */
+/**
+ * `Kind/name`, as kubectl writes it. A custom resource gets its group, which always has a dot (apiextensions'
+ * validation).
+ */
 function controllerName(controller: Owner | undefined): string {
     if (controller === undefined) return "";
     const { apiVersion, kind, name } = controller;
@@ -68,7 +81,7 @@ function controllerName(controller: Owner | undefined): string {
     return `${group.includes(".") ? `${kind}.${group}` : kind}/${name}`;
 }
 
-/** What owners of the awaited kinds have in common. */
+/** The fields that Deployments, ReplicaSets, StatefulSets and ReplicationControllers share. */
 interface Replicated {
     readonly spec?: {
         readonly replicas?: number;
@@ -91,13 +104,13 @@ export async function controlledPods(reads: ClusterReads, { namespace, owner }: 
     return all.filter((pod) => controllerName(controllerOf(pod)) === owner && !isFinished(pod));
 }
 
-/** How many pods an owner wants; none when it is gone, or of a kind that cannot be asked. */
+/** An owner's desired replicas; 0 if it is gone, or of a kind that does not report them. */
 export async function wantedPods(reads: ClusterReads, owner: Workload): Promise<number> {
     const found = await readOwner(reads, owner);
     return found === undefined ? 0 : (found.spec?.replicas ?? 1);
 }
 
-/** Owners of evicted pods with fewer available pods than they want, in words (TRAPS 32). One that is gone wants none. */
+/** Describes the owners of evicted pods that have too few available pods (TRAPS 32). A deleted owner needs none. */
 export async function shortOwners(reads: ClusterReads, evicted: readonly Workload[]): Promise<string[]> {
     const owners = new Map(evicted.map((workload) => [ownerKey(workload), workload]));
     const seen = await readEach([...owners.values()], async (owner) => {
@@ -107,7 +120,7 @@ export async function shortOwners(reads: ClusterReads, evicted: readonly Workloa
     return seen.flat();
 }
 
-/** An owner of pods; undefined for one of another kind, and for one that is gone. */
+/** Reads a workload's object; undefined if it is gone, or of a kind that does not report its replicas. */
 export async function readOwner(reads: ClusterReads, { namespace, owner }: Workload): Promise<Replicated | undefined> {
     const kind = kindToAwait(owner);
     if (kind === undefined) return undefined;
@@ -117,12 +130,12 @@ export async function readOwner(reads: ClusterReads, { namespace, owner }: Workl
     return found && { ...found, spec: { ...found.spec, selector: { matchLabels: found.spec?.selector ?? {} } } };
 }
 
-/** How many of the pods that a workload wants have to be ready. */
+/** How many of a workload's desired replicas must be ready. */
 export function requiredPods(wanted: number, { readyBefore = wanted, waiting = 0 }: Workload): number {
     return Math.min(wanted, readyBefore) - waiting;
 }
 
-/** What an owner says that it has too few of. */
+/** Describes a shortage of available pods, according to the owner's status. */
 export function shortage({ spec, status, metadata }: Replicated, workload: Workload): string[] {
     const wanted = spec?.replicas ?? 1;
     const available = status?.availableReplicas ?? 0;

@@ -73,7 +73,10 @@ function localVolume(pod: V1Pod, { name, emptyDir, ephemeral, hostPath }: V1Volu
     return [{ text, staysOnNode }];
 }
 
-/** As the policy `readiness-probe` has it. Declaring a port is optional, so a Service also shows that a pod serves. */
+/**
+ * The serving containers without a readiness probe, as in the policy `readiness-probe`. Declaring a port is optional,
+ * so a Service also shows that a pod serves.
+ */
 function unprobed(pod: V1Pod, services: readonly V1Service[]): V1Container[] {
     const containers = runningContainers(pod);
     const serving = containers.filter(({ ports = [] }) => ports.some(({ name }) => isServingPort(name)));

@@ -4,10 +4,10 @@ import { MIRROR_ANNOTATION, type Container, type Owner, type Pod } from "./pod";
 import { tolerates } from "./placement";
 import { parseQuantity } from "../../../model/quantity";
 
-/** On a cordoned node, without a value (kubernetes.io/docs/reference/labels-annotations-taints). */
+/** The taint of a cordoned node. It has no value (kubernetes.io/docs/reference/labels-annotations-taints). */
 export const CORDON_TAINT = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
 
-/** What controls a pod, or another object, if anything does. */
+/** The controller of a pod or another object, if it has one. */
 export function controllerOf({ metadata }: MetadataOnly): Owner | undefined {
     return metadata?.ownerReferences?.find(isController);
 }
@@ -16,30 +16,30 @@ function isController({ controller }: Owner): boolean {
     return controller === true;
 }
 
-/** Whether the pod belongs to its node and not to a drain: a DaemonSet's or a static one (TRAPS 35). */
+/** Whether it is a DaemonSet pod or a static pod, which a drain does not evict (TRAPS 35). */
 export function belongsToNode(pod: Pod): boolean {
     return isMirror(pod) || controllerOf(pod)?.kind === "DaemonSet";
 }
 
-/** Whether kubelet runs the pod from a file. */
+/** Whether it is the mirror of a static pod. */
 export function isMirror(pod: Pod): boolean {
     return MIRROR_ANNOTATION in (pod.metadata?.annotations ?? {});
 }
 
-/** Whether the scheduler puts the pod on a cordoned node as on any other. */
+/** Whether the pod can be scheduled on a cordoned node. */
 export function toleratesCordon({ spec }: Pod): boolean {
     return (spec?.tolerations ?? []).some((toleration) => tolerates(toleration, CORDON_TAINT));
 }
 
 /**
- * Whether kubelet has ended the pod, or turned it away, because its node was shutting down
+ * Whether kubelet has terminated or rejected the pod because its node was shutting down
  * (kubernetes.io/docs/concepts/cluster-administration/node-shutdown).
  */
 export function isEndedByShutdown({ status }: Pod): boolean {
     return status?.phase === "Failed" && ["Terminated", "NodeShutdown"].includes(status.reason ?? "");
 }
 
-/** Whether the pod has come to its end and holds nothing any more. */
+/** Whether the pod is in a terminal phase, and so holds no resources. */
 export function isFinished({ status }: Pod): boolean {
     return status?.phase === "Succeeded" || status?.phase === "Failed";
 }
@@ -54,8 +54,8 @@ export function isReady({ status }: WithConditions): boolean {
 }
 
 /**
- * Claims whose volumes it uses, as `namespace/name` (kubernetes.io/docs/concepts/storage/ephemeral-volumes,
- * PersistentVolumeClaim naming).
+ * The pod's PVCs as `namespace/name`, including those of generic ephemeral volumes
+ * (kubernetes.io/docs/concepts/storage/ephemeral-volumes, PersistentVolumeClaim naming).
  */
 export function claimsOf({ metadata, spec }: Pod): string[] {
     if (spec?.volumes === undefined) return [];
@@ -65,14 +65,14 @@ export function claimsOf({ metadata, spec }: Pod): string[] {
     });
 }
 
-/** The same without those that are made for the pod, and end with it: its replacement gets others wherever it comes. */
+/** The pod's PVCs without those of ephemeral volumes, which are deleted with it and recreated for its replacement. */
 export function lastingClaimsOf(pod: Pod): string[] {
     if (pod.spec?.volumes === undefined) return [];
     const volumes = pod.spec.volumes.filter(({ ephemeral }) => ephemeral === undefined);
     return volumes.length === 0 ? [] : claimsOf({ ...pod, spec: { ...pod.spec, volumes } });
 }
 
-/** Ports of its node that a pod takes. */
+/** The host ports that a pod uses. */
 export function hostPorts({ spec }: Pod): number[] {
     const taken: number[] = [];
     for (const { ports = [] } of spec?.containers ?? []) {
@@ -82,22 +82,22 @@ export function hostPorts({ spec }: Pod): number[] {
     return taken;
 }
 
-/** Whether it counts for its owner: ready, and not on its way out, as it may be and still be ready. */
+/** Whether it counts as a ready replica: ready and not terminating. A terminating pod can still be Ready. */
 export function serves(pod: Pod): boolean {
     return isReady(pod) && pod.metadata?.deletionTimestamp === undefined;
 }
 
 /**
- * What the scheduler counts for a pod: its containers and sidecars together, or its largest init container if that is more,
- * and the runtime's overhead (kubernetes.io/docs/concepts/workloads/pods/init-containers, resource sharing). What the pod
- * says for all of them counts in their place (KEP-2837).
+ * A pod's effective requests, as the scheduler counts them: the sum of its containers and sidecars, or its largest init
+ * container if that is more, plus the runtime's overhead (kubernetes.io/docs/concepts/workloads/pods/init-containers,
+ * resource sharing). Pod-level requests replace those of the containers (KEP-2837).
  */
 export function requestsOf({ spec = {} }: Pod): Resources {
     const { containers = [], initContainers, resources, overhead } = spec;
     let requests = NOTHING;
     for (const container of containers) requests = sum(requests, readResources(container.resources?.requests));
     if (initContainers !== undefined) requests = withInitContainers(requests, initContainers);
-    if (resources?.requests !== undefined) requests = asSaid(requests, resources.requests);
+    if (resources?.requests !== undefined) requests = withPodLevelRequests(requests, resources.requests);
     return overhead === undefined ? requests : sum(requests, readResources(overhead));
 }
 
@@ -107,17 +107,17 @@ function withInitContainers(running: Resources, initContainers: readonly Contain
     for (const container of initContainers) {
         const requests = readResources(container.resources?.requests);
         if (container.restartPolicy === "Always") sidecars = sum(sidecars, requests);
-        starting = most(starting, container.restartPolicy === "Always" ? sidecars : sum(sidecars, requests));
+        starting = maxOf(starting, container.restartPolicy === "Always" ? sidecars : sum(sidecars, requests));
     }
-    return most(sum(running, sidecars), starting);
+    return maxOf(sum(running, sidecars), starting);
 }
 
-function asSaid(ofContainers: Resources, said: Readonly<Record<string, string>>): Resources {
-    const whole = readResources(said);
+function withPodLevelRequests(ofContainers: Resources, podLevel: Readonly<Record<string, string>>): Resources {
+    const whole = readResources(podLevel);
     return {
         ...ofContainers,
-        cpu: said["cpu"] === undefined ? ofContainers.cpu : whole.cpu,
-        memory: said["memory"] === undefined ? ofContainers.memory : whole.memory,
+        cpu: podLevel["cpu"] === undefined ? ofContainers.cpu : whole.cpu,
+        memory: podLevel["memory"] === undefined ? ofContainers.memory : whole.memory,
     };
 }
 
@@ -126,7 +126,7 @@ export function sum(one: Resources, other: Resources): Resources {
     return combine(one, other, (a, b) => a + b);
 }
 
-/** CPU in thousandths, memory in bytes, as `requests`, `allocatable` and `overhead` have them. */
+/** Parses `requests`, `allocatable` or `overhead`, into CPU in millicores and memory in bytes. */
 export function readResources(list: Readonly<Record<string, string>> | undefined): Resources {
     if (list === undefined) return NOTHING;
     const extended = Object.entries(list)
@@ -142,7 +142,7 @@ export function readResources(list: Readonly<Record<string, string>> | undefined
 /** No resources at all. */
 export const NOTHING: Resources = { cpu: 0, memory: 0 };
 
-function most(one: Resources, other: Resources): Resources {
+function maxOf(one: Resources, other: Resources): Resources {
     return combine(one, other, Math.max);
 }
 

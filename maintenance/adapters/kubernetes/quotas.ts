@@ -5,24 +5,24 @@ import type { ClusterReads } from "./clusterReads";
 import type { LimitedContainer, TemplateSpec } from "./deployment";
 import { requestsOf } from "./podView";
 
-/** What a pod may count for. A quota that is exceeded by other things keeps no pod from coming. */
-const OF_PODS = [
+/** The quota resources that a pod consumes. A quota that is exceeded in any other resource does not block pods. */
+const POD_RESOURCES = [
     "pods",
     "count/pods",
     ...["cpu", "memory", "ephemeral-storage"].flatMap((kind) => [kind, `requests.${kind}`, `limits.${kind}`]),
 ];
 
 /**
- * What a quota has too little of for pods, in words. One for some kinds of pods only (`scopes`) has always enough
- * (kubernetes.io/docs/concepts/policy/resource-quotas).
- * @param more amounts by resource that are to be used, too
+ * Describes the pod resources in which a quota is exceeded. A quota with `scopes`, which applies only to some pods, is
+ * ignored (kubernetes.io/docs/concepts/policy/resource-quotas).
+ * @param more additional usage to count, by resource
  */
 export function exceededBy(
     { spec, status }: V1ResourceQuota,
     more: Readonly<Record<string, number>> = {},
 ): readonly string[] {
     if (spec?.scopes !== undefined || spec?.scopeSelector !== undefined) return [];
-    return OF_PODS.flatMap((resource) => {
+    return POD_RESOURCES.flatMap((resource) => {
         const hard = status?.hard?.[resource];
         if (hard === undefined) return [];
         const used = status?.used?.[resource] ?? "0";
@@ -33,8 +33,8 @@ export function exceededBy(
 }
 
 /**
- * Why the pod's namespace has no room for another one like it; empty when it has.
- * @param template what the other one is made from
+ * Why the namespace's quotas would reject a second pod like this one; empty if they would not.
+ * @param template the template of the second pod
  */
 export async function quotaObstacle(reads: ClusterReads, pod: EvictablePod, template: TemplateSpec): Promise<string> {
     const amounts = amountsOf(pod, template);
@@ -46,7 +46,7 @@ export async function quotaObstacle(reads: ClusterReads, pod: EvictablePod, temp
     return "";
 }
 
-/** What one pod takes, by the names that quotas have for it (kubernetes.io/docs/concepts/policy/resource-quotas). */
+/** One pod's usage, by the resource names of a quota (kubernetes.io/docs/concepts/policy/resource-quotas). */
 function amountsOf({ requests }: EvictablePod, template: TemplateSpec): Readonly<Record<string, number>> {
     const [cpu, limits] = [requests.cpu / 1000, limitsOf(template)];
     return {
@@ -61,7 +61,7 @@ function amountsOf({ requests }: EvictablePod, template: TemplateSpec): Readonly
     };
 }
 
-/** They add up as requests do. */
+/** A pod's effective limits, which are summed in the same way as its requests. */
 function limitsOf({
     containers = [],
     initContainers = [],

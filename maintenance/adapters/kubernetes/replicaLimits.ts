@@ -7,33 +7,34 @@ import type { Pod } from "./pod";
 import { controllerOf, hostPorts, isFinished } from "./podView";
 
 const HOSTNAME = "kubernetes.io/hostname";
-const APART = "required podAntiAffinity";
+const ANTI_AFFINITY = "required podAntiAffinity";
 const SPREAD = "topologySpreadConstraints without `nodeTaintsPolicy: Honor`";
 
-/** A rule of a pod by which a node can have enough pods of the same owner. */
+/** A scheduling rule that limits how many pods of the same owner a node can have. */
 interface ReplicaLimit {
-    /** Where it stands, for people. */
+    /** The rule's name, for messages. */
     readonly rule: string;
-    /** With so many a node takes no more. */
+    /** The maximum number of such pods on one node. */
     readonly most: number;
-    /** Which of them count; none when it is left out. */
+    /** Selects the pods that count; if undefined, none does. */
     readonly labelSelector: V1LabelSelector | undefined;
     /** It applies only while fewer nodes than this are eligible. */
     readonly minDomains?: number;
 }
 
 /**
- * What keeps a pod from nodes that have pods of its owner. Each rule is certain while the pod's own node is drained, and what is not
- * is left out: pods of others may make room, and zones may have other nodes. A spread counts the drained node as one without
- * pods, unless taints matter to it (kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints,
- * `nodeTaintsPolicy`), so that no other may have more than `maxSkew`.
+ * The rules that keep a pod off nodes that already have pods of its owner. It returns only rules that are certain to
+ * apply during the drain: other workloads' pods may move away, and a zone may have other nodes, so such rules are
+ * ignored. A spread constraint counts the drained node as empty unless it honours taints, so no other node may then
+ * have more than `maxSkew` pods (kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints,
+ * `nodeTaintsPolicy`).
  */
 export function replicaLimits(pod: Pod): ReplicaLimit[] {
     const limits: ReplicaLimit[] = [];
     for (const term of pod.spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []) {
         const { topologyKey, namespaces, namespaceSelector, labelSelector } = term;
         const isOwn = namespaces?.includes(pod.metadata?.namespace ?? "") ?? namespaceSelector === undefined;
-        if (topologyKey === HOSTNAME && isOwn) limits.push({ rule: APART, most: 1, labelSelector });
+        if (topologyKey === HOSTNAME && isOwn) limits.push({ rule: ANTI_AFFINITY, most: 1, labelSelector });
     }
     for (const spread of pod.spec?.topologySpreadConstraints ?? []) {
         const { topologyKey, whenUnsatisfiable, nodeTaintsPolicy, maxSkew: most, labelSelector, minDomains } = spread;
@@ -51,18 +52,18 @@ export function replicaLimits(pod: Pod): ReplicaLimit[] {
     return limits;
 }
 
-/** Pods by what controls them and where they are. */
+/** Pods by controller and node. */
 export type Replicas = ReadonlyMap<string, readonly Pod[]>;
 
-/** Those that are there, and stay. */
+/** Indexes the pods that are neither terminating nor finished. */
 export function replicasOf(pods: readonly Pod[]): Replicas {
     const staying = pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined && !isFinished(pod));
-    return groupBy(staying, (pod) => placeOf(pod, pod.spec?.nodeName));
+    return groupBy(staying, (pod) => ownerNodeKey(pod, pod.spec?.nodeName));
 }
 
 /**
- * Why a pod that some other node would take could run on none of them beside the pods of its owner; undefined when it could.
- * @param volumes those of its claims
+ * Why a pod fits no other node because of its owner's other replicas; undefined if it fits one.
+ * @param volumes the PersistentVolumes of its PVCs
  */
 export function crowded(
     pod: Pod,
@@ -73,8 +74,8 @@ export function crowded(
     const eligible = (): number => nodes.filter((node) => misfit(pod, [], [node]) === undefined).length;
     const limits = replicaLimits(pod).filter(({ minDomains }) => minDomains === undefined || eligible() < minDomains);
     const reached = ({ metadata }: Node) => {
-        const there = replicas.get(placeOf(pod, metadata?.name)) ?? [];
-        return limits.filter((limit) => isReached(limit, there));
+        const onNode = replicas.get(ownerNodeKey(pod, metadata?.name)) ?? [];
+        return limits.filter((limit) => isReached(limit, onNode));
     };
     if (limits.length === 0 || misfit(pod, volumes, nodes, (node) => reached(node).length > 0) === undefined) {
         return undefined;
@@ -88,7 +89,7 @@ export function crowded(
     };
 }
 
-function placeOf(pod: Pod, node: string | undefined): string {
+function ownerNodeKey(pod: Pod, node: string | undefined): string {
     return `${controllerOf(pod)?.uid} ${node}`;
 }
 

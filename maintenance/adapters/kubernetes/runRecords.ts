@@ -7,9 +7,9 @@ import type { LeaseRecord, RunLease, RunMirror } from "../../cluster/runStore";
 import { ApiError, CONFLICT, NOT_FOUND, orUndefined, type ApiCaller } from "./apiCaller";
 import { readJson, writeJson } from "./apiRead";
 
-/** The Lease that only one run at a time can hold. */
+/** The Lease that is the cluster lock. */
 const LEASE_NAME = "quorate-maintenance";
-/** The ConfigMap that shows others what a run is doing. */
+/** The ConfigMap with the status of the current run. */
 export const MIRROR_NAME = "quorate-run";
 /** The ConfigMap with the faults that runs have caused. */
 export const FAULTS_NAME = "quorate-faults";
@@ -18,14 +18,14 @@ export const DRAINED_NAME = "quorate-drained";
 
 type ConfigMapFormat = "runStatus" | "faultRecord" | "drainRecord";
 
-/** Annotation of the Lease: its spec has no place for whom the holder has it from. */
+/** An annotation, because a Lease's spec has no field for the run from which the lock is borrowed. */
 const LENDER = "quorate.dev/lender";
 
 const namespace = "kube-system";
 const LEASES = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases`;
 const CONFIG_MAPS = `/api/v1/namespaces/${namespace}/configmaps`;
-/** A write whose answer was lost may have been done; only the caller knows what to make of that. */
-const ONCE = { failOver: false };
+/** A write whose response was lost may have been applied, and only the caller knows how to handle that. */
+const NO_FAILOVER = { failOver: false };
 
 /** The run's lock as a Lease. */
 export function openRunLease(api: ApiCaller): RunLease {
@@ -36,15 +36,17 @@ export function openRunLease(api: ApiCaller): RunLease {
             return lease === undefined ? undefined : leaseRecord(lease);
         },
         create: (record) =>
-            unlessFaster([CONFLICT], () => writeJson(api, "POST", { path: LEASES, object: leaseOf(record) }, ONCE)),
+            unlessConflict([CONFLICT], () =>
+                writeJson(api, "POST", { path: LEASES, object: leaseOf(record) }, NO_FAILOVER),
+            ),
         replace: (record) =>
-            unlessFaster([CONFLICT, NOT_FOUND], () =>
-                writeJson(api, "PUT", { path, object: leaseOf(record, record.resourceVersion) }, ONCE),
+            unlessConflict([CONFLICT, NOT_FOUND], () =>
+                writeJson(api, "PUT", { path, object: leaseOf(record, record.resourceVersion) }, NO_FAILOVER),
             ),
     };
 }
 
-/** What the run shows of itself, as a ConfigMap. */
+/** The run's status, as a ConfigMap. */
 export function openRunMirror(api: ApiCaller): RunMirror {
     return configMapText(api, MIRROR_NAME, "run", "runStatus");
 }
@@ -102,8 +104,14 @@ function configMapText(api: ApiCaller, name: string, key: string, format: Config
     };
 }
 
-/** Undefined when the server says that the Lease has been changed, made or taken away by another. A webhook may choose the same codes. */
-async function unlessFaster(codes: readonly number[], write: () => Promise<V1Lease>): Promise<LeaseRecord | undefined> {
+/**
+ * Undefined if another client has changed, created or deleted the Lease. A webhook's denial may have the same codes,
+ * and is thrown.
+ */
+async function unlessConflict(
+    codes: readonly number[],
+    write: () => Promise<V1Lease>,
+): Promise<LeaseRecord | undefined> {
     try {
         return leaseRecord(await write());
     } catch (error) {

@@ -4,60 +4,64 @@ import { Duration } from "../../../model/duration";
 import { groupBy } from "../../../model/groupBy";
 import type { Clock } from "../../base/clock";
 
-/** One list answers all that is asked within this time after it came, or in twice the time that it took if that is longer. */
-const SHARED = Duration.seconds(5);
+/** How long a list is cached after it arrives. If reading it took long, it is cached for twice that time instead. */
+const CACHE_TTL = Duration.seconds(5);
 
-/** Old ReplicaSets are many, and hardly anybody asks for one as a whole. */
-const ASKED_BY_NAME: readonly (keyof Resources)[] = ["apps/v1/replicasets"];
-/** There is one or more for each Service, and only those of the nodes' own pods are asked for, which few namespaces have. */
-const SHARED_BY_NAMESPACE: readonly (keyof Resources)[] = ["discovery.k8s.io/v1/endpointslices"];
+/**
+ * Single objects of these resources bypass the cache: there are many old ReplicaSets, and few are ever read in full.
+ */
+const READ_UNCACHED: readonly (keyof Resources)[] = ["apps/v1/replicasets"];
+/**
+ * Every Service has at least one, but only those of DaemonSet and static pods are read, which are in few namespaces.
+ */
+const CACHED_BY_NAMESPACE: readonly (keyof Resources)[] = ["discovery.k8s.io/v1/endpointslices"];
 
-interface Listed {
+interface CachedList {
     readonly all: readonly MetadataOnly[];
-    /** By what they are asked for; made at the first such question. */
+    /** Indexes by name, node or namespace, each built at its first use. */
     readonly indexes: Map<Key, ReadonlyMap<string, MetadataOnly[]>>;
 }
 
 /**
- * For questions about hundreds of hosts at once, as a plan has them: each resource is listed once, nearly always as a whole, and what
- * is asked of it is up to 5 s old. Not for what must be true now.
+ * Cached reads, for queries about hundreds of hosts at once, as in a plan. Each resource is listed once, nearly always
+ * for the whole cluster, and results may be 5 s old. Do not use it where the current state matters.
  */
 export function sharedReads(fresh: ClusterReads, clock: Clock): ClusterReads {
-    const lists = new Map<string, { until: number; readonly listed: Promise<Listed> }>();
-    /** @param form tells lists of whole objects from those of metadata */
-    const listed = (form: string, read: () => Promise<readonly MetadataOnly[]>): Promise<Listed> => {
-        const known = lists.get(form);
-        if (known !== undefined && clock.monotonic() <= known.until) return known.listed;
-        const begun = clock.monotonic();
-        const share = () => {
+    const lists = new Map<string, { until: number; readonly listed: Promise<CachedList> }>();
+    /** @param form the cache key, which distinguishes full lists from metadata-only lists */
+    const listed = (form: string, read: () => Promise<readonly MetadataOnly[]>): Promise<CachedList> => {
+        const cached = lists.get(form);
+        if (cached !== undefined && clock.monotonic() <= cached.until) return cached.listed;
+        const started = clock.monotonic();
+        const startTtl = () => {
             const now = clock.monotonic();
-            asked.until = now + Math.max(SHARED.milliseconds, 2 * (now - begun));
+            entry.until = now + Math.max(CACHE_TTL.milliseconds, 2 * (now - started));
         };
-        const asked = { until: Infinity, listed: read().then((all) => ({ all, indexes: new Map() })) };
-        lists.set(form, asked);
-        asked.listed.then(share, () => lists.delete(form));
-        return asked.listed;
+        const entry = { until: Infinity, listed: read().then((all) => ({ all, indexes: new Map() })) };
+        lists.set(form, entry);
+        entry.listed.then(startTtl, () => lists.delete(form));
+        return entry.listed;
     };
     const whole = (resource: keyof Resources) => listed(resource, () => fresh.list(resource));
     return {
         async list<R extends keyof Resources>(resource: R, where: Where = {}) {
             const { namespace } = where;
-            const isWhole = namespace === undefined || !SHARED_BY_NAMESPACE.includes(resource);
+            const isWhole = namespace === undefined || !CACHED_BY_NAMESPACE.includes(resource);
             const list = isWhole
                 ? whole(resource)
                 : listed(`${resource} in ${namespace}`, () => fresh.list(resource, { namespace }));
-            return chosen(await list, where) as readonly Resources[R][];
+            return select(await list, where) as readonly Resources[R][];
         },
         listMetadata: async (resource, where = {}) =>
-            chosen(await listed(`${resource} metadata`, () => fresh.listMetadata(resource)), where),
+            select(await listed(`${resource} metadata`, () => fresh.listMetadata(resource)), where),
         async read<R extends keyof Resources>(resource: R, name: string, namespace?: string) {
-            if (ASKED_BY_NAME.includes(resource)) return fresh.read(resource, name, namespace);
-            return chosen(await whole(resource), { name, namespace })[0] as Resources[R] | undefined;
+            if (READ_UNCACHED.includes(resource)) return fresh.read(resource, name, namespace);
+            return select(await whole(resource), { name, namespace })[0] as Resources[R] | undefined;
         },
     };
 }
 
-/** What each part of a {@link Where} is compared with. */
+/** The field that each key of a {@link Where} is compared with. */
 const VALUES = {
     name: ({ metadata }: MetadataOnly) => metadata?.name,
     node: (pod: MetadataOnly) => (pod as Pod).spec?.nodeName,
@@ -65,7 +69,7 @@ const VALUES = {
 } as const;
 type Key = keyof typeof VALUES;
 
-function chosen({ all, indexes }: Listed, where: Where): readonly MetadataOnly[] {
+function select({ all, indexes }: CachedList, where: Where): readonly MetadataOnly[] {
     const keys = (Object.keys(VALUES) as Key[]).filter((key) => where[key] !== undefined);
     const [first, ...others] = keys;
     if (first === undefined) return all;

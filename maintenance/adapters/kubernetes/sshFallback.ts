@@ -11,7 +11,7 @@ import type { ClusterAccess } from "./kubeconfig";
 export interface Relays {
     readonly tunnels: Tunnels;
     readonly hosts: readonly RemoteHost[];
-    /** Told once, when the first tunnel is used. */
+    /** Called once, when the first tunnel is used. */
     readonly report?: ((line: string) => void) | undefined;
 }
 

@@ -7,17 +7,17 @@ import { quotaObstacle } from "./quotas";
 type Obstacle = readonly [why: string, applies: (deployment: DeploymentSpec, pod: TemplateSpec) => boolean];
 
 /**
- * Of a Deployment that wants one pod. A share is rounded up for maxSurge and down for maxUnavailable, and both are 25 % when left
- * out (kubernetes.io/docs/concepts/workloads/controllers/deployment). A port of the host is no obstacle: the new pod comes to
- * another one, where an evicted pod's replacement would need the same port.
+ * What keeps a single-replica Deployment from surging. A percentage is rounded up for maxSurge and down for
+ * maxUnavailable, and both default to 25% (kubernetes.io/docs/concepts/workloads/controllers/deployment). A host port
+ * is not listed: the new pod runs on another node, where an evicted pod's replacement would need the same port.
  */
 const OBSTACLES: readonly Obstacle[] = [
     ["is paused", ({ paused }) => paused === true],
     ["has the strategy Recreate", ({ strategy }) => strategy?.type === "Recreate"],
-    ["allows no surge", ({ strategy }) => ofOne(strategy?.rollingUpdate?.maxSurge ?? "25%", Math.ceil) < 1],
+    ["allows no surge", ({ strategy }) => podCount(strategy?.rollingUpdate?.maxSurge ?? "25%", Math.ceil) < 1],
     [
         "allows the old pod to terminate first (maxUnavailable)",
-        ({ strategy }) => ofOne(strategy?.rollingUpdate?.maxUnavailable ?? "25%", Math.floor) > 0,
+        ({ strategy }) => podCount(strategy?.rollingUpdate?.maxUnavailable ?? "25%", Math.floor) > 0,
     ],
     [
         "has pods that tolerate the cordon, so the new pod may be scheduled on the same node",
@@ -26,7 +26,7 @@ const OBSTACLES: readonly Obstacle[] = [
     ["sets nodeName in its pod template", (_, { nodeName }) => nodeName !== undefined],
 ];
 
-/** Why a Deployment cannot make a new pod elsewhere before this one, its only one, ends; empty when it can. */
+/** Why a Deployment cannot start a new pod on another node before its only pod terminates; empty if it can. */
 export async function surgeObstacle(
     reads: ClusterReads,
     { spec, status }: Deployment,
@@ -40,21 +40,21 @@ export async function surgeObstacle(
         ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [],
     );
     const exclusive = await Promise.all(
-        claims.map(async (name) => ((await isShared(reads, pod.namespace, name)) ? [] : [name])),
+        claims.map(async (name) => ((await allowsMultiAttach(reads, pod.namespace, name)) ? [] : [name])),
     );
     const [claim] = exclusive.flat();
     if (claim !== undefined) return `has the PVC ${claim}, which only one node at a time can use`;
-    // A rollout under way has made the new one already.
+    // A rollout in progress has already created the new pod.
     return (status?.replicas ?? 0) > 1 ? "" : quotaObstacle(reads, pod, template);
 }
 
-/** A number of pods, or a share of one. */
-function ofOne(value: number | string, round: (share: number) => number): number {
+/** Resolves a number, or a percentage of one replica. */
+function podCount(value: number | string, round: (share: number) => number): number {
     return typeof value === "number" ? value : round(Number.parseFloat(value) / 100);
 }
 
-/** As the attach-detach controller judges it (`IsMultiAttachAllowed` in kubernetes' pkg/volume/util). */
-async function isShared(reads: ClusterReads, namespace: string, name: string): Promise<boolean> {
+/** The same test as the attach-detach controller's (`IsMultiAttachAllowed` in Kubernetes' pkg/volume/util). */
+async function allowsMultiAttach(reads: ClusterReads, namespace: string, name: string): Promise<boolean> {
     const claim = await reads.read("v1/persistentvolumeclaims", name, namespace);
     return (claim?.status?.accessModes ?? claim?.spec?.accessModes ?? []).some((mode) => mode.endsWith("Many"));
 }

@@ -34,7 +34,7 @@ const REMOVED_APIS: readonly RemovedApi[] = [
 ];
 
 const METRIC = "apiserver_requested_deprecated_apis";
-/** Objects that an objection names. */
+/** The maximum number of objects that a finding names. */
 const SHOWN = 5;
 
 const CLIENTS =
@@ -43,7 +43,7 @@ const CLIENTS =
     "migrate them, then reset the metric by restarting every API server, for example with `quorate reboot`";
 
 /**
- * One objection for each API that `target` no longer serves and that clients or objects still use.
+ * One finding for each API that `target` no longer serves, and that clients or objects still use.
  * @param metrics the text of each API server's `/metrics`
  * @throws ApiError, NoAnswerError
  */
@@ -59,12 +59,12 @@ export async function removedApisInUse(
     const requested = metrics.flatMap(requestedApis);
     // The table comes last, so that its release overrides the metric's.
     const apis = new Map([...requested.filter(isRemoved), ...removed].map((one) => [nameOf(one), one]));
-    const objections = await readEach([...apis], async ([name, one]) => {
+    const findings = await readEach([...apis], async ([name, one]) => {
         const objects = removed.includes(one) ? await readMetadata(api, one, removed) : [];
         const uses = [...(requested.map(nameOf).includes(name) ? [CLIENTS] : []), ...objectUses(objects, one)];
         return uses.length === 0 ? [] : [`Kubernetes ${one.removedIn} removes ${name}, but ${uses.join("; and ")}`];
     });
-    return objections.flat();
+    return findings.flat();
 }
 
 function nameOf({ apiVersion, resource }: Omit<RemovedApi, "removedIn">): string {
@@ -95,7 +95,7 @@ function objectUses(objects: readonly V1ObjectMeta[], { apiVersion }: RemovedApi
     ];
 }
 
-/** Of all objects of the resource; none if the cluster does not serve the removed version. */
+/** The metadata of all objects of a resource; none if the cluster does not serve the removed version. */
 async function readMetadata(
     api: ApiCaller,
     { apiVersion, resource }: RemovedApi,
@@ -112,8 +112,8 @@ async function readMetadata(
         .map(({ groupVersion }) => groupVersion)
         .filter((version) => !removed.map(nameOf).includes(nameOf({ apiVersion: version, resource })));
     const [version = apiVersion] = (await readEach(remaining, serves)).flat();
-    const question = { path: `/apis/${version}/${resource}`, accept: METADATA_ONLY };
+    const request = { path: `/apis/${version}/${resource}`, accept: METADATA_ONLY };
     // The default parser drops managedFields.
-    const items = await listPages<{ metadata: V1ObjectMeta }>(api, question, (body) => JSON.parse(body.toString()));
+    const items = await listPages<{ metadata: V1ObjectMeta }>(api, request, (body) => JSON.parse(body.toString()));
     return items.map(({ metadata }) => metadata);
 }

@@ -27,7 +27,7 @@ const ADMISSION_KINDS = ["ValidatingWebhookConfiguration", "MutatingWebhookConfi
 const CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 
 /**
- * One objection for each admission webhook with `failurePolicy: Fail`, and each conversion webhook, whose Service is
+ * One finding for each admission webhook with `failurePolicy: Fail`, and each conversion webhook, whose Service is
  * missing or has no ready endpoint. URLs and ExternalName Services are not checked.
  * @throws ApiError, NoAnswerError
  */

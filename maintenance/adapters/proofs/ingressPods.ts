@@ -5,7 +5,7 @@ import { freshReads } from "../kubernetes/clusterReads";
 import { podsOnNodes } from "../kubernetes/podsOnNodes";
 import { hostPorts } from "../kubernetes/podView";
 
-/** Uids of the pods on a host that answer at its servers in the balancers' ingress backends. */
+/** The UIDs of the pods on a host that listen on its ports in the load balancers' ingress backends. */
 export async function ingressPods(api: ApiCaller, inventory: ClusterInventory, host: string): Promise<string[]> {
     const ports = ingressPorts(inventory, host);
     if (ports.length === 0) return [];

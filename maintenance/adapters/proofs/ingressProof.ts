@@ -20,11 +20,11 @@ import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, type Remote } from "../ssh/remote";
 
 const TIMEOUT = Duration.seconds(60);
-/** No zone has it (RFC 6761), and no Ingress by accident. */
-const NOBODY = "nobody.quorate.invalid";
+/** A host name that no DNS zone has (RFC 6761), so no Ingress matches it by accident. */
+const UNKNOWN_HOST = "nobody.quorate.invalid";
 const ROOT: IngressRoute = { hostHeader: undefined, path: "/" };
 
-/** What the proof needs beside SSH. */
+/** The dependencies of {@link ingressProof}, apart from SSH. */
 export interface IngressProofOptions {
     readonly inventory: ClusterInventory;
     readonly route: IngressRoute | undefined;
@@ -34,26 +34,29 @@ export interface IngressProofOptions {
 }
 
 /**
- * Has a balancer host send real requests to the ingress ports of one host (TRAPS 63), or another node where the balancer is the user's. A route of the user's must answer
- * below 400. Without one, a route of some Ingress or HTTPRoute is asked for, and must answer as it does through another host: one that
- * is answered there otherwise than a name that nobody has. Where none is, the proof passes with a doubt.
- * Ports that cannot respond, because the drain has moved their pods, are left out.
+ * Verifies a host's ingress controller with real requests to its ingress ports (TRAPS 63). A load balancer host sends
+ * them, or another node if the load balancer is external.
+ *
+ * A route that the user has named must return a status below 400. Without one, quorate picks an Ingress or HTTPRoute
+ * that another host serves differently from an unknown host name, and requires the same response from this host. If
+ * there is no such route, the check passes as inconclusive. Ports that cannot respond, because the drain has moved
+ * their pods, are skipped.
  */
 export async function ingressProof(remote: Remote, options: IngressProofOptions, host: string): Promise<Proof> {
     const targets = await targetsOf(options, host, await readMovable(options));
-    const output = await askedBy(
-        askers(options.inventory, host),
+    const output = await runOnFirstHost(
+        probingHosts(options.inventory, host),
         remote,
         ingressScript(targets),
         `the ingress of ${host}`,
     );
     const lines = output.split("\n");
-    const said = (verdict: string) =>
+    const linesWith = (verdict: string) =>
         lines.filter((line) => line.startsWith(`${verdict} `)).map((line) => line.slice(verdict.length + 1));
-    const proven = said("proven");
-    const good = [...proven, ...said("alike")];
+    const proven = linesWith("proven");
+    const good = [...proven, ...linesWith("alike")];
     if (good.length < targets.length) {
-        const failed = said("failed");
+        const failed = linesWith("failed");
         const seen = failed[0] ?? `unexpected output from the check of ${host}: ${output.trim()}`;
         const byPort = targets.flatMap(({ through }) =>
             failed
@@ -63,12 +66,12 @@ export async function ingressProof(remote: Remote, options: IngressProofOptions,
         const isComplete = good.length + byPort.length === targets.length;
         return { passed: false, seen, ...(isComplete && { failures: Object.fromEntries(byPort) }) };
     }
-    const answered = `${good.join(" and ")} responded ${ANSWERS} times in a row`;
-    if (proven.length > 0 || targets.length === 0) return { passed: true, seen: answered };
+    const summary = `${good.join(" and ")} responded ${ANSWERS} times in a row`;
+    if (proven.length > 0 || targets.length === 0) return { passed: true, seen: summary };
     const optional = await optionalProof(remote, options, host);
     if (optional?.passed) return optional;
-    const doubt = doubtOf(targets);
-    return { passed: true, seen: `${answered}, but no route was verified: ${doubt}`, doubt };
+    const doubt = inconclusiveReason(targets);
+    return { passed: true, seen: `${summary}, but no route was verified: ${doubt}`, doubt };
 }
 
 /** Where comparing hosts verifies nothing, as behind a plain NodePort, a success of the application's own URL does. */
@@ -77,7 +80,7 @@ async function optionalProof(remote: Remote, options: IngressProofOptions, host:
     return ingressProof(remote, { ...options, route: { ...options.route, isOptional: false } }, host);
 }
 
-/** Why the proof would pass with a doubt, as the cluster is now; empty when it would not. */
+/** Why {@link ingressProof} would be inconclusive in the cluster's current state; empty if it would not. */
 export async function ingressDoubt(remote: Remote, options: IngressProofOptions): Promise<string> {
     if (options.route !== undefined && !options.route.isOptional) return "";
     const movable = await readMovable(options);
@@ -87,8 +90,15 @@ export async function ingressDoubt(remote: Remote, options: IngressProofOptions)
     const targets = (await targetsOf(options, host, movable)).filter(({ reference }) => reference !== undefined);
     if (targets.length === 0) return "";
     const script = ingressChoiceScript(targets);
-    const output = await askedBy(askers(options.inventory, host), remote, script, "the ingress for a route");
-    return output.trim() === "told" || (await optionalProof(remote, options, host))?.passed ? "" : doubtOf(targets);
+    const output = await runOnFirstHost(
+        probingHosts(options.inventory, host),
+        remote,
+        script,
+        "the ingress for a route",
+    );
+    return output.trim() === "told" || (await optionalProof(remote, options, host))?.passed
+        ? ""
+        : inconclusiveReason(targets);
 }
 
 /** The servers of verified backends that accept no connection from a load balancer. */
@@ -98,11 +108,11 @@ export async function closedIngress(remote: Remote, inventory: ClusterInventory)
     );
     if (servers.length === 0) return [];
     const script = closedPortsScript(servers.map(({ socket }) => socket));
-    const closed = (await askedBy(askers(inventory, ""), remote, script, "the ingress ports")).split("\n");
+    const closed = (await runOnFirstHost(probingHosts(inventory, ""), remote, script, "the ingress ports")).split("\n");
     return servers.filter(({ socket }) => closed.includes(socket)).map(({ backend, host }) => ({ backend, host }));
 }
 
-/** The host's servers in the ingress backends, each with the way to ask it. */
+/** The host's servers in the ingress backends, each with the requests to send to it. */
 export function ingressTargets(
     inventory: ClusterInventory,
     host: string,
@@ -124,7 +134,7 @@ export function ingressTargets(
                 through,
                 ...(proxyProtocol === true && { proxyProtocol }),
                 reference: isGiven || other === undefined ? undefined : `${other.address}:${other.port}`,
-                nobody: `${scheme}://${NOBODY}/`,
+                nobody: `${scheme}://${UNKNOWN_HOST}/`,
                 urls: routes.map(({ hostHeader, path }) => `${scheme}://${hostHeader ?? through}${path}`),
             },
         ];
@@ -163,35 +173,40 @@ function ingressBackends(
     }));
 }
 
-function doubtOf(targets: readonly IngressTarget[]): string {
-    const asked = targets.flatMap(({ reference }) => reference ?? []).join(" and ");
+function inconclusiveReason(targets: readonly IngressTarget[]): string {
+    const references = targets.flatMap(({ reference }) => reference ?? []).join(" and ");
     return (
-        `cannot verify that the ingress controller has loaded its routes: through ${asked}, every Ingress and HTTPRoute ` +
+        `cannot verify that the ingress controller has loaded its routes: through ${references}, every Ingress and HTTPRoute ` +
         "returns 400, 404 or the same response as an unknown host name; set --ingress-path and --ingress-host to " +
         "an application that returns a status below 400"
     );
 }
 
 /** The load balancer hosts, which may lack curl, and then the control planes, of which the probed host is last. */
-function askers(inventory: ClusterInventory, host: string): InventoryHost[] {
+function probingHosts(inventory: ClusterInventory, host: string): InventoryHost[] {
     const controlPlanes = inventoryHosts(inventory, "control-plane");
-    const isAsked = ({ name }: InventoryHost) => name === host;
+    const isTarget = ({ name }: InventoryHost) => name === host;
     const balancers = inventory.loadBalancers.map((balancer) => inventoryHost(inventory, balancer.host));
-    const others = controlPlanes.filter((other) => !isAsked(other));
-    return [...new Set([...balancers, ...others, ...controlPlanes.filter(isAsked)])];
+    const others = controlPlanes.filter((other) => !isTarget(other));
+    return [...new Set([...balancers, ...others, ...controlPlanes.filter(isTarget)])];
 }
 
-/** What a script says on the first of these hosts that can run it. @throws Error when none can */
-async function askedBy(hosts: readonly InventoryHost[], remote: Remote, script: string, whom: string): Promise<string> {
+/** Runs a script on the first of these hosts that can, and returns its output. @throws Error if none can */
+async function runOnFirstHost(
+    hosts: readonly InventoryHost[],
+    remote: Remote,
+    script: string,
+    subject: string,
+): Promise<string> {
     const failures: string[] = [];
     for (const host of hosts) {
         try {
-            return await execOk(remote, host, script, { timeout: TIMEOUT, what: `probing ${whom}` });
+            return await execOk(remote, host, script, { timeout: TIMEOUT, what: `probing ${subject}` });
         } catch (error) {
             if (!(error instanceof RemoteError)) throw error;
             failures.push(errorLine(error));
         }
     }
     const role = hosts[0]?.role.replace("-", " ");
-    throw new Error(`no ${role} can probe ${whom}: ${failures.join("; ")}`);
+    throw new Error(`no ${role} can probe ${subject}: ${failures.join("; ")}`);
 }

@@ -3,10 +3,15 @@ import type { IngressRoute } from "../../cluster/hosts";
 import type { ApiCaller } from "../kubernetes/apiCaller";
 import { k8s } from "../kubernetes/client";
 
-/** Enough to find one among Ingresses of other proxies and paths of no application, few enough to be asked in seconds. */
+/**
+ * Enough to find a working route among those of other controllers and dead paths, and few enough to probe in seconds.
+ */
 const MAX_ROUTES = 20;
 
-/** Routes of the Ingresses. The ingress controller need not serve them: they may be of another class, and their paths expressions. */
+/**
+ * The routes of all Ingresses. The ingress controller may not serve them: an Ingress can have another class, and a path
+ * can be a regular expression.
+ */
 export async function ingressRoutes(api: ApiCaller): Promise<IngressRoute[]> {
     const list = await api.call(k8s().NetworkingV1Api, (networking, o) =>
         networking.listIngressForAllNamespaces({}, o),

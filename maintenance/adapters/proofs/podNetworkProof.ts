@@ -11,12 +11,12 @@ import { isProbePod } from "../kubernetes/probePod";
 import { execOk, type Remote } from "../ssh/remote";
 import { isolatedNamespaces, probeFromPod } from "./probeFromPod";
 
-/** Pods asked, each on another node: enough to see routes and tunnels, few enough for hundreds of nodes. */
+/** Pods to probe, each on another node: enough to test routes and tunnels, and few enough for hundreds of nodes. */
 const MAX_TARGETS = 8;
-/** Pods read at once. */
+/** Pods per page of a list. */
 const PAGE = 100;
 const TIMEOUT = Duration.seconds(30);
-/** A pod that declares no port refuses this one, and that answer comes from the pod as well. */
+/** For a pod that declares no port. It refuses the connection, which also shows that it is reachable. */
 const ANY_PORT = 1;
 
 type Target = NetworkTarget & { readonly node: string };
@@ -39,7 +39,7 @@ export async function podNetworkProof(
         before?.dns === false ? undefined : dnsService(inventory, api),
     ]);
     if (targets.length === 0 && resolver === undefined) {
-        if (before?.dns !== false) return { passed: false, seen: nothingToAsk(inventory, host) };
+        if (before?.dns !== false) return { passed: false, seen: noTargetsMessage(inventory, host) };
         const doubt = `neither DNS nor any pod that still runs responded to ${host} before; allow nodes to query CoreDNS`;
         return { passed: true, seen: "nothing to probe", doubt };
     }
@@ -53,11 +53,11 @@ export async function podNetworkProof(
         },
     );
     if (!fromPod.passed) return { ...fromPod, failures: { "from a pod": fromPod.seen } };
-    const asked = [
+    const probed = [
         ...(targets.length === 0 ? [] : [`${targets.length} pods on other nodes`]),
         ...(resolver === undefined ? [] : ["DNS"]),
     ];
-    return { ...fromPod, seen: `${asked.join(" and ")} responded ${ROUNDS} times in a row` };
+    return { ...fromPod, seen: `${probed.join(" and ")} responded ${ROUNDS} times in a row` };
 }
 
 /** Probes the same targets, and returns those that respond. The policies of a CNI plugin may drop the probes of others. */
@@ -72,10 +72,10 @@ export async function reachable(
         dnsService(inventory, api),
     ]);
     const failed = await probe(remote, inventory, host, targets, resolver);
-    const silent = targets.filter(({ pod }) => failed.includes(`pod ${pod} at `));
+    const unresponsive = targets.filter(({ pod }) => failed.includes(`pod ${pod} at `));
     return {
-        pods: targets.filter((target) => !silent.includes(target)).map(({ pod }) => pod),
-        ...(silent.length > 0 && { silentNodes: silent.map(({ node }) => node) }),
+        pods: targets.filter((target) => !unresponsive.includes(target)).map(({ pod }) => pod),
+        ...(unresponsive.length > 0 && { silentNodes: unresponsive.map(({ node }) => node) }),
         dns: resolver !== undefined && !failed.includes(`DNS at ${resolver} `),
     };
 }
@@ -134,7 +134,7 @@ async function siblingsOf(api: ApiCaller, namespace: string, name: string): Prom
     return items.filter(({ metadata }) => metadata?.generateName === name.slice(0, -5));
 }
 
-function nothingToAsk(inventory: ClusterInventory, host: string): string {
+function noTargetsMessage(inventory: ClusterInventory, host: string): string {
     return (
         `nothing to probe: no node other than ${host} has a ready pod on the pod network, and there is no ` +
         `Service kube-system/${dnsServiceName(inventory)}; start one of them`

@@ -7,10 +7,10 @@ import { parseInventory, type ClusterInventory } from "../../../model/inventory"
 import { parses } from "../../../model/storedValues";
 import { readTextFile } from "../../base/textFile";
 
-/** What a stack hands to `quorate`. */
+/** The outputs of a stack that `quorate` uses. */
 export interface StackOutputs {
     readonly inventory: ClusterInventory;
-    /** The admin kubeconfig, when it was made with `--show-secrets`. */
+    /** The admin kubeconfig, if the outputs were read with `--show-secrets`. */
     readonly kubeconfig: string | undefined;
     /** Why Pulumi did not show its secrets although it was asked to, with what to do. */
     readonly whyHidden?: string;
@@ -27,7 +27,7 @@ export type OutputsSource =
 /** What Pulumi writes in place of a secret. */
 const MASKED = "[secret]";
 
-/** Lenient, because the stack's other outputs are not ours to judge. */
+/** Lenient about the encoding, because the stack's other outputs do not concern quorate. */
 const OUTPUTS_FILE = {
     source: "--outputs",
     maxMiB: 64,
@@ -47,12 +47,12 @@ const secretSchema = z.object({ "4dabf18193072939515e22adb298388d": z.string(), 
 const NOT_INSTALLED = "was not found; install Pulumi 3 and put it on the PATH, or pass --outputs FILE";
 const SET_PASSPHRASE = "set PULUMI_CONFIG_PASSPHRASE, or PULUMI_CONFIG_PASSPHRASE_FILE to a file with it";
 
-/** @throws ConfigError when the outputs cannot be had or hold no inventory of this version */
+/** @throws ConfigError if the outputs cannot be read, or hold no inventory of this version */
 export async function readStackOutputs(source: OutputsSource): Promise<StackOutputs> {
     if (source.kind === "cluster") return source.outputs;
     if (source.kind === "file")
         return parseOutputs(readTextFile(source.path, OUTPUTS_FILE), `--outputs ${source.path}`);
-    const { text, whyHidden } = await askPulumi(source);
+    const { text, whyHidden } = await readOutputsFromPulumi(source);
     const subject = `outputs of stack ${source.stack}`;
     const { inventory, kubeconfig } = readJson(text, subject);
     const isExported =
@@ -125,13 +125,20 @@ function whyNotJson(text: string): string {
 
 type StackSource = Extract<OutputsSource, { kind: "stack" }>;
 
-/** With a wrong passphrase the outputs still come, with the kubeconfig masked; with none Pulumi shows nothing. */
-async function askPulumi(source: StackSource): Promise<{ readonly text: string; readonly whyHidden?: string }> {
+/**
+ * With a wrong passphrase, Pulumi still prints the outputs, with the kubeconfig masked. Without any, it prints nothing.
+ */
+async function readOutputsFromPulumi(
+    source: StackSource,
+): Promise<{ readonly text: string; readonly whyHidden?: string }> {
     if (source.showSecrets) {
         try {
             return { text: await pulumiStack(source, ["output", "--json"], ["--show-secrets"]) };
         } catch (error) {
-            return { ...(await askPulumi({ ...source, showSecrets: false })), whyHidden: whatPulumiSays(error) };
+            return {
+                ...(await readOutputsFromPulumi({ ...source, showSecrets: false })),
+                whyHidden: pulumiErrorText(error),
+            };
         }
     }
     try {
@@ -139,12 +146,12 @@ async function askPulumi(source: StackSource): Promise<{ readonly text: string; 
     } catch (error) {
         const subject = `--stack ${source.stack}`;
         if ((error as NodeJS.ErrnoException).code === "ENOENT") throw configError(subject, "pulumi", NOT_INSTALLED);
-        throw configError(subject, "--cwd", `pulumi in ${source.cwd} failed: ${whatPulumiSays(error)}`);
+        throw configError(subject, "--cwd", `pulumi in ${source.cwd} failed: ${pulumiErrorText(error)}`);
     }
 }
 
-/** What to do about what Pulumi says most often. */
-const REMEDIES: readonly (readonly [says: RegExp, next: string])[] = [
+/** Advice for Pulumi's most common errors. */
+const REMEDIES: readonly (readonly [pattern: RegExp, next: string])[] = [
     [/passphrase/i, SET_PASSPHRASE],
     [/must be set for login/, "run `pulumi login` with the backend that stores the stack"],
     [
@@ -155,12 +162,12 @@ const REMEDIES: readonly (readonly [says: RegExp, next: string])[] = [
     [/chdir|fully qualified name/, "pass the directory of the Pulumi project with --cwd"],
 ];
 
-/** Its first error; warnings of newer versions may stand before, usage after it. */
-function whatPulumiSays(error: unknown): string {
+/** Pulumi's first error, with advice. Notices about newer versions may precede it, and usage text may follow. */
+function pulumiErrorText(error: unknown): string {
     const { stderr, message } = error as Error & { stderr?: string };
     const lines = (stderr || message).split("\n").filter((line) => line.trim() !== "");
     const first = (lines.find((line) => line.startsWith("error:")) ?? lines[0] ?? "nothing").trim();
-    const [, next] = REMEDIES.find(([says]) => says.test(first)) ?? [];
+    const [, next] = REMEDIES.find(([pattern]) => pattern.test(first)) ?? [];
     return next === undefined ? first : `${first}; ${next}`;
 }
 

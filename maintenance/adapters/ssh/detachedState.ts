@@ -1,7 +1,10 @@
 /**
- * What a host says of a run of a detached step. `running`: still, after the wait. `killed`: it left no exit status. `stopping`: the
- * same, on a host that shuts down, at whose end systemd answers no more. `rebooted`: the host has another boot id. `not begun`: it is
- * not there, and may not be begun.
+ * The state of one execution of a detached step, as its host reports it:
+ * - `running`: it is still running after the wait.
+ * - `killed`: it left no exit status.
+ * - `stopping`: it left no exit status, and the host is shutting down, so systemd may no longer respond.
+ * - `rebooted`: the host has another boot ID.
+ * - `not begun`: it does not exist, and it is too late to start it.
  */
 export type RunState =
     | { readonly kind: "ended"; readonly status: number; readonly stdout: string }
@@ -9,7 +12,7 @@ export type RunState =
 
 const OTHER_STATES = ["running", "killed", "stopping", "rebooted", "not begun"] as const;
 
-/** Reads the answer to `followCommand`; undefined when it is none. */
+/** Parses the output of `followCommand`; undefined for any other text. */
 export function parseFollowed(stdout: string): RunState | undefined {
     const end = stdout.indexOf("\n");
     const first = stdout.slice(0, end);

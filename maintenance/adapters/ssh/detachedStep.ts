@@ -16,45 +16,46 @@ import {
 } from "./remote";
 import { parseFollowed, type RunState } from "./detachedState";
 
-/** A step that changes a host and takes its time. */
+/** A long-running change to a host. It runs as a systemd unit, so that it survives a lost SSH connection. */
 export interface DetachedStep {
-    /** Name of its systemd unit on the host, the same for each run, for example `quorate-stop-api-server`. */
+    /** The name of its systemd unit, the same for every execution, for example `quorate-stop-api-server`. */
     readonly unit: string;
-    /** For bash, without secrets. May be run again after it was interrupted anywhere. */
+    /** A bash script without secrets. It must be safe to rerun after an interruption at any point. */
     readonly script: string;
-    /** For errors: what is going on while it runs, as in "stopping the API server". */
+    /** What it does, for errors, as in "stopping the API server". */
     readonly what: string;
-    /** How long it is waited for, broken connections included. It is not stopped then. */
+    /** How long quorate waits for it, including reconnects. The step is not stopped at the deadline. */
     readonly deadline: Duration;
 }
 
-/** Who waits for a step. */
+/** Options for waiting for a step. */
 export interface StepWatch {
     readonly clock?: Clock | undefined;
-    /** Told while it lasts that the host does not answer, each time for another reason than before. */
+    /** Receives a line while the host is unreachable, whenever the reason changes. */
     readonly report?: ((line: string) => void) | undefined;
 }
 
 /**
- * A step is begun within this time of its order or never. Its order may be older than the run's lock otherwise, which is
- * looked at just before (F48).
+ * A step starts within this time of the request, or never. The cluster lock is verified just before the request, and
+ * may have been lost by a later start.
  */
-const BEGIN_WITHIN = Duration.seconds(10);
+const START_WITHIN = Duration.seconds(10);
 const REDIAL_PAUSE_MILLISECONDS = 250;
-/** For beginning it, on a busy host, and for the answer. */
+/** Extra time to start the step on a busy host, and to receive the response. */
 const MARGIN = Duration.seconds(15);
-/** The host is asked once past the deadline: the driver may have stood still until then. */
+/** The host is queried once more after the deadline, because this process may have been suspended until then. */
 const LAST_WAIT = Duration.seconds(1);
 const SHORT = Duration.seconds(5);
-/** From here on, a shell's exit status says that a signal ended it. */
-const SIGNALLED = 128;
+/** An exit status from this value up means that a signal killed the shell. */
+const SIGNAL_EXIT_BASE = 128;
 
 /**
- * Runs a step as a systemd unit of the host and returns its standard output. When the connection breaks, it is made again
- * until the deadline, and the same run is followed: its script runs once (F50). A run of the same name that is under way
- * already, for example of a killed driver, is joined.
- * @throws RemoteError as `execOk` does; also when the host reboots under it, and at the deadline, with the unit's name
- * @throws UnreachableError when the host does not answer to begin with
+ * Runs a step as a systemd unit on the host, and returns its standard output. If the connection breaks, it reconnects
+ * until the deadline and reattaches to the same execution, so the script runs only once. If a unit with the same name
+ * is already running, for example from a killed quorate process, this waits for that one.
+ * @throws RemoteError like `execOk`; also if the host reboots during the step, and at the deadline, with the unit's
+ * name
+ * @throws UnreachableError if the host is unreachable at the start
  */
 export async function runDetached(
     remote: Remote,
@@ -70,57 +71,57 @@ export async function runDetached(
     return stdout;
 }
 
-/** Nothing has begun yet: a connection of before that turns out to be broken is made again, a host that is down is told. */
+/** Nothing has started yet, so a stale pooled connection is retried once, and an unreachable host is an error. */
 async function bootId(remote: Remote, host: RemoteHost): Promise<string> {
     const command = "cat /proc/sys/kernel/random/boot_id";
-    const ask = () => execOk(remote, host, command, { timeout: SHORT, what: "reading the boot ID" });
-    const text = await ask().catch((error: unknown) => {
-        if (error instanceof BrokenConnectionError) return ask();
+    const read = () => execOk(remote, host, command, { timeout: SHORT, what: "reading the boot ID" });
+    const text = await read().catch((error: unknown) => {
+        if (error instanceof BrokenConnectionError) return read();
         throw error;
     });
     return text.trim();
 }
 
-interface Order {
+interface FollowOptions {
     readonly ordered: ClockReading;
     readonly clock: Clock;
     readonly report: (line: string) => void;
 }
 
-/** The first answer of the host about the run. */
+/** Starts or reattaches to the step, and returns the host's first complete response about it. */
 async function follow(
     remote: Remote,
     host: RemoteHost,
     step: DetachedStep,
     run: DetachedRun,
-    { ordered, clock, report }: Order,
+    { ordered, clock, report }: FollowOptions,
 ): Promise<ExecResult> {
-    let broken = "";
+    let lastFailure = "";
     for (;;) {
         const left = step.deadline.milliseconds - (clock.monotonic() - ordered.monotonic);
         const wait = Duration.milliseconds(Math.max(left, LAST_WAIT.milliseconds));
-        const mayBegin = ageOf(ordered, clock) < BEGIN_WITHIN.milliseconds;
-        const before = broken;
+        const mayBegin = ageOf(ordered, clock) < START_WITHIN.milliseconds;
+        const before = lastFailure;
         try {
             const command = followCommand(run, { mayBegin, wait });
             const result = await remote.exec(host, command, { timeout: wait.plus(MARGIN) });
-            if (result.code < SIGNALLED) return result;
-            broken = "the shell that waits for it was killed";
+            if (result.code < SIGNAL_EXIT_BASE) return result;
+            lastFailure = "the shell that waits for it was killed";
         } catch (error) {
             if (error instanceof HostKeyError || !(error instanceof RemoteError)) throw error;
             if (!(error instanceof BrokenConnectionError || error instanceof UnreachableError))
                 throw unfinished(host, step, error.what);
-            broken = error.what;
+            lastFailure = error.what;
         }
-        if (left <= 0) throw unfinished(host, step, `timed out after ${step.deadline}; last seen: ${broken}`);
-        if (broken !== before) report(`${step.what}: ${broken}; retrying`);
+        if (left <= 0) throw unfinished(host, step, `timed out after ${step.deadline}; last seen: ${lastFailure}`);
+        if (lastFailure !== before) report(`${step.what}: ${lastFailure}; retrying`);
         await clock.pause(REDIAL_PAUSE_MILLISECONDS);
     }
 }
 
 function unfinished(host: RemoteHost, { what, unit }: DetachedStep, why: string): RemoteError {
-    const look = `it may still be running on the host; check there with: systemctl status ${unit}`;
-    return new RemoteError(host.name, `${what}: ${why}; ${look}`);
+    const advice = `it may still be running on the host; check there with: systemctl status ${unit}`;
+    return new RemoteError(host.name, `${what}: ${why}; ${advice}`);
 }
 
 const INTERRUPTED: Readonly<Record<Exclude<RunState["kind"], "ended" | "running">, (what: string) => string>> = {
@@ -128,7 +129,7 @@ const INTERRUPTED: Readonly<Record<Exclude<RunState["kind"], "ended" | "running"
     stopping: (what) => `the host started to shut down while ${what}; run again when it is back`,
     rebooted: (what) => `the host rebooted while ${what}; run again`,
     "not begun": (what) =>
-        `${what} was not started: the connection was lost and not restored within ${BEGIN_WITHIN}; run again`,
+        `${what} was not started: the connection was lost and not restored within ${START_WITHIN}; run again`,
 };
 
 function conclude(host: RemoteHost, step: DetachedStep, { code, stdout, stderr }: ExecResult): string {

@@ -2,15 +2,15 @@ import { createServer, type AddressInfo, type Socket } from "node:net";
 import { pipeline } from "node:stream";
 import type { RemoteHost, Tunnels } from "./remote";
 
-/** A port on this machine's loopback that leads to one of a host. */
+/** A local port that is forwarded to a port on a host. */
 export interface LoopbackForward {
     readonly port: number;
     close(): void;
 }
 
 /**
- * Opens a port here whose connections come out on the host's own loopback, for programs and libraries that dial by address. One
- * that cannot be carried through is closed at once, as if nobody listened.
+ * Forwards a local port to the host's loopback interface, like `ssh -L`, for libraries that connect by address. A
+ * connection that cannot be forwarded is closed immediately, as if nothing listened.
  */
 export async function openLoopbackForward(
     tunnels: Tunnels,

@@ -19,7 +19,7 @@ export function dialAddress({ address, ssh }: RemoteHost): string {
     return ssh.address ?? address;
 }
 
-/** The same with its port, if that is known. */
+/** {@link dialAddress} with the port, if that is known. */
 export function dialTarget(host: RemoteHost): string {
     return host.ssh.port === undefined ? dialAddress(host) : `${dialAddress(host)}:${host.ssh.port}`;
 }
@@ -30,9 +30,9 @@ export function loginText(host: RemoteHost): string {
 }
 
 export interface ExecOptions {
-    /** Written to the command's standard input; the only way for secrets. */
+    /** Written to the command's standard input, the only channel for secrets. */
     readonly stdin?: string;
-    /** How long the command may take once the host answers; 30 s when left out. */
+    /** How long the command may take once the host is connected; 30 s by default. */
     readonly timeout?: Duration;
 }
 
@@ -45,35 +45,36 @@ export interface ExecResult {
 /** Runs shell commands on hosts. */
 export interface Remote {
     /**
-     * Runs a command to its end, whatever its exit status: in bash, as root, whoever logs in, in the environment that all
-     * steps have. What login shells print does not come back. One that is part of a fenced change looks at the lock first.
-     * @throws UnreachableError when the host does not answer
-     * @throws HostKeyError when another host answers
-     * @throws BrokenConnectionError when the connection breaks, or the bastion before the host cannot be reached
-     * @throws RemoteError when the login or sudo is refused or the time is over
+     * Runs a command and returns its result, whatever its exit status. It runs in bash as root, for any login user, in
+     * the same environment as all steps. The output of login shells is removed. Within a fenced change, the cluster
+     * lock is verified first.
+     * @throws UnreachableError if the host does not respond
+     * @throws HostKeyError if the host has another key
+     * @throws BrokenConnectionError if the connection breaks, or the bastion is unreachable
+     * @throws RemoteError if the login or sudo is refused, or the command times out
      */
     exec(host: RemoteHost, command: string, options?: ExecOptions): Promise<ExecResult>;
     /** Closes every connection. */
     close(): void;
 }
 
-/** Carries byte streams to hosts. */
+/** Opens TCP tunnels through hosts. */
 export interface Tunnels {
     /**
-     * A connection to a port of the host's own loopback, or of an address that the host reaches.
-     * @throws UnreachableError, HostKeyError, BrokenConnectionError as a command does
-     * @throws RemoteError when nobody listens there, or the host's sshd forwards nothing
+     * Connects to a port on the host's loopback interface, or on an address that the host can reach.
+     * @throws UnreachableError, HostKeyError or BrokenConnectionError, like a command
+     * @throws RemoteError if nothing listens there, or the host's sshd does not allow forwarding
      */
     connect(host: RemoteHost, port: number, address?: string): Promise<Duplex>;
 }
 
-/** A command on a host did not do its work. */
+/** A command on a host has failed. */
 export class RemoteError extends Error {
     constructor(
         readonly host: string,
         /** What happened, without the host. */
         readonly what: string,
-        /** Exit status, when the command came to its end. */
+        /** The exit status, if the command has exited. */
         readonly exit?: number,
         /** The last lines of its standard error. */
         readonly stderrTail = "",
@@ -83,7 +84,7 @@ export class RemoteError extends Error {
     }
 }
 
-/** Nothing answers at the host's address within the dialling time. */
+/** Nothing responded at the host's address within the connection timeout. */
 export class UnreachableError extends RemoteError {
     constructor(host: string, what: string) {
         super(host, what);
@@ -91,7 +92,10 @@ export class UnreachableError extends RemoteError {
     }
 }
 
-/** The way to the host broke. Of the host nothing is known: a command that was sent may still run there, or not have begun. */
+/**
+ * The connection broke, so the host's state is unknown: a command that was sent may be running, or may never have
+ * started.
+ */
 export class BrokenConnectionError extends RemoteError {
     constructor(host: string, what: string) {
         super(host, what);
@@ -138,7 +142,7 @@ export async function execOk(
     throw new RemoteError(host.name, what, result.code, tail(output));
 }
 
-/** For `catch`: a host that does not answer has nothing to say. @throws every other error */
+/** For `catch`: turns an UnreachableError into undefined. @throws every other error */
 export function unlessUnreachable(error: unknown): undefined {
     if (error instanceof UnreachableError) return undefined;
     throw error;

@@ -13,7 +13,7 @@ import { patientTimeout } from "../../base/patientTimeout";
 import { BrokenConnectionError, RemoteError, tail, type ExecResult, type RemoteHost } from "./remote";
 import type { SudoPassword, Verdict } from "./sudoPassword";
 
-/** Exit status of a command ended by a signal, as shells count it: unknown signals are 128. */
+/** The exit status of a command that an unknown signal killed. Shells add the signal's number to it. */
 export const SIGNALLED = 128;
 
 /** A command that sshd was asked to run. */
@@ -99,11 +99,11 @@ class Run {
         const { host, command, timeout } = request;
         this.session = sessions.start(text, this.output);
         this.ended = new Promise((resolve, reject) => {
-            const late = () =>
+            const onTimeout = () =>
                 reject(new RemoteError(host.name, `timed out after ${timeout} running: ${summary(command)}`));
             const lost = () =>
                 reject(new BrokenConnectionError(host.name, `the connection was lost during: ${summary(command)}`));
-            const endTimeout = patientTimeout(late, timeout.milliseconds);
+            const endTimeout = patientTimeout(onTimeout, timeout.milliseconds);
             this.session.exit.finally(endTimeout).then((code) => (code === undefined ? lost() : resolve(code)), reject);
         });
     }
@@ -138,7 +138,7 @@ class Run {
         if ((await this.beforeEnd(ready)) && (await this.beforeEnd(lookFirst())))
             this.session.end(remoteInput(`${MARK_ERRORS}\n${command}`, stdin));
         const code = await this.ended;
-        return answered(host, { code, stdout: this.output.text("stdout"), stderr: this.output.text("stderr") });
+        return commandResult(host, { code, stdout: this.output.text("stdout"), stderr: this.output.text("stderr") });
     }
 
     abort(): void {
@@ -158,11 +158,12 @@ class Run {
 const NEEDS_PASSWORD = /a password is required|interactive authentication is required/;
 
 /**
- * What a command itself has said. A login shell says things too, and where it does not come to the command, because sudo or
- * sshd refuses, or the user may not log in, its words and its exit status are no answer.
+ * Extracts the command's own result from the session's output, without what the login shell printed. If the command
+ * never started, because sudo or sshd refused or the user may not log in, the shell's output and exit status become an
+ * error.
  * @throws RemoteError
  */
-function answered(host: RemoteHost, { code, stdout, stderr }: ExecResult): ExecResult {
+function commandResult(host: RemoteHost, { code, stdout, stderr }: ExecResult): ExecResult {
     const { kind, text } = readAnswer(stdout);
     const errors = errorsOf(stderr);
     if (kind === "none" && code < SIGNALLED) {

@@ -1,7 +1,7 @@
 import { Client, type ServerHostKeyAlgorithm } from "ssh2";
 import type { Duration } from "../../../model/duration";
 
-/** The shortest keys first: a host shows the first of these that it has. */
+/** The shortest keys first. A host presents the first of these that it has. */
 const PREFERRED: ServerHostKeyAlgorithm[] = [
     "ssh-ed25519",
     "ecdsa-sha2-nistp256",
@@ -12,9 +12,9 @@ const PREFERRED: ServerHostKeyAlgorithm[] = [
 ];
 
 /**
- * The public key that a host shows to whoever connects, as `ssh-keyscan` prints it without the host. Nobody logs in, and
- * nothing proves yet that it is the host's own: that is for a person to say.
- * @throws Error saying why there is none
+ * The public key that a host presents, as `ssh-keyscan` prints it without the host name. It does not log in, and does
+ * not verify the key: the operator must confirm it.
+ * @throws Error with the reason if no key is received
  */
 export function scanHostKey(address: string, port: number, timeout: Duration): Promise<string> {
     return new Promise((resolve, reject) => {

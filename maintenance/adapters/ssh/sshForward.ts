@@ -4,15 +4,15 @@ import { Duration } from "../../../model/duration";
 import { BrokenConnectionError, dialAddress, dialTarget, UnreachableError, type RemoteHost } from "./remote";
 import { DEFAULT_PORT } from "./sshDial";
 
-/** For any answer of a bastion, when nothing comes from the host behind it. */
+/** How long the bastion itself may take to respond, when the host behind it does not. */
 const BASTION_ANSWER_MILLISECONDS = 5000;
 
 /**
- * A byte stream to a host's SSH port through a bastion. The bastion itself tries for minutes to reach a host that is off (TCP's
- * own time-out), so the limit is ours.
- * @param milliseconds how long the host may take to answer
- * @throws UnreachableError when the bastion cannot reach the host, or not in time
- * @throws BrokenConnectionError when it is the bastion that does not answer
+ * A byte stream to a host's SSH port through a bastion. The bastion would try for minutes to reach a host that is off
+ * (TCP's own timeout), so this function sets a shorter timeout.
+ * @param milliseconds how long the host may take to respond
+ * @throws UnreachableError if the bastion cannot reach the host in time
+ * @throws BrokenConnectionError if the bastion itself does not respond
  */
 export function forward(
     bastion: Client,
@@ -28,13 +28,13 @@ export function forward(
         const broken = (what: string) =>
             reject(new BrokenConnectionError(through.name, `${what}; no host is reachable`));
         let isLate = false;
-        const late = async () => {
+        const onTimeout = async () => {
             isLate = true;
-            if (await isAnswering(bastion)) unreachable(`no response within ${Duration.milliseconds(milliseconds)}`);
+            if (await isResponsive(bastion)) unreachable(`no response within ${Duration.milliseconds(milliseconds)}`);
             else broken("it has stopped responding");
         };
-        const timer = setTimeout(() => void late(), milliseconds);
-        // Said before the requests that are open fail, which are no word about the host.
+        const timer = setTimeout(() => void onTimeout(), milliseconds);
+        // Rejects before the pending requests fail, because their errors would wrongly blame the host.
         const lost = () => broken("its connection was lost");
         bastion.once("close", lost);
         const forwarded = (error: Error | undefined, stream: ClientChannel) => {
@@ -53,13 +53,13 @@ export function forward(
     });
 }
 
-/** Whether anything comes back from it; it may refuse commands. */
-function isAnswering(bastion: Client): Promise<boolean> {
+/** Whether the bastion responds at all. Refusing the command counts as a response. */
+function isResponsive(bastion: Client): Promise<boolean> {
     return new Promise((resolve) => {
-        const end = (isAnswered: boolean) => {
+        const end = (hasResponded: boolean) => {
             clearTimeout(timer);
             bastion.off("close", lost);
-            resolve(isAnswered);
+            resolve(hasResponded);
         };
         const lost = () => end(false);
         const timer = setTimeout(lost, BASTION_ANSWER_MILLISECONDS);

@@ -1,10 +1,10 @@
 import { UnreachableError, type Remote, type RemoteHost } from "./remote";
 
-/** The same hosts, but for one that is never asked and never changed: it is gone, or somebody else's. */
-export function withoutHost(remote: Remote, left: RemoteHost): Remote {
+/** Wraps a Remote so that one host is never contacted, because it is permanently lost or belongs to another cluster. */
+export function withoutHost(remote: Remote, excluded: RemoteHost): Remote {
     return {
         exec: (host, ...command) =>
-            host.address === left.address
+            host.address === excluded.address
                 ? Promise.reject(
                       new UnreachableError(
                           host.name,
