@@ -2,7 +2,7 @@ import { Duration } from "../../model/duration";
 
 const HOUR_MS = Duration.parse("1h").milliseconds;
 
-/** Whole minutes below two hours, and whole hours from there on. */
+/** Formats an age in whole minutes below two hours, and in whole hours from then on. */
 export function ageInWords(milliseconds: number): string {
     if (milliseconds < 2 * HOUR_MS) return `${Math.round((milliseconds / HOUR_MS) * 60)} min`;
     return `${Math.round(milliseconds / HOUR_MS)} h`;

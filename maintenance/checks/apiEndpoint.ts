@@ -3,21 +3,21 @@ import { whyUnready, type Observation } from "../facts/clusterFacts";
 import { answerOf } from "../endpoints/balancerWords";
 import { problem, type Check, type Finding } from "./check";
 
-/** The API answers through each balancer and through the endpoint, with the cluster's certificate. */
+/** The API is ready through each load balancer and through the endpoint, with the cluster's certificate. */
 export const apiEndpoint: Check<Observation> = {
     name: "api-endpoint",
     title: "the API is ready through every balancer and at its endpoint, by address and by name",
 
     findings: ({ inventory, facts }) => [
         ...inventoryBalancers(inventory).flatMap(({ name }) =>
-            judge(
+            unreadyFindings(
                 whyUnready(facts.apiServers.throughBalancer[name]),
                 name,
                 "the API through this load balancer",
                 `check the load balancer's servers, and ${answerOf(inventory, name).look}`,
             ),
         ),
-        ...judge(
+        ...unreadyFindings(
             whyUnready(facts.apiServers.endpoint),
             `endpoint ${inventory.endpoint.address}:${inventory.endpoint.port}`,
             "the API",
@@ -25,7 +25,7 @@ export const apiEndpoint: Check<Observation> = {
                 ? "check the host with this address; until it is back, point clients at another control plane"
                 : "check which load balancer owns the VIP, and whether its servers are up",
         ),
-        ...judge(
+        ...unreadyFindings(
             whyUnready(facts.apiServers.byName),
             `endpoint ${inventory.endpoint.name}:${inventory.endpoint.port}`,
             "the API",
@@ -34,7 +34,7 @@ export const apiEndpoint: Check<Observation> = {
     ],
 };
 
-function judge(why: string, subject: string, what: string, next: string): Finding[] {
+function unreadyFindings(why: string, subject: string, what: string, next: string): Finding[] {
     if (why === "") return [];
     const expected = "200 from /readyz and the cluster's certificate";
     return [problem({ subject, found: `${what} is not ready (${why})`, expected, next })];

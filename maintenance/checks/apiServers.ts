@@ -2,7 +2,10 @@ import { inventoryHosts } from "../../model/inventory";
 import type { SharedFacts } from "../facts/sharedFacts";
 import { against, problem, stays, type Check } from "./check";
 
-/** The API servers that stay are ready, asked straight: behind a balancer of the user's own nobody else tells. There is one at least. */
+/**
+ * The API servers that stay up are ready, and at least one stays. Each is queried directly, because an external load
+ * balancer does not report their health.
+ */
 export const apiServers: Check<SharedFacts> = {
     name: "api-servers",
     title: "the API server of every control plane is ready",

@@ -5,7 +5,7 @@ import type { Observation } from "../facts/clusterFacts";
 import { ageInWords } from "./ageInWords";
 import { problem, warning, type Check, type Finding } from "./check";
 
-/** The last backup of each of Velero's schedules is whole, and not late. Nothing to find where there is no Velero. */
+/** The last backup of each Velero Schedule is complete and not overdue. Passes if Velero is not installed. */
 export const backups: Check<Observation> = {
     name: "backups",
     title: "every schedule of Velero has a fresh backup",
@@ -13,7 +13,7 @@ export const backups: Check<Observation> = {
     findings: ({ facts }) =>
         (valueOf(facts.kubernetes)?.backupSchedules ?? [])
             .filter(({ paused }) => !paused)
-            .flatMap((schedule) => failed(schedule) ?? late(schedule, facts.observedAt)),
+            .flatMap((schedule) => failed(schedule) ?? overdue(schedule, facts.observedAt)),
 };
 
 function failed({ namespace, name, last }: BackupSchedule): Finding | undefined {
@@ -26,8 +26,8 @@ function failed({ namespace, name, last }: BackupSchedule): Finding | undefined 
     });
 }
 
-/** It is late when the next one is due as well: one takes its time. */
-function late({ namespace, name, schedule, createdAt, completedAt }: BackupSchedule, now: Date): Finding[] {
+/** A backup takes time, so it counts as overdue only when the following one is also due. */
+function overdue({ namespace, name, schedule, createdAt, completedAt }: BackupSchedule, now: Date): Finding[] {
     const subject = `Velero's schedule ${namespace}/${name}`;
     const next = dueBy(schedule);
     if (next === undefined) {

@@ -9,29 +9,30 @@ import { answerOf, programWith, putBack, type BalancerProgram } from "../endpoin
 import { against, problem, stays, warning, type Check, type Finding, type Going } from "./check";
 import { traitsOf } from "../endpoints/design";
 
-/** One backend as one balancer runs it. */
+/** One backend on one load balancer. */
 interface Pool {
     readonly balancer: string;
     readonly backend: InventoryLoadBalancer["backends"][number];
-    /** Has the backend there. */
+    /** The load balancer program that serves the backend, such as HAProxy or Pound. */
     readonly program: BalancerProgram;
     readonly servers: readonly ServerView[];
 }
 
 /**
- * Every balancer that stays answers and runs the declared servers: one without them would refuse what is set for them, in the
- * middle of a turn. Those of hosts that stay are up, and none was left in maint or drain (TRAPS 20).
- * A server that responds only while its node has a pod of the ingress controller may be down without one.
+ * Every load balancer that stays up is reachable and has the declared servers; otherwise it would reject a state change
+ * in the middle of a host's maintenance. The servers of hosts that stay up are healthy, and none was left in `maint` or
+ * `drain` (TRAPS 20). A server that responds only while its node has a pod of the ingress controller may be down
+ * without one.
  */
 export const balancerServers: Check<SharedFacts> = {
     name: "balancer-servers",
     title: "every server is up on every balancer",
 
     findings(view) {
-        const pools = poolsThatStay(view).filter((pool) => !(view.allowsDowntime && losesOnlyServer(view, pool)));
+        const pools = remainingPools(view).filter((pool) => !(view.allowsDowntime && losesOnlyServer(view, pool)));
         const idle = mayBeDown(view) ? [] : pools.filter((pool) => isUnused(view, pool));
         return [
-            ...silent(view),
+            ...unreachableBalancers(view),
             ...pools.flatMap(missing),
             ...pools.flatMap((pool) => (idle.includes(pool) ? [] : notServing(view, pool))),
             ...unused(idle),
@@ -39,7 +40,10 @@ export const balancerServers: Check<SharedFacts> = {
     },
 };
 
-/** Nobody else has taken the servers out that we would take out and put back. Asked before anything is touched. */
+/**
+ * The servers of the hosts that go down are still `ready`, so the run will not return a server to rotation that an
+ * operator has taken out. Checked before anything is changed.
+ */
 export const goingServers: Check<SharedFacts> = {
     name: "going-servers",
     title: "nobody else has taken servers of the hosts that go out of a balancer",
@@ -51,7 +55,7 @@ export const goingServers: Check<SharedFacts> = {
             .flatMap(notUp),
 };
 
-function poolsThatStay(view: SharedFacts & Going): Pool[] {
+function remainingPools(view: SharedFacts & Going): Pool[] {
     const mayListNone = (balancer: string) =>
         view.inventory.loadBalancers.some((each) => each.host === balancer && !traitsOf(each).alwaysListsServers);
     // A missing admin socket is an availability gap, which stops no run.
@@ -75,7 +79,7 @@ function losesOnlyServer(view: SharedFacts & Going, { backend }: Pool): boolean 
     return declared.length === 1 && declared.every(({ name }) => !stays(view, name));
 }
 
-function silent(view: SharedFacts & Going): Finding[] {
+function unreachableBalancers(view: SharedFacts & Going): Finding[] {
     return view.balancers
         .filter(({ balancer, unreachable }) => unreachable !== "" && stays(view, balancer))
         .map(({ balancer, unreachable }) => {
@@ -95,7 +99,7 @@ function missing({ balancer, backend, program, servers }: Pool): Finding[] {
         .map(({ name }) => drifted(balancer, `${program.name} has no server ${backend.name}/${name}`, program));
 }
 
-/** A balancer does not run what the inventory declares. */
+/** The finding for a load balancer whose servers differ from the inventory. */
 export function drifted(balancer: string, found: string, { fix }: BalancerProgram): Finding {
     return problem({
         subject: balancer,
@@ -105,12 +109,18 @@ export function drifted(balancer: string, found: string, { fix }: BalancerProgra
     });
 }
 
-/** Others list every worker in a backend that only some serve. A gate still refuses a server that its baseline lacks. */
+/**
+ * Another installer's load balancer may list every worker in a backend that only some of them serve. A gate still
+ * refuses a down server that is not in the run's baseline.
+ */
 function mayBeDown({ inventory }: SharedFacts): boolean {
     return distributionOf(inventory).hasAvailabilityGaps;
 }
 
-/** A new cluster has ingress frontends before anybody has installed an ingress proxy: nothing of theirs is up on any balancer. */
+/**
+ * Whether no server of an ingress backend is up on any load balancer, as in a new cluster without an ingress
+ * controller.
+ */
 function isUnused({ balancers }: SharedFacts, { backend, servers }: Pool): boolean {
     const isAbsent = ({ up, administrative }: ServerView) => !up && administrative === "ready";
     const isUpSomewhere = balancers.some((each) => each.servers.some((one) => one.backend === backend.name && one.up));

@@ -15,14 +15,17 @@ const NEXT: Readonly<Record<Renewer, string>> = {
     nobody: "plan a CA rotation: every certificate that this CA signed must be reissued",
 };
 
-/** No certificate ends soon: files on the hosts, those inside kubeconfigs, what the API servers present, and the operator's own. */
+/**
+ * No certificate expires soon: files on the hosts, certificates in kubeconfigs, those that the API servers present, and
+ * the operator's own.
+ */
 export const certificates: Check<Observation> = {
     name: "certificates",
     title: `every certificate is good for ${WARN_DAYS} days`,
 
     findings: (observation) => [
         ...observation.inventory.hosts.flatMap(({ name }) => unread(observation, name)),
-        ...certificateHolders(observation).flatMap((name) => soonEnding(observation, name)),
+        ...certificateHolders(observation).flatMap((name) => expiringSoon(observation, name)),
     ],
 };
 
@@ -62,7 +65,7 @@ function unread({ facts }: Observation, host: string): Finding[] {
     ];
 }
 
-function soonEnding(observation: Observation, host: string): Finding[] {
+function expiringSoon(observation: Observation, host: string): Finding[] {
     // On a stock kubeadm node, kubelet's self-signed certificate expires after a year, and no client verifies it.
     const { keepsServingCertificate } = profileOf(observation.inventory.hosts.find(({ name }) => name === host));
     const isUnverified = (path: string) => keepsServingCertificate && path.endsWith("/kubelet.crt");
@@ -71,7 +74,7 @@ function soonEnding(observation: Observation, host: string): Finding[] {
         .map(({ path, daysLeft, notAfter, isUnmanaged }) => {
             const expired = notAfter.getTime() <= observation.facts.observedAt.getTime();
             const day = notAfter.toISOString().slice(0, 10);
-            // The operator's own ends for nobody else, and nothing of the cluster with it.
+            // The operator's own certificate does not affect the cluster, so it is a problem only once it has expired.
             const isProblem = host === KUBECONFIG ? expired : daysLeft < LAST_DAYS;
             return (isProblem ? problem : warning)({
                 subject: host,

@@ -1,33 +1,33 @@
 import { groupBy } from "../../model/groupBy";
 import { shortList } from "../base/shortList";
 
-/** One thing that is not as it should be: what was found on whom, what was expected, what to do next. */
+/** One thing that is wrong: where, what was found, what was expected, and what to do next. */
 export interface Finding {
-    /** Of status: a `problem` makes the cluster unhealthy, a `warning` only wants to be known. Gates mind both. */
+    /** In `quorate status`, a `problem` makes the cluster unhealthy and a `warning` does not. Both block a gate. */
     readonly severity: "problem" | "warning";
-    /** Name of the host, or of the thing that has none; empty where `found` names it. */
+    /** The name of the host or object; empty if `found` names it. */
     readonly subject: string;
     /** The host whose failure would account for it, if that is not the subject. */
     readonly host?: string;
     readonly found: string;
-    /** Empty where `found` says it. */
+    /** Empty if `found` implies it. */
     readonly expected: string;
     readonly next: string;
 }
 
-/** Who is about to go, by our hand. */
+/** The hosts that quorate is about to take down, against which a check is evaluated. */
 export interface Going {
-    /** Hosts that would be out at the same time; none for status. */
+    /** The hosts that would be down at the same time; empty for `quorate status`. */
     readonly going: readonly string[];
-    /** The run that takes them out; empty for status. */
+    /** The run that takes them down; empty for `quorate status`. */
     readonly runId: string;
-    /** They leave the cluster, with their members of etcd; otherwise they come back. */
+    /** They are removed from the cluster, with their etcd members. Otherwise they come back. */
     readonly forGood?: boolean;
     /** Downtime that the cluster's declared shape makes unavoidable is no finding. Downtime because of a failure still is. */
     readonly allowsDowntime?: boolean;
 }
 
-/** A named condition of the cluster. Pure: judges the facts that it names, and asks nothing. */
+/** A named condition of the cluster. It is pure: it evaluates the given facts, and queries nothing. */
 export interface Check<Facts> {
     readonly name: string;
     /** What holds when the check finds nothing. */
@@ -40,12 +40,15 @@ export function problem(finding: Omit<Finding, "severity">): Finding {
     return { severity: "problem", ...finding };
 }
 
-/** A finding that does not. */
+/** A finding that does not make the cluster unhealthy. */
 export function warning(finding: Omit<Finding, "severity">): Finding {
     return { severity: "warning", ...finding };
 }
 
-/** A finding about taking hosts out: what comes of it, in a clause that names everybody, and what to do. */
+/**
+ * A reason not to take hosts down. `found` is a clause that names the hosts and the consequence, and `next` is the
+ * advice.
+ */
 export function against(found: string, next: string): Finding {
     return problem({ subject: "", found, expected: "", next });
 }
@@ -83,7 +86,7 @@ export function listed(names: readonly string[]): string {
     return [names.slice(0, -1).join(", "), ...names.slice(-1)].filter((part) => part !== "").join(" and ");
 }
 
-/** Whether a host stays while the others go. */
+/** Whether a host stays up, that is, is not among those that go down. */
 export function stays({ going }: Going, host: string): boolean {
     return !going.includes(host);
 }

@@ -50,14 +50,14 @@ import { undeclared } from "./undeclared";
 import { versions } from "./versions";
 import { virtualAddress } from "./virtualAddress";
 
-/** What `quorate status` tells, in the order in which it is read: from the ground up. */
+/** The checks of `quorate status`, in the order of its output: from the hosts up to the workloads. */
 export const STATUS: readonly Check<SharedFacts & Observation & { readonly unfiltered?: SharedFacts }>[] = [
     hostsReachable,
     hostLocks,
     maintenanceLease,
     hostServices,
     manifestCopies,
-    // First: a leader that waits for its disk is why others do not answer.
+    // First, because a leader with a slow disk makes the other members time out.
     etcdDisks,
     etcdQuorum,
     etcdMembers,
@@ -95,7 +95,7 @@ export const STATUS: readonly Check<SharedFacts & Observation & { readonly unfil
     drainedHosts,
 ];
 
-/** What must hold after a run, whoever else works on the cluster. */
+/** What must hold after a run, even if other tools or operators are working on the cluster. */
 export const HEALTH: readonly Check<SharedFacts>[] = [
     hostsReachable,
     etcdMembers,
@@ -107,13 +107,16 @@ export const HEALTH: readonly Check<SharedFacts>[] = [
     virtualAddress,
 ];
 
-/** What must hold each time before hosts go, also for one that is on its way out already. */
+/** What must hold each time before hosts are taken down, even for a host whose maintenance has already started. */
 export const GATE: readonly Check<SharedFacts>[] = [drainedPeers, ...HEALTH, cordons, otherRebooters, oneIngress];
 
-/** What pods need to move at all. */
+/** What must hold for pods to be evicted and rescheduled. */
 export const MOVES: readonly Check<PodFacts>[] = [podsCanMove, capacity];
 
-/** What their pods need. The policy decides: `skip` leaves out a host for it, and `force` only warns. */
+/**
+ * The checks on a host's pods. The policy decides what a finding means: `skip` leaves the host out, and `force` only
+ * warns.
+ */
 export const PODS: readonly Check<DisruptionFacts>[] = [
     podsCanMove,
     replacementsAdmitted,
@@ -122,7 +125,7 @@ export const PODS: readonly Check<DisruptionFacts>[] = [
     capacity,
 ];
 
-/** What must hold before a run begins. Budgets move while a drain goes on, so nobody asks for them again. */
+/** What must hold before a run starts. The PDB checks are not repeated later, because PDBs change during a drain. */
 export const DISRUPTION: readonly Check<DisruptionFacts>[] = [
     ...GATE,
     rebootNeeds,
@@ -134,7 +137,7 @@ export const DISRUPTION: readonly Check<DisruptionFacts>[] = [
     budgetsTogether,
 ];
 
-/** What may speak against going together, and not against going one after the other. */
+/** The checks that can forbid taking hosts down in one batch, although they could go one at a time. */
 export const TOGETHER: readonly Check<DisruptionFacts>[] = [
     oneMember,
     oneIngress,
@@ -143,7 +146,7 @@ export const TOGETHER: readonly Check<DisruptionFacts>[] = [
     capacity,
 ];
 
-/** What the run does all the same, and somebody should know before. */
+/** Findings that do not stop a run, but that the operator should see first. */
 export const WARNINGS: readonly Check<DisruptionFacts>[] = [
     toleratedRebooters,
     knownFaults,
@@ -154,5 +157,5 @@ export const WARNINGS: readonly Check<DisruptionFacts>[] = [
     availabilityGaps,
 ];
 
-/** What must hold before a member leaves etcd for good. */
+/** What must hold before an etcd member is removed. */
 export const MEMBERSHIP: readonly Check<MemberFacts>[] = [etcdMembers, etcdHealth, etcdAlarms];

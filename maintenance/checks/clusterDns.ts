@@ -10,7 +10,8 @@ export const clusterDns: Check<Observation> = {
 
     findings({ inventory, facts }) {
         const failures = Object.values(facts.dnsFailures).flatMap((answer) => valueOf(answer) ?? []);
-        // Without the API, CoreDNS is not the cause; one control plane that cannot reach it is not the cluster.
+        // Without the API, CoreDNS is not the cause. A failure on only some control planes is not a cluster-wide
+        // failure.
         if (!facts.kubernetes.answered || failures.length === 0 || failures.includes("")) return [];
         return [
             problem({

@@ -5,7 +5,7 @@ import type { SharedFacts } from "../facts/sharedFacts";
 import { isUpRun } from "../cluster/upRun";
 import { stays, warning, type Check } from "./check";
 
-/** A cordon says that somebody works there, before anything else shows it (TRAPS 2). */
+/** A cordon is often the first sign that a node is under maintenance by another operator or tool (TRAPS 2). */
 export const cordons: Check<SharedFacts> = {
     name: "cordons",
     title: "nobody else has cordoned a node",

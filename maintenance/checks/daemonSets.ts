@@ -2,7 +2,7 @@ import { valueOf } from "../facts/answer";
 import type { Observation } from "../facts/clusterFacts";
 import { problem, type Check } from "./check";
 
-/** Every DaemonSet is ready on every node it wants (TRAPS 33). */
+/** Every DaemonSet has a ready pod on each of its nodes (TRAPS 33). */
 export const daemonSets: Check<Observation> = {
     name: "daemonsets",
     title: "every DaemonSet is ready on its nodes",

@@ -2,7 +2,10 @@ import { valueOf } from "../facts/answer";
 import type { Observation } from "../facts/clusterFacts";
 import { problem, warning, type Check } from "./check";
 
-/** Deployments of kube-system have pods that are ready: without CoreDNS no application finds another one. One of several may just move. */
+/**
+ * The Deployments in kube-system, such as CoreDNS, have ready pods. A missing replica among several is only a warning,
+ * because it may just be moving.
+ */
 export const deployments: Check<Observation> = {
     name: "deployments",
     title: "every Deployment of kube-system is ready",

@@ -17,7 +17,7 @@ function nextStep(found: EtcdView["alarms"][number], etcd: EtcdView, remedies: R
     return "look the alarm up in the etcd documentation first";
 }
 
-/** No member has raised an alarm; one that leaves for good takes its own with it. */
+/** No member has raised an alarm. The alarm of a member that is being removed does not count. */
 export const etcdAlarms: Check<MemberFacts> = {
     name: "etcd-alarms",
     title: "etcd has no alarm",

@@ -4,9 +4,15 @@ import { valueOf } from "../facts/answer";
 import { problem, warning, type Check, type Finding } from "./check";
 import type { Observation } from "../facts/clusterFacts";
 
-/** Entries that etcd keeps for a slow follower; one further behind needs a whole snapshot (etcd's snapshot-catchup-entries). */
+/**
+ * The log entries that etcd keeps for a slow follower (its snapshot-catchup-entries). A follower further behind needs a
+ * snapshot.
+ */
 const CATCH_UP_ENTRIES = 5000;
-/** Part of the quota from which compaction and defragmentation should be looked at; at the whole quota etcd refuses writes. */
+/**
+ * The share of the quota from which quorate advises compaction and defragmentation. At the full quota, etcd rejects
+ * writes.
+ */
 const QUOTA_SHARE = 0.8;
 const DEFAULT_QUOTA_BYTES = 2 ** 31;
 

@@ -6,16 +6,19 @@ import type { SharedFacts } from "../facts/sharedFacts";
 import { problem, warning, type Check, type Finding } from "./check";
 
 const MEBI = 2 ** 20;
-/** Room for some files of the log, 64 MiB each, and for the copy that a defragmentation or a new follower needs. */
-const LEAST_FREE_BYTES = 1024 * MEBI;
-/** From there on kubelet evicts pods (its default of `imagefs.available`), and no snapshot is taken. */
+/** Space for a few WAL files of 64 MiB each, and for the copy that a defragmentation or a new follower needs. */
+const MIN_FREE_BYTES = 1024 * MEBI;
+/** Below this share, kubelet evicts pods (its default for `imagefs.available`), and no snapshot is taken. */
 const FREE_SHARE = 0.15;
-/** What etcd's FAQ wants of 99 of 100 writes. */
-const USUAL_SECONDS = 0.01;
-/** The members' heartbeat: a leader that waits longer for its disk sends it late, and loses followers (etcd's tuning guide). */
-const NOW_SECONDS = 0.1;
+/** The 99th percentile of write latency that etcd's FAQ recommends. */
+const P99_LIMIT_SECONDS = 0.01;
+/**
+ * The heartbeat interval. A leader that waits longer for its disk misses heartbeats, and loses its followers (etcd's
+ * tuning guide).
+ */
+const CURRENT_LIMIT_SECONDS = 0.1;
 
-/** Disks of the members have room and are fast enough (F15, F18, TRAPS 9). */
+/** The members' disks have free space and are fast enough (TRAPS 9). */
 export const etcdDisks: Check<SharedFacts & Observation> = {
     name: "etcd-disks",
     title: "the disks of etcd's members have room and are fast",
@@ -26,27 +29,29 @@ export const etcdDisks: Check<SharedFacts & Observation> = {
             return disk === undefined ? [] : [{ host: name, disk }];
         });
         const leader = typeof etcd === "string" ? undefined : etcd.leader;
-        const leading = disks.find(({ host }) => host === leader)?.disk;
-        const others = disks.filter(({ host, disk }) => host !== leader && leading && isClearlyFaster(disk, leading));
+        const leaderDisk = disks.find(({ host }) => host === leader)?.disk;
+        const others = disks.filter(
+            ({ host, disk }) => host !== leader && leaderDisk && isClearlyFaster(disk, leaderDisk),
+        );
         const successor = others.toSorted((a, b) => (a.disk.usualSeconds ?? 0) - (b.disk.usualSeconds ?? 0))[0]?.host;
         return disks.flatMap(({ host, disk }) => [
-            ...room(host, disk, inventory.etcd.topology === "stacked"),
-            ...speed(host, disk, host === leader ? successor : undefined),
+            ...spaceFindings(host, disk, inventory.etcd.topology === "stacked"),
+            ...latencyFindings(host, disk, host === leader ? successor : undefined),
         ]);
     },
 };
 
-/** @param hasImages whether containers run beside the member */
-function room(subject: string, { freeBytes, totalBytes }: MemberDisk, hasImages: boolean): Finding[] {
+/** @param hasImages whether the host also stores container images */
+function spaceFindings(subject: string, { freeBytes, totalBytes }: MemberDisk, hasImages: boolean): Finding[] {
     const images = hasImages ? "`crictl rmi --prune` removes unused images, and " : "";
     const next = `free up disk space: ${images}restores keep etcd's previous data in /var/lib/etcd/before-*`;
     const where = "are free on the disk of its etcd data";
-    if (freeBytes < LEAST_FREE_BYTES)
+    if (freeBytes < MIN_FREE_BYTES)
         return [
             problem({
                 subject,
                 found: `${Math.floor(freeBytes / MEBI)} MiB ${where}`,
-                expected: `${LEAST_FREE_BYTES / MEBI} MiB or more`,
+                expected: `${MIN_FREE_BYTES / MEBI} MiB or more`,
                 next: `${next}; a member whose disk is full stops`,
             }),
         ];
@@ -62,18 +67,18 @@ function room(subject: string, { freeBytes, totalBytes }: MemberDisk, hasImages:
     ];
 }
 
-/** @param successor who could lead instead; undefined for a follower, whose disk holds up nobody */
-function speed(subject: string, disk: MemberDisk, successor: string | undefined): Finding[] {
-    const look = "check what else writes to its disk";
-    const next = successor === undefined ? look : `run \`quorate etcd move-leader ${successor}\`, then ${look}`;
-    const expected = `${USUAL_SECONDS * 1000} ms at most`;
+/** @param successor the host that could lead instead; undefined for a follower, whose disk delays no write */
+function latencyFindings(subject: string, disk: MemberDisk, successor: string | undefined): Finding[] {
+    const advice = "check what else writes to its disk";
+    const next = successor === undefined ? advice : `run \`quorate etcd move-leader ${successor}\`, then ${advice}`;
+    const expected = `${P99_LIMIT_SECONDS * 1000} ms at most`;
     if (isSlowNow(disk)) {
         const took = `its disk takes ${milliseconds(disk.nowSeconds)} for a write`;
         return successor === undefined
             ? [warning({ subject, found: `${took} of its etcd member`, expected, next })]
             : [problem({ subject, found: `it leads etcd, and ${took}, which all writes wait for`, expected, next })];
     }
-    if ((disk.usualSeconds ?? 0) <= USUAL_SECONDS) return [];
+    if ((disk.usualSeconds ?? 0) <= P99_LIMIT_SECONDS) return [];
     const found = `the 99th percentile of its etcd member's write latency is ${milliseconds(disk.usualSeconds)}`;
     return [warning({ subject, found, expected, next })];
 }
@@ -83,11 +88,11 @@ function isClearlyFaster(disk: MemberDisk, leader: MemberDisk): boolean {
     if (isSlowNow(disk)) return false;
     if (isSlowNow(leader))
         return 2 * Math.max(disk.nowSeconds ?? 0, disk.usualSeconds ?? 0) <= (leader.nowSeconds ?? 0);
-    return (disk.usualSeconds ?? Infinity) <= Math.min(USUAL_SECONDS, (leader.usualSeconds ?? 0) / 2);
+    return (disk.usualSeconds ?? Infinity) <= Math.min(P99_LIMIT_SECONDS, (leader.usualSeconds ?? 0) / 2);
 }
 
 function isSlowNow({ nowSeconds = 0 }: MemberDisk): boolean {
-    return nowSeconds >= NOW_SECONDS;
+    return nowSeconds >= CURRENT_LIMIT_SECONDS;
 }
 
 function milliseconds(seconds = 0): string {

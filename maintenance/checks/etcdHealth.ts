@@ -10,8 +10,8 @@ import { problem, stays, type Check, type Finding, type Going } from "./check";
 import { oneMember } from "./disruption/oneMember";
 
 /**
- * Every member answers a linearizable read, under one leader, and those that stay are a quorum. Minded for hosts of every role,
- * because trouble is no time for a reboot (TRAPS 2, 4, 6).
+ * Every member serves a linearizable read under one leader, and the members that stay up form a quorum. It gates hosts
+ * of every role, because no host should reboot while etcd is unhealthy (TRAPS 2, 4, 6).
  */
 export const etcdHealth: Check<MemberFacts> = {
     name: "etcd-health",
@@ -21,21 +21,26 @@ export const etcdHealth: Check<MemberFacts> = {
         const { etcd } = view;
         if (typeof etcd === "string") return [];
         const votes = count(view, etcd);
-        return [...silent(view, etcd, votes), ...leader(etcd), ...oneMember.findings(view), ...quorum(view, votes)];
+        return [
+            ...unhealthyMembers(view, etcd, votes),
+            ...leader(etcd),
+            ...oneMember.findings(view),
+            ...quorum(view, votes),
+        ];
     },
 };
 
 interface Votes {
     readonly voters: number;
-    /** Of those, how many are not drained. A drained one may be turned off at any time. */
+    /** The voting members that are not drained. A drained host may be powered off at any time. */
     readonly inService: number;
-    /** Those that go. */
+    /** The voting members that go down. */
     readonly out: readonly EtcdMemberView[];
-    /** The first that stays and is not healthy. */
+    /** The first unhealthy voting member that stays. */
     readonly failed: EtcdMemberView | undefined;
-    /** Of those that stay. */
+    /** The number of healthy voting members that stay. */
     readonly healthy: number;
-    /** For a quorum without those that go. */
+    /** The size of a quorum while those members are down. */
     readonly needed: number;
 }
 
@@ -44,7 +49,8 @@ function count(view: MemberFacts & Going, { members }: EtcdView): Votes {
     const out = voters.filter(({ host }) => !stays(view, host));
     const inService = voters.filter(({ host }) => !drainOf(view.inventory, host));
     const healthy = inService.filter((member) => stays(view, member.host) && isHealthy(member)).length;
-    // One that leaves for good counts until it is removed, which a dead one does not help with (TRAPS 74).
+    // Removing a healthy member shrinks the quorum. A dead member counts until its removal commits, and cannot vote for
+    // it (TRAPS 74).
     const counted = view.forGood && out.every(isHealthy) ? voters.length - out.length : voters.length;
     const failed = inService.find((member) => stays(view, member.host) && !isHealthy(member));
     return {
@@ -57,8 +63,12 @@ function count(view: MemberFacts & Going, { members }: EtcdView): Votes {
     };
 }
 
-function silent(view: MemberFacts & Going, { members }: EtcdView, { out, healthy, needed }: Votes): Finding[] {
-    // A dead one may leave for good beside others: it must go before they can be replaced (TRAPS 74).
+function unhealthyMembers(
+    view: MemberFacts & Going,
+    { members }: EtcdView,
+    { out, healthy, needed }: Votes,
+): Finding[] {
+    // A dead member may be removed while others are dead too: none can be replaced until it is gone (TRAPS 74).
     if (view.forGood && healthy >= needed && !out.every(isHealthy)) return [];
     return (
         members
@@ -66,7 +76,7 @@ function silent(view: MemberFacts & Going, { members }: EtcdView, { out, healthy
                 ({ host, started, learner }) =>
                     stays(view, host) && started && !learner && !drainOf(view.inventory, host),
             )
-            // That there is one on no known host is told already, unless somebody leaves for good.
+            // The check etcd-members already reports a member on an unknown host, except during a removal.
             .filter(({ host, unhealthy }) => unhealthy !== "" && (host !== "" || view.forGood))
             .map((member) =>
                 problem({

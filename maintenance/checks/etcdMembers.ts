@@ -4,19 +4,22 @@ import type { MemberFacts } from "../facts/sharedFacts";
 import { replaceMember, startMembers } from "./memberWords";
 import { problem, stays, type Check, type Finding, type Going } from "./check";
 
-/** The live member list is the declared one: none missing, none more, all voters that have started (TRAPS 1, 4). */
+/** The live member list matches the inventory, and every member is a started voting member (TRAPS 1, 4). */
 export const etcdMembers: Check<MemberFacts> = {
     name: "etcd-members",
     title: "etcd has exactly the declared members, all of them voters",
 
     findings(view) {
-        if (typeof view.etcd === "string") return [noList(view, view.etcd)];
+        if (typeof view.etcd === "string") return [noMemberList(view, view.etcd)];
         const staying = view.etcd.members.filter(({ host }) => stays(view, host));
-        return [...asDeclared(view, view.etcd.members), ...staying.flatMap((member) => unfit(view, member))];
+        return [
+            ...inventoryMismatches(view, view.etcd.members),
+            ...staying.flatMap((member) => nonVoterFindings(view, member)),
+        ];
     },
 };
 
-function noList({ inventory, apiServers = {} }: MemberFacts, why: string): Finding {
+function noMemberList({ inventory, apiServers = {} }: MemberFacts, why: string): Finding {
     return problem({
         subject: "etcd",
         found: `no member returns the member list (${why})`,
@@ -27,8 +30,8 @@ function noList({ inventory, apiServers = {} }: MemberFacts, why: string): Findi
     });
 }
 
-/** While hosts join and leave for good, the declaration is ahead of etcd or behind. */
-function asDeclared(view: MemberFacts & Going, members: readonly EtcdMemberView[]): Finding[] {
+/** Skipped during a host removal, when the inventory may be ahead of etcd or behind it. */
+function inventoryMismatches(view: MemberFacts & Going, members: readonly EtcdMemberView[]): Finding[] {
     if (view.forGood) return [];
     const remedies = remediesFor(view.inventory);
     const missing = view.inventory.etcd.members.filter(({ host }) => !members.some((member) => member.host === host));
@@ -54,7 +57,7 @@ function asDeclared(view: MemberFacts & Going, members: readonly EtcdMemberView[
     ];
 }
 
-function unfit({ inventory }: MemberFacts, member: EtcdMemberView): Finding[] {
+function nonVoterFindings({ inventory }: MemberFacts, member: EtcdMemberView): Finding[] {
     const remedies = remediesFor(inventory);
     const { id, host, started, learner } = member;
     if (!started) {
@@ -78,7 +81,7 @@ function unfit({ inventory }: MemberFacts, member: EtcdMemberView): Finding[] {
     ];
 }
 
-/** Whose member it is. */
+/** A member's host, for messages. */
 export function hostInWords({ host, id }: EtcdMemberView): string {
     return host || `unknown host of member ${id}`;
 }

@@ -6,12 +6,14 @@ export interface NamedFinding extends Finding {
     readonly check: string;
 }
 
-/** The findings of these checks. An unreachable host gets no other finding, because they all have that cause. */
+/**
+ * The findings of these checks. An unreachable host gets no other finding, because they would all have the same cause.
+ */
 export function evaluate<Facts>(checks: readonly Check<Facts>[], view: Facts & Going): NamedFinding[] {
     const all = checks.flatMap(({ name, findings }) => findings(view).map((finding) => ({ check: name, ...finding })));
     const isCause = ({ check }: NamedFinding) => check === hostsReachable.name;
-    const silent = all.filter(isCause).map(({ subject }) => subject);
-    return all.filter((finding) => isCause(finding) || !silent.includes(finding.subject));
+    const unreachable = all.filter(isCause).map(({ subject }) => subject);
+    return all.filter((finding) => isCause(finding) || !unreachable.includes(finding.subject));
 }
 
 /** The same findings as distinct lines: the subject, what is wrong, and what to do. */
@@ -19,7 +21,7 @@ export function reasons<Facts>(checks: readonly Check<Facts>[], view: Facts & Go
     return findingLines(evaluate(checks, view));
 }
 
-/** The finding as a line of its own. */
+/** A finding as one line. */
 export function sentence({ subject, found, expected, next }: Finding): string {
     return `${subject}: ${found}; expected ${expected}; ${next}`;
 }

@@ -1,8 +1,8 @@
 import { groupBy } from "../../model/groupBy";
 
 /**
- * Groups lists by a key, each once, however often it is asked: facts never change, and a plan judges the same ones for each of
- * hundreds of hosts.
+ * A memoized `groupBy`: each list is grouped only once. Facts never change, and a plan evaluates the same ones for each
+ * of hundreds of hosts.
  */
 export function groupedOnce<K, V>(keyOf: (value: V) => K): (values: readonly V[]) => ReadonlyMap<K, readonly V[]> {
     const known = new WeakMap<readonly V[], ReadonlyMap<K, readonly V[]>>();

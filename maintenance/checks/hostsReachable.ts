@@ -6,7 +6,10 @@ import { problem, type Check } from "./check";
 /** The login had worked, and then a command timed out. */
 const SLOW = /timed out after \S+ running/;
 
-/** Every host of the inventory answers SSH with its pinned key. One that is down already is one out. */
+/**
+ * Every host of the inventory is reachable over SSH, with its pinned key. A host that is already down counts as one
+ * outage.
+ */
 export const hostsReachable: Check<SharedFacts> = {
     name: "hosts-reachable",
     title: "every host answers SSH",

@@ -7,7 +7,10 @@ import type { LeaseFacts } from "../cluster/leaders";
 import { problem, type Check, type Finding } from "./check";
 import { crashLoops } from "./crashLoops";
 
-/** Renewals are stamped by the holder's clock and read by ours; twice the duration leaves room between them. */
+/**
+ * A renewal is stamped with the holder's clock and compared with the local one. Twice the duration allows for clock
+ * skew.
+ */
 export const GRACE_FACTOR = 2;
 
 /** Scheduler and controller-manager each have a leader on a declared control plane that renews its lease, and do not crash-loop. */
@@ -17,7 +20,7 @@ export const leases: Check<Observation> = {
 
     findings: (observation) => [
         ...crashLoops(observation.facts),
-        ...(valueOf(observation.facts.kubernetes)?.leases ?? []).flatMap((lease) => judge(observation, lease)),
+        ...(valueOf(observation.facts.kubernetes)?.leases ?? []).flatMap((lease) => leaseFindings(observation, lease)),
     ],
 };
 
@@ -46,7 +49,7 @@ export function isRenewed(lease: LeaseFacts, now: Date): boolean {
     return (leaseAge(lease, now) ?? Infinity) <= lease.durationSeconds * GRACE_FACTOR;
 }
 
-function judge({ inventory, facts }: Observation, lease: LeaseFacts): Finding[] {
+function leaseFindings({ inventory, facts }: Observation, lease: LeaseFacts): Finding[] {
     const expected = `a holder on a control plane, renewed within ${lease.durationSeconds} s`;
     const fault = (found: string, next: string) => [problem({ subject: lease.name, found, expected, next })];
     const age = leaseAge(lease, facts.observedAt);

@@ -25,7 +25,7 @@ type Members = Pick<ClusterInventory, "hosts" | "etcd">;
 
 const unitOf = (inventory: Members) => memberUnit(inventory, inventoryMembers(inventory)[0] ?? {});
 
-/** How a person reads what a member has to say: `read ...`. */
+/** Advice on reading an etcd member's log: `read ...`. */
 export function readMemberLog(inventory: Members): string {
     const unit = unitOf(inventory);
     return unit !== undefined
@@ -33,7 +33,7 @@ export function readMemberLog(inventory: Members): string {
         : "read the log of the etcd static pod in /var/log/pods on the host";
 }
 
-/** How a person has members run again that are down: `start ...`. */
+/** Advice on starting etcd members that are down: `start ...`. */
 export function startMembers(inventory: Members): string {
     const unit = unitOf(inventory);
     return unit !== undefined ? `start ${unit} on the etcd hosts` : "start the etcd static pods on the control planes";

@@ -10,17 +10,20 @@ const READ_LOG = "read `journalctl -u kubelet` on the host";
 const nodesByName = groupedOnce(({ name }: NodeFacts) => name);
 
 /**
- * The cluster has every declared node, and those that stay are Ready. So are those that go, unless they are on their way: they
- * are cordoned, by us or by a person (F55).
+ * The cluster has every declared node, and each is Ready. A node that goes down need not be Ready once it is cordoned,
+ * by the run or by an operator.
  */
 export const nodes: Check<SharedFacts> = {
     name: "nodes",
     title: "every declared node is Ready",
 
-    findings: (view) => (typeof view.nodes === "string" ? [unknown(view.nodes)] : unfit(view, view.nodes)),
+    findings: (view) => (typeof view.nodes === "string" ? [unknown(view.nodes)] : nodeFindings(view, view.nodes)),
 };
 
-/** Nobody of those that go is on the way yet. Asked before anything is touched, beside {@link nodes}, which names missing ones. */
+/**
+ * The nodes that go down are Ready, even if they are cordoned. Checked before anything is changed, together with {@link
+ * nodes}, which reports missing nodes.
+ */
 export const goingNodes: Check<DisruptionFacts> = {
     name: "going-nodes",
     title: "the nodes that go are Ready, cordoned or not",
@@ -33,7 +36,7 @@ export const goingNodes: Check<DisruptionFacts> = {
     },
 };
 
-/** For a change that excuses a stale boot ID. That of another node is never stale. */
+/** For a change that tolerates a stale boot ID. A boot ID that belongs to another node is still a finding. */
 export const misdirectedNodes: Check<SharedFacts> = {
     name: "misdirected-nodes",
     title: "SSH reaches no other node in place of one that goes",
@@ -47,7 +50,7 @@ export const misdirectedNodes: Check<SharedFacts> = {
     },
 };
 
-/** The same facts as if these nodes were ready: for a change that may be what they need to be so. */
+/** The same facts with these nodes marked Ready, for a change that may be what they need to recover. */
 export function withReady<Facts extends DisruptionFacts>(facts: Facts, hosts: readonly string[]): Facts {
     const nodes = facts.nodes.map((node) => (hosts.includes(node.name) ? { ...node, ready: true } : node));
     return { ...facts, nodes };
@@ -62,13 +65,15 @@ function unknown(why: string): Finding {
     });
 }
 
-function unfit(view: SharedFacts & Going, live: readonly NodeFacts[]): Finding[] {
+function nodeFindings(view: SharedFacts & Going, live: readonly NodeFacts[]): Finding[] {
     return unfitNodes(view.inventory, live, view.bootIds)
         .filter(({ finding, cordoned }) => stays(view, finding.subject) || !cordoned)
         .map(({ finding }) => finding);
 }
 
-/** Nodes that are missing or not Ready. That does not depend on who goes, so a plan finds them once for all its steps. */
+/**
+ * Nodes that are missing or not Ready. That does not depend on which hosts go down, so a plan computes it only once.
+ */
 const unfitNodes = lastResult(
     (inventory: SharedFacts["inventory"], live: readonly NodeFacts[], bootIds: SharedFacts["bootIds"]) =>
         inventoryNodes(inventory).flatMap(({ name }) => {
@@ -87,14 +92,14 @@ function missing(name: string, inventory: SharedFacts["inventory"]): Finding {
     });
 }
 
-/** A host that crashes and is up again within 40 s shows its Ready of before the boot until its kubelet reports (TRAPS 42). */
+/** A host that crashes and is back within 40 s keeps its stale Ready condition until its kubelet reports (TRAPS 42). */
 function notReady(node: NodeFacts, live: readonly NodeFacts[], hostBootId: string | undefined): Finding[] {
     if (node.ready) return otherBoot(node, live, hostBootId);
     const found = `the node is not Ready (${node.notReadyReason})`;
     return [problem({ subject: node.name, found, expected: "Ready", next: READ_LOG })];
 }
 
-/** The machine that SSH reaches is not in the boot that the node reports: it has just booted, or it is another machine. */
+/** Reports a host whose boot ID differs from its Node's: it has just rebooted, or SSH reaches another machine. */
 export function otherBoot(
     { name, bootId = "" }: NodeFacts,
     live: readonly NodeFacts[],

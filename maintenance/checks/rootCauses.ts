@@ -176,7 +176,10 @@ function stopsQuorum(troubled: readonly string[], view: View): boolean {
     return mostReachable && hosts.some((host) => troubled.includes(host));
 }
 
-/** The same for an API outage: they include every reachable control plane, while most etcd hosts are up. */
+/**
+ * Whether trouble on these hosts accounts for an API outage: they include every reachable control plane, while most
+ * etcd hosts are up.
+ */
 function stopsApi(finding: NamedFinding, troubled: readonly string[], view: View): boolean {
     const reachable = Object.keys(view.apiServers).filter((host) => !(host in view.unreachable));
     const isAll = reachable.length > 0 && reachable.every((host) => troubled.includes(host));

@@ -8,7 +8,7 @@ type Policy = NonNullable<ClusterInventory["snapshotPolicy"]>;
 
 const NEXT = "read `journalctl -u quorate-snapshot` on the host, then run `quorate snapshot create`";
 
-/** Snapshots of etcd are taken, whole, and not late (TRAPS 14). Nothing to find where none are wanted. */
+/** Scheduled etcd snapshots are taken, complete and not overdue (TRAPS 14). Passes if none are configured. */
 export const snapshots: Check<Observation> = {
     name: "snapshots",
     title: "every store has a fresh snapshot of etcd",
@@ -17,11 +17,14 @@ export const snapshots: Check<Observation> = {
         const policy = observation.inventory.snapshotPolicy;
         if (policy === null) return [];
         const hosts = inventoryHosts(observation.inventory, "control-plane");
-        return [...hosts.flatMap(({ name }) => lastLook(observation, name, policy)), ...late(observation, policy)];
+        return [
+            ...hosts.flatMap(({ name }) => timerFindings(observation, name, policy)),
+            ...overdue(observation, policy),
+        ];
     },
 };
 
-function lastLook({ facts }: Observation, host: string, { alarmAgeMs }: Policy): Finding[] {
+function timerFindings({ facts }: Observation, host: string, { alarmAgeMs }: Policy): Finding[] {
     const answer = facts.snapshots[host];
     if (answer === undefined) return [];
     const expected = "a check every 5 minutes whether a snapshot is due";
@@ -29,23 +32,28 @@ function lastLook({ facts }: Observation, host: string, { alarmAgeMs }: Policy):
         const found = `its snapshot status cannot be read (${answer.why})`;
         return [warning({ subject: host, found, expected, next: "run `quorate snapshot list`" })];
     }
-    const look = answer.value;
-    const age = look === undefined ? Infinity : facts.observedAt.getTime() - look.lookedAt.getTime();
-    if (look === undefined || age > alarmAgeMs) {
+    const lastCheck = answer.value;
+    const age = lastCheck === undefined ? Infinity : facts.observedAt.getTime() - lastCheck.lookedAt.getTime();
+    if (lastCheck === undefined || age > alarmAgeMs) {
         const found =
-            look === undefined
+            lastCheck === undefined
                 ? "its snapshot timer has not run yet"
                 : `its snapshot timer last ran ${ageInWords(age)} ago`;
         const next = "check `systemctl status quorate-snapshot.timer` on the host; `quorate reconcile` starts it";
         return [problem({ subject: host, found, expected, next })];
     }
-    if (look.failure === "") return [];
+    if (lastCheck.failure === "") return [];
     return [
-        problem({ subject: host, found: `its last snapshot failed: ${look.failure}`, expected: "none", next: NEXT }),
+        problem({
+            subject: host,
+            found: `its last snapshot failed: ${lastCheck.failure}`,
+            expected: "none",
+            next: NEXT,
+        }),
     ];
 }
 
-function late(observation: Observation, { alarmAgeMs }: Policy): Finding[] {
+function overdue(observation: Observation, { alarmAgeMs }: Policy): Finding[] {
     return newestSnapshots(observation).flatMap(({ place, takenAt }) => {
         const age = takenAt === null ? Infinity : observation.facts.observedAt.getTime() - takenAt.getTime();
         if (age <= alarmAgeMs) return [];

@@ -6,7 +6,10 @@ import { drifted } from "./balancerServers";
 import { programWith } from "../endpoints/balancerWords";
 import { problem, type Check, type Finding } from "./check";
 
-/** Nodes and balancers' servers are the declared ones alone, each where it should be. Others keep no host from going. */
+/**
+ * There are no nodes or load balancer servers other than the declared ones, and each server has its declared address.
+ * This is not a gate: an undeclared one blocks no host.
+ */
 export const undeclared: Check<Observation> = {
     name: "undeclared",
     title: "there are no nodes and no servers but the declared ones",

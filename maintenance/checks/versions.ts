@@ -2,7 +2,7 @@ import type { Observation } from "../facts/clusterFacts";
 import { observedVersions, runsActiveRelease } from "../facts/observedVersions";
 import { problem, type Check, warning } from "./check";
 
-/** Everything runs in the declared version. One that waits for its upgrade is only a warning. */
+/** Every component runs the declared version. One that is waiting for `quorate upgrade` is only a warning. */
 export const versions: Check<Observation> = {
     name: "versions",
     title: "every component has the declared version",

@@ -3,7 +3,10 @@ import type { SharedFacts } from "../facts/sharedFacts";
 import { against, problem, stays, warning, type Check, type Finding, type Going } from "./check";
 import { vipOf } from "../endpoints/design";
 
-/** The address that clients dial is with one balancer, beside a second owner each gets a part of the packets; and another can take it. */
+/**
+ * Exactly one load balancer holds the virtual IP (VIP), and another one could take it over. With two holders, each
+ * would receive part of the packets.
+ */
 export const virtualAddress: Check<SharedFacts> = {
     name: "virtual-address",
     title: "one load balancer has the virtual address, and one stays that could",
@@ -14,7 +17,7 @@ export const virtualAddress: Check<SharedFacts> = {
 function owner({ inventory, addressOwners, unreachable }: SharedFacts): Finding[] {
     const vip = vipOf(inventory);
     const isNobody = addressOwners.length === 0;
-    // One that cannot be asked may have it.
+    // An unreachable host may hold it.
     const mayBeElsewhere = isNobody && vip?.candidates.some((host) => host in unreachable);
     if (vip === undefined || addressOwners.length === 1 || mayBeElsewhere) return [];
     const drained = (inventory.drained ?? [])

@@ -10,7 +10,7 @@ import { apiServerPort } from "./topology";
 import { valueOf } from "./answer";
 import type { Observation } from "./clusterFacts";
 
-/** Whoever may have certificates: hosts, and the operator's kubeconfig. */
+/** The names under which certificates are listed: every host, and the operator's kubeconfig. */
 export function certificateHolders({ inventory }: Observation): string[] {
     return [...inventory.hosts.map(({ name }) => name), KUBECONFIG];
 }
@@ -30,7 +30,7 @@ export function expiredHosts(observation: Observation): string[] {
     return [...new Set(expired.filter(({ isNeeded }) => isNeeded).map(({ name }) => name))];
 }
 
-/** A certificate of one host and how long it is still good for. */
+/** A certificate of one host, and its remaining validity. */
 export interface CertificateExpiry extends Pick<CertificateFacts, "isUnmanaged"> {
     readonly host: string;
     readonly path: string;
@@ -39,7 +39,7 @@ export interface CertificateExpiry extends Pick<CertificateFacts, "isUnmanaged">
     readonly daysLeft: number;
 }
 
-/** Certificates of a host, the soonest to end first; the one its API server presents is among them by its address. */
+/** A host's certificates, the first to expire first. The one that its API server presents is listed by its URL. */
 export function certificatesOf({ inventory, facts }: Observation, host: string): CertificateExpiry[] {
     const files = valueOf(facts.certificates[host]) ?? [];
     const presented = valueOf(facts.apiServers.direct[host])?.certificateNotAfter;

@@ -21,29 +21,38 @@ import type { BalancerServer } from "../cluster/balancers";
 /** By the host's name in the inventory. */
 export type ByHost<T> = Readonly<Record<string, Answer<T>>>;
 
-/** What the hosts, members, servers and balancers answered at one moment. Plain data: checks and reports read only this. */
+/**
+ * The state of hosts, etcd members, API servers and load balancers at one moment. It is plain data, and the only input
+ * of checks and reports.
+ */
 export interface ClusterFacts {
     readonly observedAt: Date;
     /** Only for a cluster file. */
     readonly fileDifferences?: readonly FileDifference[];
-    /** Units of every host; unanswered means no SSH. */
+    /** The systemd units of every host. A failed query means that SSH is unreachable. */
     readonly units: ByHost<UnitStates>;
     /** Of every host; empty unless it is a control plane. */
     readonly controlPlaneServices: ByHost<ControlPlaneServices>;
-    /** Of every control plane and worker, and of the operator's kubeconfig by its name `KUBECONFIG`. */
+    /**
+     * The certificates of every control plane and worker, and of the operator's kubeconfig under the name `KUBECONFIG`.
+     */
     readonly certificates: ByHost<readonly CertificateFacts[]>;
     readonly etcd: EtcdFacts;
-    /** Of the members' data, by control plane. */
+    /** The disk of each etcd member, by host. */
     readonly etcdDisks: ByHost<MemberDisk>;
     readonly apiServers: ApiServerFacts;
-    /** Servers as each HAProxy runs them, or as the hook of the user's own balancer tells, under `OWN_BALANCER`. */
+    /**
+     * The servers of each load balancer. Those that an external load balancer's hook reports are under `OWN_BALANCER`.
+     */
     readonly balancers: ByHost<readonly BalancerServer[]>;
     /** IPv4 addresses of each load-balancer host. */
     readonly balancerAddresses: ByHost<readonly string[]>;
     readonly vipObstacles?: Answer<readonly VipObstacle[]> | undefined;
     readonly kubernetes: Answer<KubernetesFacts>;
     readonly health: Answer<readonly HealthResult[]>;
-    /** Of every control plane; undefined where it has not looked yet. Empty without a policy. */
+    /**
+     * The snapshot status of every control plane; undefined until its timer has run. Empty without a snapshot policy.
+     */
     readonly snapshots: ByHost<SnapshotLook | undefined>;
     /** Of control planes and etcd hosts; a text is the reason why a lock file cannot be parsed. */
     readonly hostLocks: ByHost<RestoreClaim | string | undefined>;
@@ -69,7 +78,7 @@ export interface ClusterFacts {
 }
 
 export interface EtcdFacts {
-    /** The member list as each member knows it. */
+    /** Each member's local view of the member list. */
     readonly members: ByHost<readonly EtcdMember[]>;
     readonly status: ByHost<EtcdStatus>;
     readonly health: ByHost<EtcdHealth>;
@@ -77,19 +86,19 @@ export interface EtcdFacts {
 }
 
 export interface ApiServerFacts {
-    /** Straight to each control plane. */
+    /** Directly from each control plane. */
     readonly direct: ByHost<Readiness>;
     /** Through the API frontend on each load-balancer host's own address. */
     readonly throughBalancer: ByHost<Readiness>;
-    /** Through the address that clients dial. */
+    /** Through the endpoint's address. */
     readonly endpoint: Answer<Readiness>;
-    /** Through the endpoint's name, as people dial it; missing where it has none. */
+    /** Through the endpoint's DNS name; missing if it has none. */
     readonly byName?: Answer<Readiness>;
-    /** What each API server says its version is. */
+    /** The version that each API server reports. */
     readonly versions: ByHost<string>;
 }
 
-/** What the checks compare: the declaration and the observation. */
+/** What the checks compare: the declared state and the observed state. */
 export interface Observation {
     readonly inventory: ClusterInventory;
     readonly facts: ClusterFacts;
@@ -102,7 +111,7 @@ export function knownMembers({ etcd }: Pick<ClusterFacts, "etcd">): readonly Etc
     return [...healthy, ...hosts].map((host) => valueOf(etcd.members[host])).find(Boolean);
 }
 
-/** Alarms are one replicated list, so the first member that answers tells them all. */
+/** Alarms are replicated, so the first member that responds has them all. */
 export function knownAlarms({ etcd }: Pick<ClusterFacts, "etcd">): readonly EtcdAlarm[] {
     return Object.values(etcd.alarms).find((answer) => answer.answered)?.value ?? [];
 }
@@ -131,7 +140,7 @@ export interface MemberHosts {
     readonly mostReachable: boolean;
 }
 
-/** Counts them. */
+/** The hosts of the declared members, and whether enough of them are reachable for a quorum. */
 export function memberHosts({ inventory, facts }: Observation): MemberHosts {
     const hosts = inventory.etcd.members.map(({ host }) => host);
     const unreachable = hosts.filter((host) => !facts.units[host]?.answered);
@@ -144,7 +153,7 @@ export function isApiUp({ apiServers: { direct, endpoint } }: ClusterFacts): boo
     return [endpoint, ...Object.values(direct)].some((answer) => whyUnready(answer) === "");
 }
 
-/** Why a way to the API is not ready; empty when it is, and when nobody has asked. */
+/** Why a route to the API is not ready; empty if it is ready, or was not queried. */
 export function whyUnready(answer: Answer<Readiness> | undefined): string {
     if (answer === undefined) return "";
     if (!answer.answered) return answer.why;
@@ -153,7 +162,7 @@ export function whyUnready(answer: Answer<Readiness> | undefined): string {
     return certificateProblem && `wrong certificate: ${certificateProblem}`;
 }
 
-/** Everything that one API server is asked about the cluster. */
+/** The cluster state that is read from the Kubernetes API. */
 export interface KubernetesFacts {
     readonly nodes: readonly NodeFacts[];
     /** By node. */
@@ -166,9 +175,9 @@ export interface KubernetesFacts {
     readonly excludedFromRemediation: readonly string[];
     readonly leases: readonly LeaseFacts[];
     readonly daemonSets: readonly ReplicaCount[];
-    /** Of kube-system: the cluster's DNS, and what else serves all. */
+    /** The Deployments in kube-system, such as CoreDNS. */
     readonly deployments: readonly ReplicaCount[];
-    /** Of Velero, where there is one. */
+    /** Empty unless Velero is installed. */
     readonly backupSchedules: readonly BackupSchedule[];
 }
 

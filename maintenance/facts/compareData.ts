@@ -5,29 +5,29 @@ import { until } from "../base/until";
 import type { MemberHash, UpkeepReadings } from "../cluster/etcdUpkeep";
 import type { Report } from "../cluster/report";
 
-/** A compaction reaches all members within a moment; the next one comes minutes later. */
+/** A compaction reaches all members within a moment, and the next one follows minutes later. */
 const DEADLINE = Duration.seconds(60);
 
-/** A member and what its data comes to, or why nobody knows. */
+/** A member's hash, or why it could not be read. */
 export interface Heard {
     readonly host: string;
     readonly hash?: MemberHash | undefined;
     readonly why?: string;
 }
 
-/** What came out of comparing the data of all members at one revision. */
+/** The result of comparing the data of all members at one revision. */
 export interface Comparison {
     readonly revision: number;
-    /** Hosts whose data is not that of most members; all of them when there is no such majority. */
+    /** The hosts whose hash differs from the majority's; all of them if there is no majority. */
     readonly different: readonly string[];
-    /** Why members gave no answer, by host. */
+    /** The errors of the members that did not respond, by host. */
     readonly silent: Readonly<Record<string, string>>;
 }
 
 /**
- * Compares the data of all members at one revision (F14). Members that were compacted to different revisions have different hashes
- * of the same data, and are asked again.
- * @throws DeadlineError when they cannot be compared
+ * Detects data corruption by comparing every member's database hash at the same revision. Members that are compacted to
+ * different revisions have different hashes for the same data, so it retries in that case.
+ * @throws DeadlineError if the hashes do not become comparable
  */
 export async function compareData(
     hosts: readonly string[],
@@ -39,7 +39,7 @@ export async function compareData(
         clock,
         observe: async () => {
             const revision = Math.max(...(await Promise.all(hosts.map((host) => revisionOf(host, upkeep)))));
-            const heard = await Promise.all(hosts.map((host) => hear(host, revision, upkeep)));
+            const heard = await Promise.all(hosts.map((host) => readHash(host, revision, upkeep)));
             return { heard, revision };
         },
         satisfied: (seen) => areComparable(seen.heard),
@@ -48,28 +48,30 @@ export async function compareData(
     });
     return {
         revision,
-        different: differentOnes(heard),
+        different: divergentHosts(heard),
         silent: Object.fromEntries(heard.flatMap(({ host, why }) => (why === undefined ? [] : [[host, why]]))),
     };
 }
 
-/** Whether every member that answers was asked about the same: pure. */
+/** Whether all members that responded have hashed the same range of revisions. */
 function areComparable(heard: readonly Heard[]): boolean {
-    const answers = heard.filter(({ why }) => why === undefined).map(({ hash }) => hash);
-    const kinds = new Set(answers.map((hash) => hash && `${hash.revision} ${hash.compactedTo}`));
+    const hashes = heard.filter(({ why }) => why === undefined).map(({ hash }) => hash);
+    const kinds = new Set(hashes.map((hash) => hash && `${hash.revision} ${hash.compactedTo}`));
     return !kinds.has(undefined) && kinds.size <= 1;
 }
 
-/** Whose data is not that of most members, where it is not all the same: pure. Those that were not heard may have any. */
-function differentOnes(heard: readonly Heard[]): readonly string[] {
-    const answers = heard.flatMap(({ host, hash }) => (hash === undefined ? [] : [{ host, hash: hash.hash }]));
-    const countOf = (hash: number) => answers.filter((other) => other.hash === hash).length;
-    return answers
-        .filter(({ hash }) => countOf(hash) < answers.length && countOf(hash) * 2 <= heard.length)
+/**
+ * The hosts whose hash differs from the majority's. Members that did not respond count toward the size of a majority.
+ */
+function divergentHosts(heard: readonly Heard[]): readonly string[] {
+    const hashes = heard.flatMap(({ host, hash }) => (hash === undefined ? [] : [{ host, hash: hash.hash }]));
+    const countOf = (hash: number) => hashes.filter((other) => other.hash === hash).length;
+    return hashes
+        .filter(({ hash }) => countOf(hash) < hashes.length && countOf(hash) * 2 <= heard.length)
         .map(({ host }) => host);
 }
 
-/** 0 for a member that does not answer: the question for its hash tells why. */
+/** 0 for a member that does not respond; the query for its hash then reports the error. */
 function revisionOf(host: string, { database }: UpkeepReadings): Promise<number> {
     return database(host).then(
         ({ revision }) => revision,
@@ -77,7 +79,7 @@ function revisionOf(host: string, { database }: UpkeepReadings): Promise<number>
     );
 }
 
-async function hear(host: string, revision: number, { hash }: UpkeepReadings): Promise<Heard> {
+async function readHash(host: string, revision: number, { hash }: UpkeepReadings): Promise<Heard> {
     try {
         return { host, hash: await hash(host, revision) };
     } catch (error) {

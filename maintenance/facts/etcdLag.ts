@@ -3,14 +3,14 @@ import { valueOf } from "./answer";
 import type { EtcdFacts } from "./clusterFacts";
 
 /**
- * How many revisions the host's member is behind the newest one seen. The members are asked at slightly different moments,
- * so a busy cluster shows a small lag that is none.
+ * How many revisions the host's member is behind the newest one. Members are queried at slightly different moments, so
+ * a busy cluster shows a small apparent lag.
  */
 export function revisionLag(etcd: EtcdFacts, host: string): number | undefined {
     return lag(etcd, host, ({ revision }) => revision);
 }
 
-/** The same in entries of the log, which has changes of members and leases, too. */
+/** The lag in Raft log entries, which also cover membership changes and leases. */
 export function raftLag(etcd: EtcdFacts, host: string): number | undefined {
     return lag(etcd, host, ({ raftIndex }) => raftIndex);
 }

@@ -30,7 +30,7 @@ import { settableBalancers } from "../cluster/balancers";
 import { possibleOwners } from "../endpoints/owners";
 
 export interface GatherOptions {
-    /** The longest wait for one answer. */
+    /** The timeout of one query. */
     readonly timeout: Duration;
     readonly clock: Clock;
 }
@@ -47,23 +47,24 @@ export async function gatherFacts(
     const controlPlanes = inventoryHosts(inventory, "control-plane");
     const bridged = hasOwnCni(inventory) ? [] : inventoryNodes(inventory);
     const query = hostQueries(inventory, timeout);
-    const askHosts = <T>(hosts: readonly InventoryHost[], question: (host: InventoryHost) => Promise<T>) =>
-        byHost(hosts, (host) => query(host, () => question(host)));
+    const queryHosts = <T>(hosts: readonly InventoryHost[], request: (host: InventoryHost) => Promise<T>) =>
+        byHost(hosts, (host) => query(host, () => request(host)));
     const apiServers = apiServerFacts(inventory, ports, timeout);
     const fromApi = <T>(read: (server: ClusterPorts) => Promise<T>) =>
-        askApi(inventory, apiServers, timeout, (url) => read(ports.at(url)));
-    const askServices = (hosts: readonly InventoryHost[]) => askHosts(hosts, ({ name }) => ports.hosts.services(name));
-    const firstServices = askServices(inventory.hosts);
-    const certificates = askHosts(certifiedHosts(inventory), ({ name }) => ports.certificates.onHost(name));
-    const packages = askHosts(inventory.hosts, ({ name }) => ports.hosts.packageState(name));
+        queryApi(inventory, apiServers, timeout, (url) => read(ports.at(url)));
+    const queryServices = (hosts: readonly InventoryHost[]) =>
+        queryHosts(hosts, ({ name }) => ports.hosts.services(name));
+    const firstServices = queryServices(inventory.hosts);
+    const certificates = queryHosts(certifiedHosts(inventory), ({ name }) => ports.certificates.onHost(name));
+    const packages = queryHosts(inventory.hosts, ({ name }) => ports.hosts.packageState(name));
     // This query decides whether a host is reachable, so it is repeated on a busy host that has responded to another.
     const services = Promise.all([firstServices, certificates, packages]).then(async ([first, ...others]) => {
         const isBusy = ({ name }: InventoryHost): boolean =>
             !first[name]?.answered && others.some((answers) => answers[name]?.answered);
-        return { ...first, ...(await askServices(inventory.hosts.filter(isBusy))) };
+        return { ...first, ...(await queryServices(inventory.hosts.filter(isBusy))) };
     });
     const takingSnapshots = inventory.snapshotPolicy === null ? [] : controlPlanes;
-    const releases = askHosts([...new Set([...inventoryNodes(inventory), ...members])], ({ name }) =>
+    const releases = queryHosts([...new Set([...inventoryNodes(inventory), ...members])], ({ name }) =>
         ports.hosts.releaseState(name),
     );
     const observedAt = clock.now();
@@ -73,20 +74,20 @@ export async function gatherFacts(
         controlPlaneServices: partOf(services, "controlPlane"),
         certificates,
         etcd: etcdFacts(inventory, ports.etcd, timeout),
-        etcdDisks: askHosts(members, ({ name }) => ports.hosts.etcdDisk(name)),
-        hostLocks: askHosts([...new Set([...controlPlanes, ...members])], ({ name }) =>
+        etcdDisks: queryHosts(members, ({ name }) => ports.hosts.etcdDisk(name)),
+        hostLocks: queryHosts([...new Set([...controlPlanes, ...members])], ({ name }) =>
             ports.hosts.hostLock(name).catch(whyUnreadable),
         ),
-        etcdData: askHosts(members, ({ name }) => ports.hosts.hasEtcdData(name)),
-        snapshots: askHosts(takingSnapshots, ({ name }) => ports.hosts.snapshotStatus(name)),
-        podBridges: askHosts(bridged, ({ name }) => ports.hosts.podBridge(name)),
-        dnsFailures: askHosts(controlPlanes, ({ name }) => ports.hosts.dnsFailure(name)),
+        etcdData: queryHosts(members, ({ name }) => ports.hosts.hasEtcdData(name)),
+        snapshots: queryHosts(takingSnapshots, ({ name }) => ports.hosts.snapshotStatus(name)),
+        podBridges: queryHosts(bridged, ({ name }) => ports.hosts.podBridge(name)),
+        dnsFailures: queryHosts(controlPlanes, ({ name }) => ports.hosts.dnsFailure(name)),
         activeReleases: partOf(releases, "active"),
         stagedKubeletFields: partOf(releases, "stagedKubeletFields"),
         packages,
         apiServers,
         balancers: byHost(balancers, ({ name }) => ask(() => ports.balancers.servers(name), timeout)),
-        balancerAddresses: askHosts(vipHosts, ({ name }) => ports.virtualAddress.addresses(name)),
+        balancerAddresses: queryHosts(vipHosts, ({ name }) => ports.virtualAddress.addresses(name)),
         ...(ports.virtualAddress.obstacles && { vipObstacles: ask(ports.virtualAddress.obstacles, timeout) }),
         kubernetes: fromApi(kubernetesFacts),
         health: fromApi((server) => server.health.results()),
@@ -141,12 +142,12 @@ export async function kubernetesFacts({ nodes, components, leaders }: ClusterPor
 
 type Resolved<T> = { readonly [Key in keyof T]: Awaited<T[Key]> };
 
-function askEach<T>(
+function queryEach<T>(
     hosts: readonly InventoryHost[],
     timeout: Duration,
-    question: (host: InventoryHost) => Promise<T>,
+    request: (host: InventoryHost) => Promise<T>,
 ): Promise<ByHost<T>> {
-    return byHost(hosts, (host) => ask(() => question(host), timeout));
+    return byHost(hosts, (host) => ask(() => request(host), timeout));
 }
 
 async function byHost<Host extends { readonly name: string }, T>(
@@ -161,7 +162,7 @@ async function partOf<T, Key extends keyof T>(answers: Promise<ByHost<T>>, key: 
     return Object.fromEntries(Object.entries(await answers).map(([host, answer]) => [host, part(answer)] as const));
 }
 
-/** What every member says, and what each says of the others. */
+/** Each etcd member's status, health, member list and alarms. */
 export async function etcdFacts(
     inventory: ClusterInventory,
     etcd: EtcdReadings,
@@ -169,10 +170,10 @@ export async function etcdFacts(
 ): Promise<EtcdFacts> {
     const hosts = inventoryMembers(inventory);
     const [members, status, health, alarms] = await Promise.all([
-        askEach(hosts, timeout, ({ name }) => etcd.members(name)),
-        askEach(hosts, timeout, ({ name }) => etcd.status(name)),
-        askEach(hosts, timeout, ({ name }) => etcd.health(name)),
-        askEach(hosts, timeout, ({ name }) => etcd.alarms(name)),
+        queryEach(hosts, timeout, ({ name }) => etcd.members(name)),
+        queryEach(hosts, timeout, ({ name }) => etcd.status(name)),
+        queryEach(hosts, timeout, ({ name }) => etcd.health(name)),
+        queryEach(hosts, timeout, ({ name }) => etcd.alarms(name)),
     ]);
     return { members, status, health, alarms };
 }
@@ -188,21 +189,21 @@ async function apiServerFacts(
     const through = (address: string, identity: string) =>
         ask(() => components.readiness({ address, port, identity }), timeout);
     const [direct, throughBalancer, endpoint, byName, versions] = await Promise.all([
-        askEach(controlPlanes, timeout, ({ name, address }) =>
+        queryEach(controlPlanes, timeout, ({ name, address }) =>
             components.readiness({ address, port: apiServerPort(inventory, name), identity: address }),
         ),
-        askEach(directBalancers(inventory), timeout, ({ name, address }) =>
+        queryEach(directBalancers(inventory), timeout, ({ name, address }) =>
             components.readiness({ address, port: apiFrontendPort(inventory, name), identity }),
         ),
         through(endpointAddress, identity),
         endpointName === undefined ? undefined : through(endpointName, endpointName),
-        askEach(controlPlanes, timeout, (host) => at(directServer(inventory, host)).components.version()),
+        queryEach(controlPlanes, timeout, (host) => at(directServer(inventory, host)).components.version()),
     ]);
     return { direct, throughBalancer, endpoint, ...(byName && { byName }), versions };
 }
 
 /** Reads through the endpoint, as clients do. Falls back only to API servers that are ready: the others would cost a second timeout. */
-async function askApi<T>(
+async function queryApi<T>(
     inventory: ClusterInventory,
     apiServers: Promise<ApiServerFacts>,
     timeout: Duration,

@@ -4,7 +4,7 @@ import { staggered } from "../base/staggered";
 import { type Answer, ask } from "./answer";
 
 /** Queries one host. The timeout starts when the query does. */
-export type HostQuery = <T>(host: InventoryHost, question: () => Promise<T>) => Promise<Answer<T>>;
+export type HostQuery = <T>(host: InventoryHost, query: () => Promise<T>) => Promise<Answer<T>>;
 
 const MIN_WORKERS = 4;
 /** Bounds the time that a cluster of any size takes if all its workers are unreachable. */
@@ -18,11 +18,11 @@ export function hostQueries(inventory: ClusterInventory, timeout: Duration): Hos
     const slots = Math.max(MIN_WORKERS, Math.ceil(inventoryHosts(inventory, "worker").length / MAX_ROUNDS));
     const limit = staggered(slots, timeout.times(0.5));
     const waiting = new Map<string, (() => Promise<void>)[]>();
-    return ({ name, role }, question) => {
-        if (role !== "worker") return ask(question, timeout);
+    return ({ name, role }, query) => {
+        if (role !== "worker") return ask(query, timeout);
         return new Promise((resolve, reject) => {
             const queries = waiting.get(name) ?? [];
-            queries.push(() => ask(question, timeout).then(resolve, reject));
+            queries.push(() => ask(query, timeout).then(resolve, reject));
             if (waiting.has(name)) return;
             waiting.set(name, queries);
             void limit(() => {

@@ -2,26 +2,28 @@ import { inventoryHosts } from "../../model/inventory";
 import { valueOf } from "./answer";
 import type { Observation } from "./clusterFacts";
 
-/** The newest snapshot of one place; null: it has none. */
+/** The newest snapshot in one location. `takenAt` is null if it has none. */
 export interface NewestSnapshot {
-    /** A store, or the control plane on whose own disk it lies. */
+    /** A store, or the control plane that keeps it on its own disk. */
     readonly place: string;
     readonly takenAt: Date | null;
 }
 
-/** One for each place of which somebody knows; none without a policy. */
+/** One entry for each location that a control plane has reported on; none without a snapshot policy. */
 export function newestSnapshots({ inventory, facts }: Observation): NewestSnapshot[] {
     if (inventory.snapshotPolicy === null) return [];
     const { stores } = inventory.snapshotPolicy;
-    const looks = inventoryHosts(inventory, "control-plane").flatMap(({ name }) => {
-        const look = valueOf(facts.snapshots[name]);
-        return look === undefined ? [] : [{ name, newest: look.newest }];
+    const statuses = inventoryHosts(inventory, "control-plane").flatMap(({ name }) => {
+        const status = valueOf(facts.snapshots[name]);
+        return status === undefined ? [] : [{ name, newest: status.newest }];
     });
     if (stores.length === 0) {
-        return looks.flatMap(({ name, newest }) => Object.values(newest).map((takenAt) => ({ place: name, takenAt })));
+        return statuses.flatMap(({ name, newest }) =>
+            Object.values(newest).map((takenAt) => ({ place: name, takenAt })),
+        );
     }
     return stores.flatMap((place) => {
-        const [first, ...others] = looks.flatMap(({ newest }) => newest[place] ?? (place in newest ? [null] : []));
+        const [first, ...others] = statuses.flatMap(({ newest }) => newest[place] ?? (place in newest ? [null] : []));
         if (first === undefined) return [];
         return [{ place, takenAt: others.reduce(later, first) }];
     });

@@ -50,8 +50,8 @@ export async function makeExternalData(
     if (own === undefined) throw new Error(`${host} has no etcd member in the inventory`);
     const { made, kept } = parseTraces(await scripts.run(host, SHOW_RESTORES, "looking for restores"), host);
     if ([...made, ...kept].includes(id)) return;
-    const said = await decryptOnce(caller, place.host, source, report);
-    const [, size, sha256 = ""] = /^size (\d+)\nsha256 (\S+)$/m.exec(said) ?? [];
+    const decryptOutput = await decryptOnce(caller, place.host, source, report);
+    const [, size, sha256 = ""] = /^size (\d+)\nsha256 (\S+)$/m.exec(decryptOutput) ?? [];
     if (sha256 !== snapshot.databaseSha256)
         throw new RemoteError(
             place.host,

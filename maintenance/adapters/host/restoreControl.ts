@@ -104,7 +104,7 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
         ...serverChanges({ run, change }, inventory),
         startEtcd: (hosts, report) => startEtcd(remote, inventory, hosts, report),
         async settle(host, id, revision) {
-            const said = await run(
+            const stdout = await run(
                 host,
                 settleScript(inventory, id, revision, on(host)),
                 "reconciling the restored cluster",
@@ -112,7 +112,7 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
             );
             if (hasStack)
                 await run(host, renderHostScript(renderInventoryRecord(inventory)), "storing the inventory", LONG);
-            return parseRestored(said);
+            return parseRestored(stdout);
         },
         restoreNodes: (host, id, unknown, report) => restoreNodes({ run, inventory, report }, host, id, unknown),
         ...adoptionControl({ run, change }, inventory),
@@ -151,12 +151,12 @@ async function restoreNodes(
     const notRestarted = restarted.filter((_, index) => results[index] === undefined);
     const starting = restarted.filter((node) => !notRestarted.includes(node));
     const script = restoreNodesScript(id, starting, notRestarted, inventoryHost(inventory, host));
-    const said = await run(host, script, "restoring node labels, taints and cordons", REGISTER_DEADLINE);
-    for (const [node, previous] of byNode(said, "absent"))
+    const stdout = await run(host, script, "restoring node labels, taints and cordons", REGISTER_DEADLINE);
+    for (const [node, previous] of byNode(stdout, "absent"))
         report(
             `${node} registers when its kubelet starts${previous && `; then set its labels and taints again: ${previous}`}`,
         );
-    const networks = [...byNode(said, "network")].filter(
+    const networks = [...byNode(stdout, "network")].filter(
         ([node]) => nodes.includes(node) && !notRestarted.includes(node),
     );
     if (hasOwnCni(inventory)) {

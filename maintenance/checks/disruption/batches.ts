@@ -15,7 +15,10 @@ export interface BatchOptions {
     readonly isInPlace?: boolean;
 }
 
-/** Workers in groups that may go at the same time: zone by zone, and in the given order as far as possible. Pure. */
+/**
+ * Groups workers into batches that can go down at the same time: zone by zone, and in the given order as far as
+ * possible. Pure.
+ */
 export function batches(
     workers: readonly string[],
     facts: DisruptionFacts,

@@ -7,8 +7,8 @@ import { groupedOnce } from "../groupedOnce";
 
 const podsByNode = groupedOnce(({ node }: EvictablePod) => node);
 const obstaclesByPod = groupedOnce(({ pod }: PodObstacle) => pod);
-/** What fits onto so many nodes fits onto all: a plan need not add hundreds up for each of them. */
-const FEW = 16;
+/** If the pods fit on this many nodes, they fit on all, so a plan need not sum hundreds of nodes for each host. */
+const SAMPLE_NODES = 16;
 
 /** A batch evicts no more pods than their PDB allows. The pods of one failure domain count as one. */
 export const budgetsTogether: Check<DisruptionFacts> = {
@@ -35,7 +35,10 @@ export const budgetsTogether: Check<DisruptionFacts> = {
     },
 };
 
-/** What the leaving pods ask for fits onto the nodes that stay: by sums, by number, and each pod by itself (TRAPS 34). */
+/**
+ * The evicted pods' requests fit on the remaining nodes: in total, by pod count, and for each pod on its own (TRAPS
+ * 34).
+ */
 export const capacity: Check<PodFacts> = {
     name: "capacity",
     title: "the nodes that stay have room for the pods that move",
@@ -45,20 +48,26 @@ export const capacity: Check<PodFacts> = {
         const pods = leavingPods(view)
             .filter(
                 (pod) =>
-                    needsRoom(pod) && !obstacles.get(`${pod.namespace}/${pod.name}`)?.some(({ isBound }) => isBound),
+                    needsCapacity(pod) &&
+                    !obstacles.get(`${pod.namespace}/${pod.name}`)?.some(({ isBound }) => isBound),
             )
             .map(withoutQueued);
         if (pods.length === 0) return [];
-        const others = nodesElsewhere(view);
-        const isEasy = others.length > FEW && lackOfRoom(view, pods, others.slice(0, FEW)).length === 0;
-        return isEasy ? [] : lackOfRoom(view, pods, others);
+        const others = remainingNodes(view);
+        const fitsOnSample =
+            others.length > SAMPLE_NODES && capacityFindings(view, pods, others.slice(0, SAMPLE_NODES)).length === 0;
+        return fitsOnSample ? [] : capacityFindings(view, pods, others);
     },
 };
 
-function lackOfRoom(view: PodFacts & Going, pods: readonly EvictablePod[], others: readonly NodeView[]): Finding[] {
-    const places = others.reduce((total, { podRoom }) => total + podRoom, 0);
-    if (others.length > 0 && pods.length > places) {
-        const found = `the pods on ${view.going.join(" and ")} are ${pods.length}, and the other nodes take ${places} more (kubelet's maxPods)`;
+function capacityFindings(
+    view: PodFacts & Going,
+    pods: readonly EvictablePod[],
+    others: readonly NodeView[],
+): Finding[] {
+    const freePodSlots = others.reduce((total, { podRoom }) => total + podRoom, 0);
+    if (others.length > 0 && pods.length > freePodSlots) {
+        const found = `the pods on ${view.going.join(" and ")} are ${pods.length}, and the other nodes take ${freePodSlots} more (kubelet's maxPods)`;
         return [against(found, "add a worker")];
     }
     // An extended resource that no node advertises is handled by a scheduler extender.
@@ -74,7 +83,7 @@ function lackOfRoom(view: PodFacts & Going, pods: readonly EvictablePod[], other
     if (short.length > 0) {
         return short.map((kind) =>
             against(
-                `the pods on ${view.going.join(" and ")} request ${inWords(kind, needed(kind))} and the other nodes have ${inWords(kind, total(kind))} free`,
+                `the pods on ${view.going.join(" and ")} request ${formatAmount(kind, needed(kind))} and the other nodes have ${formatAmount(kind, total(kind))} free`,
                 "add a worker, or lower requests",
             ),
         );
@@ -87,8 +96,11 @@ function lackOfRoom(view: PodFacts & Going, pods: readonly EvictablePod[], other
     return [against(`${pod} fits onto no other node`, "add a worker, or lower its requests")];
 }
 
-/** Nobody makes a bare pod anew, one that is ending has its successor, and one that tolerates the cordon may come back. */
-function needsRoom({ owner, ending, toleratesCordon }: EvictablePod): boolean {
+/**
+ * A bare pod is not recreated, a terminating pod already has its replacement, and a pod that tolerates the cordon may
+ * return.
+ */
+function needsCapacity({ owner, ending, toleratesCordon }: EvictablePod): boolean {
     return owner !== "" && !ending && !toleratesCordon;
 }
 
@@ -104,11 +116,11 @@ function leavingPods(view: PodFacts & Going): EvictablePod[] {
 }
 
 /**
- * Nodes that take any pod. Control planes with their taint only where one host goes and no other node stays: for the
- * few pods that tolerate it, such as those of cluster DNS; so all workers never go together. Other taints are not judged: a sum
- * that fits may still not schedule, and then the drain says so.
+ * The nodes that can take the evicted pods. Tainted control planes count only if a single host goes down and no other
+ * node remains, for the few pods that tolerate the taint, such as CoreDNS. So all workers never go in one batch. Other
+ * taints are ignored: pods that fit in total may still be unschedulable, which the drain then reports.
  */
-function nodesElsewhere(view: PodFacts & Going): readonly NodeView[] {
+function remainingNodes(view: PodFacts & Going): readonly NodeView[] {
     const open = view.nodes.filter(({ name, ready, cordoned }) => ready && !cordoned && stays(view, name));
     const preferred = open.filter(({ reserved }) => !reserved);
     return preferred.length > 0 || view.going.length > 1 ? preferred : open;
@@ -122,7 +134,7 @@ function amount(resources: Resources, kind: string): number {
     return kind === "cpu" || kind === "memory" ? resources[kind] : (resources.extended?.[kind] ?? 0);
 }
 
-function inWords(kind: string, value: number): string {
+function formatAmount(kind: string, value: number): string {
     if (kind === "cpu") return `${(value / 1000).toFixed(1)} CPU`;
     return kind.includes("/") ? `${value} ${kind}` : `${(value / 2 ** 30).toFixed(1)} GiB of ${kind}`;
 }

@@ -2,7 +2,7 @@ import { drainedText, dutiesOf } from "../../cluster/drains";
 import type { SharedFacts } from "../../facts/sharedFacts";
 import { against, type Check } from "../check";
 
-/** Even where enough of them would remain: the cluster must survive a failure meanwhile. */
+/** Applies even if enough hosts would remain, because the cluster must also survive a failure meanwhile. */
 export const drainedPeers: Check<Pick<SharedFacts, "inventory">> = {
     name: "drained-peers",
     title: "only one control plane, one etcd member and one load balancer are out of service at a time",

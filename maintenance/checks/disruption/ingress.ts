@@ -1,7 +1,7 @@
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import { against, stays, type Check, type Going } from "../check";
 
-/** Ingress servers go one at a time. */
+/** Ingress hosts are taken down one at a time. */
 export const oneIngress: Check<Pick<DisruptionFacts, "inventory">> = {
     name: "one-ingress",
     title: "hosts with ingress go one at a time",
@@ -15,7 +15,10 @@ export const oneIngress: Check<Pick<DisruptionFacts, "inventory">> = {
     },
 };
 
-/** A host that has booted gets users only when its proxy has its routes (TRAPS 63). A warning: some clusters have none. */
+/**
+ * A rebooted host gets traffic only after its ingress controller has loaded its routes (TRAPS 63). This warns if no
+ * route can verify that; it is not a problem, because some clusters have no routes.
+ */
 export const ingressProof: Check<DisruptionFacts> = {
     name: "ingress-proof",
     title: "there is a route that proves ingress through a host",

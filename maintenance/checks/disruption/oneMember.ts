@@ -2,7 +2,7 @@ import { hasMember } from "../../../model/inventory";
 import type { MemberFacts } from "../../facts/sharedFacts";
 import { against, type Check } from "../check";
 
-/** Even where a quorum would remain: it must survive a failure meanwhile. */
+/** Applies even if a quorum would remain, because etcd must also survive a failure meanwhile. */
 export const oneMember: Check<Pick<MemberFacts, "inventory">> = {
     name: "one-member",
     title: "hosts with an etcd member go one at a time",

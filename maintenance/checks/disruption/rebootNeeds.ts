@@ -1,7 +1,7 @@
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import { against, stays, type Check } from "../check";
 
-/** Where only those go that need it, each can say whether it does. */
+/** With `--only-required`, every selected host can report whether it needs a reboot. */
 export const rebootNeeds: Check<DisruptionFacts> = {
     name: "reboot-needs",
     title: "with `--only-required`, every host that goes can tell whether it needs a reboot",

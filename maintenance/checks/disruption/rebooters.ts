@@ -11,7 +11,7 @@ export const otherRebooters: Check<SharedFacts> = {
         distributionOf(inventory).toleratesRebooters ? [] : rebooters.map(finding),
 };
 
-/** The same for quorate's own clusters, where earlier versions ran next to these tools. */
+/** Only a warning on quorate's own clusters, because earlier versions ran alongside these tools. */
 export const toleratedRebooters: Check<SharedFacts> = {
     name: "tolerated-rebooters",
     title: "neither kured nor system-upgrade-controller may reboot a node",

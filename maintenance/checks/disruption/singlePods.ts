@@ -2,7 +2,7 @@ import { ownerLabel } from "../../cluster/awaitedOwners";
 import type { SinglePod } from "../../cluster/rollouts";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 
-/** Pods that are moved by a rollout, by their Deployments' names: with `--surge`. */
+/** The pods that `--surge` moves with a rolling restart, each as its Deployment and node. */
 export function surgingPods({ singles }: DisruptionFacts, going: readonly string[]): string[] {
     return singles
         .filter((pod) => canSurge(pod) && going.includes(pod.node))
@@ -10,8 +10,8 @@ export function surgingPods({ singles }: DisruptionFacts, going: readonly string
 }
 
 /**
- * Pods that a rollout moves leave no gap, and no eviction is asked for them, so none can be refused: not even by a budget that
- * allows none.
+ * Removes the pods that `--surge` moves from the facts. They cause no downtime and are never evicted, so not even a PDB
+ * that allows no disruption blocks them.
  */
 export function withoutSurging<Facts extends Pick<DisruptionFacts, "blocked" | "singles">>(facts: Facts): Facts {
     const surging = new Set(facts.singles.filter(canSurge).map(({ uid }) => uid));

@@ -65,8 +65,9 @@ function conflictingHosts(view: DisruptionFacts & Going, hasSpareNode: boolean):
 }
 
 /**
- * Whether PDBs speak for these pods of a namespace. One that blocks now does not: Longhorn lifts those of all cordoned nodes unless a
- * volume would lose its last replica. Nor does one that keeps no other pod, such as that of a primary whose replica has another owner.
+ * Whether PDBs show that these pods of a namespace may go down together. A PDB that blocks now does not: Longhorn lifts
+ * those of all cordoned nodes unless a volume would lose its last replica. Nor does a PDB that keeps no other pod, such
+ * as that of a primary whose replica has another owner.
  */
 function areGuarded(pods: readonly DataPod[]): boolean {
     const domains = new Set(pods.flatMap(({ domain }) => domain ?? []));

@@ -6,29 +6,29 @@ import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import { against, stays, type Check, type Finding } from "../check";
 
 /**
- * Pods that leave, and whose replacements nobody waits for: the next host may take the last replica. A budget keeps it
- * from that, so pods with one are left out, and those of Jobs, which only take longer. Pods without a controller are
- * lost in any case.
+ * Warns about evicted pods whose replacements quorate cannot wait for, so that draining the next host may evict the
+ * last replica. It skips pods with a PDB, which prevents that; pods of Jobs, which only take longer; and bare pods,
+ * which are lost in any case.
  */
 export const unawaitedPods: Check<DisruptionFacts> = {
     name: "unawaited-pods",
     title: "the replacement of every pod that moves is waited for",
 
     findings(view) {
-        const kept = new Set(view.budgets.flatMap((budget) => budget.pods));
+        const protectedByPdb = new Set(view.budgets.flatMap((budget) => budget.pods));
         const isBound = boundTest(view.obstacles);
         const unawaited = view.pods.filter(
             (pod) =>
                 kindToAwait(pod.owner) === undefined &&
                 isServingOwner(pod.owner) &&
-                !(kept.has(pod.uid) || isBound(pod)) &&
+                !(protectedByPdb.has(pod.uid) || isBound(pod)) &&
                 !stays(view, pod.node),
         );
-        return [...groupBy(unawaited, ownerKey).values()].map(ofOneOwner);
+        return [...groupBy(unawaited, ownerKey).values()].map(ownerFinding);
     },
 };
 
-function ofOneOwner(pods: readonly EvictablePod[]): Finding {
+function ownerFinding(pods: readonly EvictablePod[]): Finding {
     const [{ namespace = "", name = "", node = "", owner = "" } = {}, ...others] = pods;
     const more = others.length === 0 ? "" : ` and ${others.length} more`;
     const pod = `pod ${namespace}/${name} on ${node}${more}`;

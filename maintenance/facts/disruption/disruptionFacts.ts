@@ -14,66 +14,71 @@ import type { MovableIngress } from "../../cluster/services";
 /** A pod whose eviction the API server would refuse now. */
 export interface BlockedPod {
     readonly pod: EvictablePod;
-    /** `namespace/name`; empty when something else than a budget blocks. */
+    /** The PDB as `namespace/name`; empty if something other than a PDB blocks the eviction. */
     readonly budget: string;
     readonly reason: string;
 }
 
-/** Everything that is known before a host is touched. Plain data: planner and gates read only this. */
+/**
+ * Everything that is known before a host is touched. It is plain data, and the only input of the planner and the gates.
+ */
 export interface DisruptionFacts {
     readonly inventory: ClusterInventory;
-    /** Hosts without SSH, with the reason. */
+    /** The hosts that SSH cannot reach, with the reason. */
     readonly unreachable: Readonly<Record<string, string>>;
-    /** Hosts whose packages ask for a reboot; empty when it was not asked for. */
+    /** The hosts whose packages require a reboot; empty if that was not queried. */
     readonly rebootRequired: readonly string[];
-    /** Hosts that were asked, too, and cannot tell. */
+    /** The hosts that were queried, but cannot determine whether they need a reboot. */
     readonly rebootUnknown: readonly string[];
-    /** By host, its present boot id, as the host itself says; missing where it was not asked or does not answer. */
+    /** Each host's current boot ID, read on the host; missing if it was not queried or did not respond. */
     readonly bootIds: Readonly<Record<string, string>>;
     readonly nodes: readonly NodeView[];
-    /** A text says why etcd does not answer. */
+    /** A string is the error if etcd did not respond. */
     readonly etcd: EtcdView | string;
-    /** By control plane, why its API server is not ready, as it says itself; empty when it is. */
+    /** By control plane, why its API server's `/readyz` fails; empty if it is ready. */
     readonly apiServers: Readonly<Record<string, string>>;
     readonly balancers: readonly BalancerView[];
     /** Queried only if a server is down. Without it, every server has to be up. */
     readonly movableIngress?: readonly MovableIngress[] | undefined;
-    /** Load balancers that have the virtual address. */
+    /** The load balancers that hold the virtual IP (VIP). */
     readonly addressOwners: readonly string[];
     /** Not read by the gates: the move checks them again. */
     readonly vipObstacles?: readonly VipObstacle[] | undefined;
     /** On quorate's own clusters, only before a plan. */
     readonly rebooters?: readonly Rebooter[];
-    /** Pods to evict from the hosts in question. */
+    /** The pods to evict from the selected hosts. */
     readonly pods: readonly EvictablePod[];
     readonly budgets: readonly BudgetView[];
     /** Only where hosts of a zone could share a batch. */
     readonly storageLayout?: StorageLayout | undefined;
-    /** Empty when it was not asked for, as the next two. */
+    /** The pods whose eviction failed a dry run. Like `singles` and `forbidden`, it is empty if it was not queried. */
     readonly blocked: readonly BlockedPod[];
-    /** Those of the pods to evict that are the only one of their owner; empty when it was not asked for. */
+    /** The pods to evict that are their owner's only replica. */
     readonly singles: readonly SinglePod[];
-    /** Why these credentials may evict nothing, in the server's words; empty when they may. */
+    /** The API server's message if these credentials may not evict pods; otherwise empty. */
     readonly forbidden: string;
-    /** What the API's objects say against moving the pods. */
+    /** The problems with evicting the pods that are evident from the API objects. */
     readonly obstacles: readonly PodObstacle[];
     /** By pod UID; only before a plan. */
     readonly risks?: Readonly<Record<string, PodRisks>>;
     /** Replacement pods that did not pass a dry run; only before a plan. */
     readonly replacements?: readonly ReplacementResult[];
-    /** What is already unhealthy on the hosts in question; empty when it was not asked for. */
+    /** What is already unhealthy on the selected hosts; empty if it was not queried. */
     readonly faults: readonly PodFault[];
-    /** What the run accepts as it is. Without it, every fault and every doubt about a pod is a refusal. */
+    /**
+     * The existing faults that the run tolerates. Without a baseline, every fault and every inconclusive check of a pod
+     * is a refusal.
+     */
     readonly baseline?: RunBaseline | undefined;
     /** Only before a plan that drains a node. */
     readonly health?: readonly HealthResult[] | undefined;
-    /** Why the proof of a host's ingress would prove no route; empty when it would, or when it was not asked for. */
+    /** Why the ingress verification would be inconclusive; empty if it would not, or if it was not queried. */
     readonly ingressDoubt: string;
     /** Only before a plan for another installer's cluster. */
     readonly gaps?: readonly AvailabilityGap[];
 }
 
-/** What of it concerns moving pods, and the API alone knows. */
+/** The facts about evicting pods, which all come from the Kubernetes API. */
 export type PodFacts = Pick<
     DisruptionFacts,
     "nodes" | "pods" | "blocked" | "singles" | "obstacles" | "budgets" | "baseline"

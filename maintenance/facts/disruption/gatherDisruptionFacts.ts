@@ -17,21 +17,21 @@ import { readDownServers } from "./readDownServers";
 import { tryEvictions } from "./tryEvictions";
 import { gatherRisks } from "./gatherImpactFacts";
 
-/** Questions under way at once, per kind: hundreds of hosts must not cost the API server or this machine its breath. */
+/** Concurrent queries of one kind, so that hundreds of hosts overload neither the API server nor this machine. */
 const PARALLEL = 20;
-/** A pod that is just being replaced is ready after this time. */
+/** The time allowed for a pod that is being replaced to become ready. */
 const SETTLING = Duration.seconds(30);
 
 export interface FactsWanted {
     /** Nodes whose pods would be evicted. */
     readonly drained: readonly string[];
-    /** Hosts that are asked whether they need a reboot. */
+    /** The hosts to query for whether they need a reboot. */
     readonly sentinelOf: readonly string[];
-    /** Hosts that are known to be down because of us. */
+    /** The hosts that this run has taken down, which are not queried. */
     readonly underWay: readonly string[];
     /**
-     * Given before a plan: it is asked, too, which pods cannot be moved and what the drained nodes would wait for in
-     * vain, and told while that may pass.
+     * Set before a plan. It adds the pods that cannot be evicted, and the unhealthy pods on which a drain would time
+     * out. `report` receives progress while pods that are starting get time to become ready.
      */
     readonly beforePlan?: {
         readonly report: Report;
@@ -43,21 +43,22 @@ export interface FactsWanted {
 }
 
 /**
- * Asks everything that plan and gates judge; changes nothing. What does not answer becomes a fact.
- * @throws when the Kubernetes API or the balancers' state cannot be read at all
+ * Gathers everything that the plan and the gates evaluate, and changes nothing. An unreachable host is recorded as a
+ * fact.
+ * @throws if the Kubernetes API or the load balancers' state cannot be read at all
  */
 export async function gatherDisruptionFacts(
     inventory: ClusterInventory,
     ports: ClusterPorts,
     { drained, sentinelOf, underWay, beforePlan }: FactsWanted,
 ): Promise<DisruptionFacts> {
-    const asked = inventory.hosts.map(({ name }) => name).filter((name) => !underWay.includes(name));
+    const queried = inventory.hosts.map(({ name }) => name).filter((name) => !underWay.includes(name));
     const controlPlanes = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
     const [boots, sentinels, apiServers, listed, etcd, balancers, addressOwners, rebooters] = await Promise.all([
-        askEach(asked, (name) => ports.hosts.bootId(name)),
+        askEach(queried, (name) => ports.hosts.bootId(name)),
         askEach(sentinelOf, (name) => ports.hosts.rebootRequired(name)),
         askEach(controlPlanes, (name) => ports.hosts.unreadyApiServer(name)),
-        // Capacity is judged for pods that have to move.
+        // Requests are needed only to check the capacity for evicted pods.
         ports.nodes.list({ withRequests: drained.length > 0 }),
         ports.etcd.view().catch(errorLine),
         ports.balancers.observe(),
@@ -75,8 +76,8 @@ export async function gatherDisruptionFacts(
     const singles = beforePlan ? await ports.rollouts.singles(movablePods({ ...podFacts, faults })) : [];
     const risks = beforePlan && (await gatherRisks(pods, ports));
     const health = beforePlan && drained.length > 0 ? await ports.health.results() : undefined;
-    const proofs = inventory.hosts.some(({ name, ingress }) => ingress && drained.includes(name));
-    const ingressDoubt = beforePlan && proofs ? await ports.hosts.ingressDoubt().catch(errorLine) : "";
+    const drainsIngress = inventory.hosts.some(({ name, ingress }) => ingress && drained.includes(name));
+    const ingressDoubt = beforePlan && drainsIngress ? await ports.hosts.ingressDoubt().catch(errorLine) : "";
     const isIngressDown = balancers
         .flatMap(({ servers }) => servers)
         .some(({ purpose, up, host }) => purpose === "ingress" && !up && isInService(host));
@@ -85,13 +86,13 @@ export async function gatherDisruptionFacts(
     if (baseline && distributionOf(inventory).hasAvailabilityGaps)
         baseline.downServers = await readDownServers(balancers, ports);
     const unreachable = { ...sentinels.failed, ...boots.failed };
-    const whoSays = (answer: boolean | undefined) =>
+    const hostsReporting = (answer: boolean | undefined) =>
         sentinelOf.filter((name) => name in sentinels.answers && sentinels.answers[name] === answer);
     return {
         inventory,
         unreachable,
-        rebootRequired: whoSays(true),
-        rebootUnknown: whoSays(undefined),
+        rebootRequired: hostsReporting(true),
+        rebootUnknown: hostsReporting(undefined),
         bootIds: boots.answers,
         nodes,
         etcd,
@@ -162,8 +163,9 @@ async function faultsBeforePlan(
 }
 
 /**
- * Asked after the wait for pods that are not ready: a budget blocks as long as it is short of one.
- * @param pods those that would be evicted from the drained nodes
+ * Reads the PDBs and, before a plan, tries the evictions. Call it after waiting for unready pods, because a PDB blocks
+ * while it is short of one.
+ * @param pods the pods that would be evicted from the drained nodes
  */
 export async function askPods(
     pods: readonly EvictablePod[],
@@ -171,17 +173,17 @@ export async function askPods(
     ports: ClusterPorts,
     isBeforePlan: boolean,
 ) {
-    const unasked = { blocked: [], forbidden: "", obstacles: [] };
-    if (drained.length === 0) return { pods, budgets: [], ...unasked };
+    const notQueried = { blocked: [], forbidden: "", obstacles: [] };
+    if (drained.length === 0) return { pods, budgets: [], ...notQueried };
     const budgets = await ports.pods.budgets();
-    if (!isBeforePlan) return { pods, budgets, ...unasked };
+    if (!isBeforePlan) return { pods, budgets, ...notQueried };
     const [tried, obstacles] = await Promise.all([tryEvictions(pods, budgets, ports), ports.pods.obstacles(drained)]);
     return { pods, budgets, ...tried, obstacles };
 }
 
 interface Answers<T> {
     readonly answers: Readonly<Record<string, T>>;
-    /** Hosts that could not be asked, with the reason. */
+    /** The hosts whose query failed, with the reason. */
     readonly failed: Readonly<Record<string, string>>;
 }
 
@@ -190,7 +192,7 @@ export async function askEach<T>(hosts: readonly string[], ask: (host: string) =
     const limit = pLimit(PARALLEL);
     const answers: Record<string, T> = {};
     const failed: Record<string, string> = {};
-    const asking = hosts.map((name) =>
+    const queries = hosts.map((name) =>
         limit(async () => {
             try {
                 answers[name] = await ask(name);
@@ -199,7 +201,7 @@ export async function askEach<T>(hosts: readonly string[], ask: (host: string) =
             }
         }),
     );
-    await Promise.all(asking);
+    await Promise.all(queries);
     return { answers, failed };
 }
 

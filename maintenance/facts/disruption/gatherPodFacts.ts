@@ -3,8 +3,8 @@ import { askPods } from "./gatherDisruptionFacts";
 import type { PodFacts } from "./disruptionFacts";
 
 /**
- * Asks the API alone, and only what concerns moving the pods of one host: no other host has to answer.
- * @throws when the API cannot be read
+ * Gathers only the facts about evicting one host's pods. It uses only the API, so no other host has to be reachable.
+ * @throws if the API cannot be read
  */
 export async function gatherPodFacts(ports: ClusterPorts, host: string): Promise<PodFacts> {
     const [nodes, podFacts] = await Promise.all([

@@ -2,7 +2,7 @@ import pLimit from "p-limit";
 import { errorLine } from "../../base/errorLine";
 import type { CertificateReadings, HostCertificates } from "../../cluster/certificates";
 
-/** Hosts that are asked at the same time. */
+/** Hosts that are queried concurrently. */
 const PARALLEL = 20;
 
 /** The certificates of these hosts, in their order. */
@@ -11,8 +11,8 @@ export async function readCertificates(
     { certificates }: { readonly certificates: CertificateReadings },
 ): Promise<HostCertificates> {
     const limit = pLimit(PARALLEL);
-    const asked = hosts.map((host) =>
+    const queries = hosts.map((host) =>
         limit(async () => [host, await certificates.onHost(host).catch(errorLine)] as const),
     );
-    return Object.fromEntries(await Promise.all(asked));
+    return Object.fromEntries(await Promise.all(queries));
 }

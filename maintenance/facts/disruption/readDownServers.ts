@@ -4,8 +4,8 @@ import { isAmong, type ServerName, unusedServers } from "../../cluster/downServe
 import { hasNoPod } from "../../cluster/services";
 
 /**
- * The ingress servers that are down, except those that only wait for a pod that can move there. Where no health check tells, the
- * ports are probed.
+ * The ingress servers that are down, except those that only wait for a pod that can move there. Servers without a
+ * health check are probed.
  */
 export async function readDownServers(balancers: readonly BalancerView[], ports: ClusterPorts): Promise<ServerName[]> {
     const servers = balancers.flatMap((view) => view.servers);

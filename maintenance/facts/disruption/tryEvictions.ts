@@ -6,7 +6,7 @@ import type { BlockedPod } from "./disruptionFacts";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { BudgetView, EvictablePod, EvictionResult } from "../../cluster/pods";
 
-/** Dry runs under way at once. */
+/** Concurrent dry runs. */
 const PARALLEL = 4;
 
 interface Attempt {
@@ -16,22 +16,22 @@ interface Attempt {
 
 interface Tried {
     readonly blocked: readonly BlockedPod[];
-    /** Why these credentials may evict nothing; empty when they may. */
+    /** The API server's message if these credentials may not evict pods; otherwise empty. */
     readonly forbidden: string;
 }
 
 /**
- * Lets the API server say which evictions it would refuse now. One pod stands for those that are judged alike; what is
- * refused to it is asked for each that it stands for.
+ * Finds the evictions that the API server would reject now, with dry runs. It tries one pod of each group that the
+ * server treats alike, and the rest of a group only if that pod is blocked.
  */
 export async function tryEvictions(
     pods: readonly EvictablePod[],
     budgets: readonly BudgetView[],
     ports: ClusterPorts,
 ): Promise<Tried> {
-    const staying = pods.filter(({ ending }) => !ending);
-    const isWatched = staying.length > 0 && (await ports.pods.evictionsAreWatched());
-    const alike = isWatched ? alikeForAdmission(staying, budgets) : alikeForBudgets(staying, budgets);
+    const evictable = pods.filter(({ ending }) => !ending);
+    const hasAdmission = evictable.length > 0 && (await ports.pods.evictionsAreWatched());
+    const alike = hasAdmission ? alikeForAdmission(evictable, budgets) : alikeForBudgets(evictable, budgets);
     const limit = pLimit(PARALLEL);
     const tryOne = (pod: EvictablePod) =>
         limit(async () => ({ pod, result: await ports.pods.evict(pod, { dryRun: true }) }));
@@ -50,7 +50,7 @@ export async function tryEvictions(
     };
 }
 
-/** Where admission has a say in evictions, one of each owner is tried. */
+/** If admission can reject evictions, one pod of each owner is tried. */
 function alikeForAdmission(pods: readonly EvictablePod[], budgets: readonly BudgetView[]): EvictablePod[][] {
     const guarded = new Set(budgets.flatMap((budget) => budget.pods));
     return [
@@ -66,17 +66,17 @@ function alikeForAdmission(pods: readonly EvictablePod[], budgets: readonly Budg
 }
 
 /**
- * Elsewhere only budgets refuse one pod and not another of its namespace: one that has nothing to give, or two that both
- * select the pod (kubernetes' pkg/registry/core/pod/storage/eviction.go).
+ * Without admission, only a PDB can block one pod of a namespace and not another: if it allows no disruption, or if two
+ * PDBs select the pod (Kubernetes' pkg/registry/core/pod/storage/eviction.go).
  */
 function alikeForBudgets(pods: readonly EvictablePod[], budgets: readonly BudgetView[]): EvictablePod[][] {
     const guarded = new Set<string>();
-    const doubtful = new Set<string>();
+    const mayBeBlocked = new Set<string>();
     for (const { disruptionsAllowed, pods: selected } of budgets) {
         for (const uid of selected) {
-            if (disruptionsAllowed <= 0 || guarded.has(uid)) doubtful.add(uid);
+            if (disruptionsAllowed <= 0 || guarded.has(uid)) mayBeBlocked.add(uid);
             guarded.add(uid);
         }
     }
-    return [...groupBy(pods, ({ uid, namespace }) => (doubtful.has(uid) ? uid : namespace)).values()];
+    return [...groupBy(pods, ({ uid, namespace }) => (mayBeBlocked.has(uid) ? uid : namespace)).values()];
 }
