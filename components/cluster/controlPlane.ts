@@ -80,16 +80,16 @@ export class ControlPlane extends pulumi.ComponentResource {
         const identity = pulumi.secret(verifiedPki.apply(({ text }) => identityOf(text, recordedCaHash)));
         const etcdIdentity = verifiedPki.apply(({ text }) => identityOf(text, recordedCaHash, "etcd-identity"));
         const etcdMembers = args.keepEtcd(pulumi.secret(etcdIdentity));
-        const bootstrapped = this.found(hosts, pki, identity, args);
+        const bootstrapped = this.bootstrap(hosts, pki, identity, args);
         // HAProxy treats a new server as healthy until its first check, so a control plane is added to the load
         // balancers only after it has joined. The existing control planes restart their API servers for changed
         // settings after that, when the load balancers know every server.
         const newHosts = hosts.filter((host) => joining.has(host.name));
-        const joined = this.turns(newHosts, bootstrapped, args, etcdMembers);
+        const joined = this.chainMemberSteps(newHosts, bootstrapped, args, etcdMembers);
         const loadBalancers = args.balance([...joined.values()], this.balancerCertificates(name, pki, args));
         const members = hosts.filter((host) => !joining.has(host.name));
         const before = [...[...joined.values()].slice(-1), ...loadBalancers, ...etcdMembers];
-        const memberSteps = new Map([...joined, ...this.turns(members, bootstrapped, args, before)]);
+        const memberSteps = new Map([...joined, ...this.chainMemberSteps(members, bootstrapped, args, before)]);
         this.formed = hostCommand(
             `${name}-initialise`,
             {
@@ -159,7 +159,7 @@ export class ControlPlane extends pulumi.ComponentResource {
      * Bootstraps the hosts in parallel. A separate step copies the secret PKI, so that previews can show the bootstrap
      * script.
      */
-    private found(
+    private bootstrap(
         hosts: readonly HostConfig[],
         pki: remote.Command,
         identity: pulumi.Output<string>,
@@ -190,7 +190,7 @@ export class ControlPlane extends pulumi.ComponentResource {
     }
 
     /** Chains the hosts' `member` steps, so that etcd has one membership change at a time (TRAPS 1). */
-    private turns(
+    private chainMemberSteps(
         hosts: readonly HostConfig[],
         bootstrapped: Steps,
         args: ControlPlaneArgs,

@@ -28,7 +28,7 @@ export class Etcd extends pulumi.ComponentResource {
         super("quorate:index:Etcd", name, {}, options);
         const { config, access } = args;
         const hosts = etcdHosts(config);
-        const bootstrapped = hosts.map((host) => this.found(host, args));
+        const bootstrapped = hosts.map((host) => this.bootstrap(host, args));
         // One membership change at a time (TRAPS 1).
         this.members = hosts.reduce<readonly remote.Command[]>((memberSteps, host) => {
             const script = (): HostScript => renderEtcdTurn(config, host);
@@ -41,7 +41,7 @@ export class Etcd extends pulumi.ComponentResource {
         this.registerOutputs({});
     }
 
-    private found(host: HostConfig, { config, access, identity, joining, prepared }: EtcdArgs): remote.Command {
+    private bootstrap(host: HostConfig, { config, access, identity, joining, prepared }: EtcdArgs): remote.Command {
         const ready = [prepared.get(host.name)].filter((step) => step !== undefined);
         const identityStep = hostCommand(
             `${host.name}-identity`,

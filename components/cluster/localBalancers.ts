@@ -37,7 +37,7 @@ export interface LocalBalancersArgs {
  */
 export class LocalBalancers {
     private readonly nodes: readonly HostConfig[];
-    private readonly ends: readonly pulumi.Resource[];
+    private readonly removals: readonly pulumi.Resource[];
 
     constructor(
         private readonly name: string,
@@ -45,7 +45,7 @@ export class LocalBalancers {
         private readonly options: pulumi.CustomResourceOptions,
     ) {
         this.nodes = args.config.endpoint.localBalancer ? nodesInService(args.config) : [];
-        this.ends = this.nodes.length === 0 ? [] : [this.prepareEnds()];
+        this.removals = this.nodes.length === 0 ? [] : [this.prepareRemovals()];
     }
 
     /**
@@ -109,7 +109,7 @@ export class LocalBalancers {
      * Pulumi deletes in reverse order, so the resource that must be deleted last is created first. Hosts that are being
      * removed are skipped.
      */
-    private prepareEnds(): pulumi.Resource {
+    private prepareRemovals(): pulumi.Resource {
         const { config, access, first, departures } = this.args;
         // Includes workers that are out of service: dropping a worker's resource would run its delete step.
         const removals = nodeHosts(config).reduce<pulumi.Resource[]>((later, host) => {
@@ -137,7 +137,7 @@ export class LocalBalancers {
         return hostCommand(
             `${host.name}-local-balancer`,
             { host, access, script: () => renderLocalBalancer(host, config) },
-            { ...this.options, dependsOn: [...this.ends, ...before] },
+            { ...this.options, dependsOn: [...this.removals, ...before] },
         );
     }
 }

@@ -3,21 +3,21 @@ import { InterruptedError } from "./interruptedError";
 
 /** A request to stop a run, from the operator or after a failure. It cannot be withdrawn. */
 export class StopRequest {
-    private given: string | undefined;
+    private firstReason: string | undefined;
 
     /** Why the run should stop; undefined if no stop was requested. */
     get reason(): string | undefined {
-        return this.given;
+        return this.firstReason;
     }
 
     /** Requests the stop. Only the first reason is kept. */
     ask(reason: string): void {
-        this.given ??= reason;
+        this.firstReason ??= reason;
     }
 
     /** @throws InterruptedError if a stop was requested */
     check(): void {
-        if (this.given !== undefined) throw new InterruptedError(this.given);
+        if (this.firstReason !== undefined) throw new InterruptedError(this.firstReason);
     }
 }
 

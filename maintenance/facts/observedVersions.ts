@@ -3,7 +3,7 @@ import { distributionOf } from "../distributions/distribution";
 import { valueOf } from "./answer";
 import type { Observation } from "./clusterFacts";
 
-/** One component on one host, against the declaration. */
+/** The running version of one component on one host, compared with the declared one. */
 export interface ObservedVersion {
     readonly host: string;
     readonly component: "kube-apiserver" | "kubelet" | "etcd" | "containerd";
@@ -12,7 +12,7 @@ export interface ObservedVersion {
     readonly matches: boolean;
 }
 
-/** Versions of all components that could be asked; notation is no difference: `v1.36.3` matches `1.36.3`. */
+/** The versions of all components that responded. A leading `v` is ignored: `v1.36.3` matches `1.36.3`. */
 export function observedVersions({ inventory, facts }: Observation): ObservedVersion[] {
     const expected = inventory.versions;
     const isDeclared = distributionOf(inventory).declaresVersions;

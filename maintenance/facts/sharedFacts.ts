@@ -16,7 +16,7 @@ import {
 } from "./clusterFacts";
 import type { DisruptionFacts } from "./disruption/disruptionFacts";
 
-/** What of a node is judged whoever asks. */
+/** The fields of a node that status, plans and gates all evaluate. */
 export type NodeFacts = Pick<NodeView, "name" | "ready" | "notReadyReason" | "cordoned"> &
     Partial<Pick<NodeView, "cordonedByRun" | "bootId">>;
 
@@ -36,14 +36,14 @@ export interface SharedFacts extends Pick<
     | "baseline"
     | "health"
 > {
-    /** A text says why no API server tells them. */
+    /** A string is the error if no API server listed them. */
     readonly nodes: readonly NodeFacts[] | string;
 }
 
-/** What is known of etcd, and what was declared. */
+/** etcd's observed and declared state. */
 export type MemberFacts = Pick<SharedFacts, "inventory" | "etcd"> & Partial<Pick<SharedFacts, "apiServers">>;
 
-/** The same from what `quorate status` has gathered. */
+/** Derives the shared facts from what `quorate status` has gathered. */
 export function sharedFacts({ inventory, facts }: Observation): SharedFacts {
     return {
         inventory,
@@ -79,7 +79,7 @@ function observedEtcd(inventory: ClusterInventory, facts: ClusterFacts): EtcdVie
     });
 }
 
-/** By host, why there is no answer. */
+/** The error of each host whose query failed. */
 function unanswered(answers: ByHost<unknown>): Record<string, string> {
     return Object.fromEntries(
         Object.entries(answers).flatMap(([host, answer]) => (answer.answered ? [] : [[host, answer.why]])),

@@ -3,7 +3,9 @@ import { type ClusterInventory, type InventoryHost, inventoryBalancers, inventor
 import { traitsOf } from "../endpoints/design";
 import { isNode } from "../../model/hosts";
 
-/** Port of a control plane's own API server: what the balancers dial, or that of its layout behind an external one. */
+/**
+ * The port of a control plane's API server: the one in the load balancers' backend, or else that of the host's layout.
+ */
 export function apiServerPort(inventory: ClusterInventory, controlPlane: string): number {
     const servers = inventory.loadBalancers
         .flatMap(({ backends }) => backends)
@@ -19,16 +21,16 @@ export function directBalancers(inventory: ClusterInventory): readonly Inventory
 }
 
 /**
- * Hosts that have certificates of the cluster: its nodes, members of etcd wherever they are, and load balancers that end TLS. In the order
+ * Hosts that have certificates of the cluster: nodes, etcd members, and load balancers that terminate TLS. In the order
  * of the configuration.
  */
 export function certifiedHosts(
     inventory: Pick<ClusterInventory, "hosts" | "etcd" | "loadBalancers">,
 ): readonly InventoryHost[] {
     const members = inventoryMembers(inventory);
-    const endsTls = ({ name }: InventoryHost) =>
+    const terminatesTls = ({ name }: InventoryHost) =>
         inventory.loadBalancers.some((each) => each.host === name && traitsOf(each).terminatesTls);
-    return inventory.hosts.filter((host) => isNode(host) || members.includes(host) || endsTls(host));
+    return inventory.hosts.filter((host) => isNode(host) || members.includes(host) || terminatesTls(host));
 }
 
 /** Port of the API frontend on one load balancer; the endpoint's if it has several. */

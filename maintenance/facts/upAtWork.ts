@@ -1,20 +1,20 @@
 import type { ClusterInventory } from "../../model/inventory";
 import type { HostReadings } from "../cluster/hosts";
 
-/** What hosts say of `pulumi up`. */
+/** Whether `pulumi up` is running a step on some hosts. */
 export interface UpAtWork {
-    /** Names it and the first of its steps that was found; undefined when none was. */
+    /** Describes the first running step that was found; undefined if there is none. */
     readonly step: string | undefined;
-    /** Hosts that have answered. The others are for checks to judge. */
+    /** The hosts that responded. Other checks report the rest. */
     readonly answered: readonly string[];
 }
 
-/** Hosts beside whose steps no other host may be taken out: all but workers. */
+/** All hosts except workers. While `pulumi up` changes one of them, no other host may be taken down. */
 export function sharedHosts({ hosts }: ClusterInventory): string[] {
     return hosts.filter(({ role }) => role !== "worker").map(({ name }) => name);
 }
 
-/** Asks these hosts at once whether a step of `pulumi up` is at work there. Never fails. */
+/** Checks these hosts concurrently for a running step of `pulumi up`. Never throws. */
 export async function upAtWork(hosts: Pick<HostReadings, "stepUnderWay">, names: readonly string[]): Promise<UpAtWork> {
     const steps = await Promise.all(names.map((name) => hosts.stepUnderWay(name).catch(() => undefined)));
     const busy = steps.findIndex((step) => step !== undefined && step !== "");

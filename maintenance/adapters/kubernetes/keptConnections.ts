@@ -30,14 +30,14 @@ export interface Connection {
 
 /** A pool of short-lived keep-alive connections with the same credentials. */
 export class KeptConnections {
-    private kept: Agent | undefined;
-    private made: object | undefined;
+    private agent: Agent | undefined;
+    private agentOptions: object | undefined;
 
     forRequest(): Connection {
         let isReused = false;
         return {
             take: (context) => {
-                const agent = isReadOnly(context) ? this.instead(context.getAgent()) : undefined;
+                const agent = isReadOnly(context) ? this.sharedAgent(context.getAgent()) : undefined;
                 isReused = agent !== undefined;
                 if (agent !== undefined) context.setAgent(agent);
             },
@@ -46,18 +46,18 @@ export class KeptConnections {
     }
 
     /** The agent to use in place of the one that the client creates for each request. */
-    private instead(agent: PlainAgent | undefined): Agent | undefined {
+    private sharedAgent(agent: PlainAgent | undefined): Agent | undefined {
         if (agent?.constructor !== Agent) return undefined;
         const { options } = agent as Agent;
-        if (this.kept === undefined || !isDeepStrictEqual(this.made, options)) {
-            this.made = options;
+        if (this.agent === undefined || !isDeepStrictEqual(this.agentOptions, options)) {
+            this.agentOptions = options;
             // Parse the credentials once instead of for each connection. This also keeps them out of the agent's pool
             // key, which is built for each request.
             const { ca, cert, key, pfx, ...others } = options;
             const secureContext = createSecureContext({ ...others, ca, cert, key, pfx });
-            this.kept = new Agent({ ...others, secureContext, keepAlive: true, timeout: IDLE.milliseconds });
+            this.agent = new Agent({ ...others, secureContext, keepAlive: true, timeout: IDLE.milliseconds });
         }
-        return this.kept;
+        return this.agent;
     }
 }
 
