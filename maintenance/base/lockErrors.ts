@@ -13,11 +13,13 @@ export class LockHeldError extends Error {
     }
 }
 
-/** The lock is no longer ours, or nobody can say so: nothing more may be changed. Exit code 75. */
+/**
+ * This run has lost the cluster lock, or cannot verify that it holds it, so it must change nothing more. Exit code 75.
+ */
 export class LockLostError extends Error {
     /**
-     * @param what has become of it
-     * @param halfDone what stands as it was left in the middle, each in words
+     * @param what what happened to the lock
+     * @param halfDone a description of each change that was left unfinished
      */
     constructor(
         readonly what: string,

@@ -3,27 +3,30 @@ import { shortList } from "../base/shortList";
 import type { PodRisks, ReplacementResult } from "./impact";
 import type { Resources } from "./nodes";
 
-/** A pod that a drain has to move: no DaemonSet's, no static and no finished one. */
+/** A pod that a drain must evict: not a DaemonSet pod, a static pod or a finished pod. */
 export interface EvictablePod {
     readonly namespace: string;
     readonly name: string;
     readonly uid: string;
     readonly node: string;
-    /** Its top controller that can be asked for its pods, or what controls the pod itself, for example `Deployment/shop`; empty for a bare pod. */
+    /**
+     * Its top-level controller if that reports its replicas, and otherwise its direct controller, for example
+     * `Deployment/shop`; empty for a bare pod.
+     */
     readonly owner: string;
-    /** It goes first: it has volumes, or the storage label. */
+    /** It is evicted first, because it has volumes or the storage label. */
     readonly storage: boolean;
     /** PersistentVolumeClaims that it uses, as `namespace/name`. */
     readonly claims: readonly string[];
-    /** Its replacement may come back to the node, cordoned as it is. */
+    /** It tolerates the cordon, so its replacement may be scheduled on the same node. */
     readonly toleratesCordon: boolean;
-    /** Kubelet has taken it up; before, it has done nothing yet. */
+    /** kubelet has accepted it. Until then, it has run nothing. */
     readonly started: boolean;
-    /** It was deleted or evicted already. */
+    /** It is already terminating. */
     readonly ending: boolean;
-    /** How long it may take to end before it is killed. */
+    /** Its termination grace period. */
     readonly graceSeconds: number;
-    /** It is ready and not ending, so it counts for its owner. */
+    /** It is ready and not terminating, so it counts as a ready replica. */
     readonly serves: boolean;
     /** Each of its containers has a preStop hook with the `sleep` action, for at least this many seconds. */
     readonly sleepSeconds?: number;
@@ -50,15 +53,15 @@ export interface ServingPod extends PodIdentity {
     readonly hasLocalNodePort: boolean;
 }
 
-/** An owner of pods, and how many of them have to be ready: by default all that it wants. */
+/** A pod owner, and how many of its pods must be ready: by default, all desired replicas. */
 export interface Workload extends Pick<EvictablePod, "namespace" | "owner"> {
-    /** No more than these were ready before. */
+    /** The number of ready pods before the run; no more are required. */
     readonly readyBefore?: number | undefined;
-    /** So many wait for their node. */
+    /** The number of its pods that are waiting for their node to return. */
     readonly waiting?: number;
 }
 
-/** Tells a pod from a later one of the same name. */
+/** Distinguishes a pod from a later one with the same name. */
 export type PodIdentity = Pick<EvictablePod, "namespace" | "name" | "uid">;
 
 /** The first few of these pods, each as `namespace/name`. */
@@ -83,11 +86,11 @@ export interface PodFault {
 /** What is known of an evicted pod after it is gone. */
 export interface EvictedPod extends Workload {
     readonly name: string;
-    /** It had come to the cordoned node in place of an evicted pod. */
+    /** It was scheduled on the cordoned node as the replacement of an evicted pod. */
     readonly isReplacement?: true;
-    /** Missing in the notes of a run that an earlier version began; its endpoints then count as gone. */
+    /** Missing in the journal of a run that an earlier version started; its endpoints then count as removed. */
     readonly uid?: string;
-    /** Missing there, too. */
+    /** Also missing in such a journal. */
     readonly claims?: readonly string[];
 }
 
@@ -122,8 +125,8 @@ export function settledDisruptions({ disrupted, disruptionsAllowed }: BudgetView
 }
 
 /**
- * `blocked`: not now, in the server's own words; `budget` is `namespace/name`, empty when something else blocks.
- * `forbidden`: these credentials may evict nothing there, now or later.
+ * `blocked`: refused for now. `reason` is the API server's message, and `budget` is the PDB's `namespace/name`, or
+ * empty if something else blocks. `forbidden`: these credentials may not evict pods there, so a retry cannot help.
  */
 export type EvictionResult =
     | { readonly kind: "evicted" }
@@ -131,12 +134,12 @@ export type EvictionResult =
     | { readonly kind: "blocked"; readonly budget: string; readonly reason: string }
     | { readonly kind: "forbidden"; readonly reason: string };
 
-/** What the API's objects say against moving a pod, before anybody tries. */
+/** A problem with evicting a pod that is evident from the API objects, before any attempt. */
 export interface PodObstacle {
     /** `namespace/name`. */
     readonly pod: string;
     readonly node: string;
-    /** A drain would wait in vain. Otherwise the pod goes, and somebody should know what comes of it. */
+    /** True if a drain would time out on it. Otherwise the eviction succeeds, and this is only a warning. */
     readonly isLasting: boolean;
     /** The pod can run only on its node, and returns there after the uncordon. */
     readonly isBound?: true;
@@ -144,11 +147,11 @@ export interface PodObstacle {
     readonly hasLocalData?: true;
     /** Its eviction fails its Job. */
     readonly failsJob?: true;
-    /** As the end of a sentence about the pod. */
+    /** Completes a sentence about the pod. */
     readonly why: string;
     /** What to do. */
     readonly next: string;
-    /** Equal for pods of which one is told for all: a DaemonSet has one on each of hundreds of nodes. */
+    /** Findings with the same value are reported once: a DaemonSet has a pod on each of hundreds of nodes. */
     readonly kin?: string | undefined;
 }
 
@@ -161,20 +164,20 @@ export function boundTest(obstacles: readonly PodObstacle[]): (pod: PodIdentity)
 /** For each Service, the UIDs of the pods that are ready endpoints and not terminating. */
 export type ReadyEndpoints = readonly ReadonlySet<string>[];
 
-/** What the API tells of pods that would have to move. */
+/** Reads the pods that a drain would evict. */
 export interface PodReadings {
     /** Pods to evict from these nodes. */
     evictable(nodes: readonly string[]): Promise<readonly EvictablePod[]>;
-    /** Of all namespaces, or of one. */
+    /** The PDBs of all namespaces, or of one. */
     budgets(namespace?: string): Promise<readonly BudgetView[]>;
-    /** Of the operators that manage any of these PDBs. */
+    /** The storage layout of the operators that manage any of these PDBs. */
     storageLayout(budgets: readonly BudgetView[]): Promise<StorageLayout>;
     readyEndpoints(namespace: string): Promise<ReadyEndpoints>;
     /** The pods on these nodes that are serving endpoints of a Service. */
     serving(nodes: readonly string[]): Promise<readonly ServingPod[]>;
-    /** Whether something else than a budget, such as an admission webhook, has a say in evictions. */
+    /** Whether anything other than a PDB, such as an admission webhook, can reject evictions. */
     evictionsAreWatched(): Promise<boolean>;
-    /** What pods of these nodes cannot be moved for, or would be lost by. */
+    /** Why pods on these nodes cannot be evicted, or what their eviction would lose. */
     obstacles(nodes: readonly string[]): Promise<readonly PodObstacle[]>;
     /** What evicting these pods puts at risk, by UID. Lists all pods of the cluster. */
     risks(pods: readonly EvictablePod[]): Promise<Readonly<Record<string, PodRisks>>>;
@@ -187,22 +190,28 @@ export interface PodReadings {
     /** Counts the pods that an owner controls directly, for a kind that does not say how many it wants. */
     replicas(workload: Workload): Promise<{ readonly ready: number; readonly unready: number }>;
     /**
-     * What the pod's owner lacks of the pods that it wants, in words: it loses none while it is short. A pod that was
-     * evicted a moment ago is missing already. Empty: nothing, or nobody can say.
+     * Describes the ready pods that a workload is short of; none of its pods is evicted until it has them. A pod that
+     * was just evicted already counts as missing. Empty if it lacks none, or if that is unknown.
      */
     lacking(workload: Workload): Promise<readonly string[]>;
-    /** Of these evicted pods: endpoints that still name one, owners with fewer ready pods than wanted; in words. Empty: none. */
+    /**
+     * Describes what has not settled after these evictions: endpoints that still list a pod, and owners with too few
+     * ready pods. Empty if everything has.
+     */
     unsettled(evicted: readonly (Workload & Pick<EvictedPod, "uid">)[]): Promise<readonly string[]>;
 }
 
-/** Moves them. */
+/** Evicts and deletes pods. */
 export interface PodChanges {
     /**
-     * One attempt. With `dryRun` the server decides and nothing happens.
-     * @throws when no server answers, or none knows who asks
+     * One eviction attempt. With `dryRun`, the API server only reports its decision.
+     * @throws if no API server responds, or none accepts the credentials
      */
     evict(pod: EvictablePod, options: { readonly dryRun: boolean }): Promise<EvictionResult>;
-    /** Past every budget, with the pod's own grace: policy `force`. Gone already is success. */
+    /**
+     * For the policy `force`: deletes the pod with its own grace period, bypassing PDBs. Succeeds if it is already
+     * gone.
+     */
     delete(pod: EvictablePod): Promise<void>;
     /**
      * Sets the pod's Ready condition to false, as the node controller does. A kubelet that reaches the API sets it back within 10 s.

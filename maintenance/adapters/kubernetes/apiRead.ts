@@ -9,44 +9,47 @@ import { HttpMethod } from "@kubernetes/client-node/dist/gen/http/http.js";
 import type { ApiCaller, CallOptions } from "./apiCaller";
 import { stringifyExact } from "./exactJson";
 
-/** What is read of the API. */
+/** A GET request. */
 export interface Question {
-    /** From the root on, for example `/api/v1/nodes`. */
+    /** The absolute path, for example `/api/v1/nodes`. */
     readonly path: string;
     readonly query?: Readonly<Record<string, string>>;
-    /** Another form than the plain object's, as in https://kubernetes.io/docs/reference/using-api/api-concepts/. */
+    /**
+     * The Accept header, to request a table or only metadata
+     * (https://kubernetes.io/docs/reference/using-api/api-concepts/).
+     */
     readonly accept?: string;
 }
 
-/** What is sent to be made, or changed. */
+/** A request that creates or changes an object. */
 export interface Application {
-    /** Of the object itself, or of what it is made in. */
+    /** The path of the object, or of the collection that it is created in. */
     readonly path: string;
     readonly query: Readonly<Record<string, string>>;
     readonly object: object;
 }
 
 /**
- * The answer as the server has written it. The client's own calls unpack it in small pieces and turn it into objects of their classes,
- * which costs several times what reading the JSON does.
- * @throws ApiError for a refusal; Error when no server answers
+ * The raw response body. The generated client decompresses in small chunks and converts to its model classes, which
+ * costs several times as much as parsing the JSON.
+ * @throws ApiError for an error response; Error if no server responds
  */
-export function readBody(api: ApiCaller, question: Question): Promise<Buffer> {
-    return api.call(BodyApi, (bodies, options) => bodies.read(question, options));
+export function readBody(api: ApiCaller, read: Question): Promise<Buffer> {
+    return api.call(BodyApi, (bodies, options) => bodies.read(read, options));
 }
 
-/** The same, parsed. Timestamps stay strings. */
+/** The parsed response body. Timestamps stay strings. */
 export async function readJson<T>(api: ApiCaller, path: string): Promise<T> {
     return JSON.parse((await readBody(api, { path })).toString()) as T;
 }
 
 /**
- * Applies an object (https://kubernetes.io/docs/reference/using-api/server-side-apply/) and returns it as it is then. The client's own
- * calls would leave out fields that are newer than the client.
- * @throws ApiError for a refusal; Error when no server answers
+ * Server-side applies an object (https://kubernetes.io/docs/reference/using-api/server-side-apply/), and returns the
+ * result. The generated client would drop fields that are newer than it is.
+ * @throws ApiError for an error response; Error if no server responds
  */
-export function applyBody(api: ApiCaller, application: Application): Promise<Buffer> {
-    return patchBody(api, "apply", application);
+export function applyBody(api: ApiCaller, change: Application): Promise<Buffer> {
+    return patchBody(api, "apply", change);
 }
 
 const PATCH_TYPES = {
@@ -57,21 +60,21 @@ const PATCH_TYPES = {
 } as const;
 
 /** Patches an object and returns the result. @throws ApiError for a refusal; Error when no server responds */
-export function patchBody(api: ApiCaller, type: keyof typeof PATCH_TYPES, application: Application): Promise<Buffer> {
+export function patchBody(api: ApiCaller, type: keyof typeof PATCH_TYPES, change: Application): Promise<Buffer> {
     const contentType = PATCH_TYPES[type];
-    return api.call(BodyApi, (bodies, options) => bodies.send(HttpMethod.PATCH, application, options), {
+    return api.call(BodyApi, (bodies, options) => bodies.send(HttpMethod.PATCH, change, options), {
         contentType,
         isAdmitted: true,
     });
 }
 
 /**
- * Makes an object. The client's own calls cost several times as much, which counts where there are hundreds.
- * @throws ApiError for a refusal; Error when no server answers
+ * Creates an object. The generated client costs several times as much, which matters for hundreds of objects.
+ * @throws ApiError for an error response; Error if no server responds
  */
-export function createBody(api: ApiCaller, application: Application): Promise<Buffer> {
+export function createBody(api: ApiCaller, change: Application): Promise<Buffer> {
     const contentType = "application/json";
-    return api.call(BodyApi, (bodies, options) => bodies.send(HttpMethod.POST, application, options), {
+    return api.call(BodyApi, (bodies, options) => bodies.send(HttpMethod.POST, change, options), {
         contentType,
         isAdmitted: true,
     });
@@ -104,44 +107,44 @@ class BodyApi {
     }
 
     private async ask(
-        begun: RequestContext,
+        initial: RequestContext,
         accept: string,
         query: Readonly<Record<string, string>>,
         { middleware = [] }: ConfigurationOptions,
     ): Promise<Buffer> {
-        let request = begun;
+        let request = initial;
         request.setHeaderParam("Accept", accept);
         request.setHeaderParam("Accept-Encoding", "gzip");
         for (const [name, value] of Object.entries(query)) request.setQueryParam(name, value);
         await this.configuration.authMethods.default?.applySecurityAuthentication(request);
         for (const { pre } of middleware) request = await pre(request).toPromise();
         const { status, packed, bytes } = await exchange(request);
-        const body = packed ? await unpack(bytes, { chunkSize: unpackedSize(bytes) + 1 }) : bytes;
+        const body = packed ? await decompress(bytes, { chunkSize: decompressedSize(bytes) + 1 }) : bytes;
         if (SUCCESS.includes(status)) return body;
         throw new ApiException(status, `no ${request.getUrl()}`, body.toString(), {});
     }
 }
 
-/** Done, made, or begun. */
+/** OK, Created and Accepted. */
 const SUCCESS = [200, 201, 202];
-const unpack = promisify(gunzip);
-/** For an answer that says nothing sensible of its size. */
-const USUAL_SIZE = 1024 * 1024;
-const LARGEST_SIZE = 64 * USUAL_SIZE;
+const decompress = promisify(gunzip);
+/** The buffer size for a response whose gzip trailer is implausible. */
+const DEFAULT_SIZE = 1024 * 1024;
+const MAX_SIZE = 64 * DEFAULT_SIZE;
 
-/** So that all of a list goes into one piece of memory: gzip ends with the size of what it holds (RFC 1952, ISIZE). */
-function unpackedSize(bytes: Buffer): number {
+/** The decompressed size from gzip's trailer (RFC 1952, ISIZE), so that a whole list fits into one buffer. */
+function decompressedSize(bytes: Buffer): number {
     const size = bytes.length < 4 ? 0 : bytes.readUInt32LE(bytes.length - 4);
-    return size > 0 && size <= LARGEST_SIZE ? size : USUAL_SIZE;
+    return size > 0 && size <= MAX_SIZE ? size : DEFAULT_SIZE;
 }
 
-interface Exchanged {
+interface RawResponse {
     readonly status: number;
     readonly packed: boolean;
     readonly bytes: Buffer;
 }
 
-function exchange(request: RequestContext): Promise<Exchanged> {
+function exchange(request: RequestContext): Promise<RawResponse> {
     const url = request.getUrl();
     const ask: typeof requestPlainly = url.startsWith("https:") ? requestSafely : requestPlainly;
     const options = {

@@ -11,7 +11,7 @@ import { type CredentialPlugin, credentialPlugin, type ExecConfig } from "./cred
 import { type Dial, dialDirectly, proxyDial } from "./dial";
 import { KUBECONFIG_MAX_MIB, parseKubeconfig } from "./kubeconfigFile";
 
-/** A kubeconfig's text and, for relative file names in it, the folder it came from. */
+/** A kubeconfig's text, and the directory against which its relative file names are resolved. */
 export interface KubeconfigSource {
     /** Where it came from, for messages. */
     readonly subject: string;
@@ -27,19 +27,19 @@ export interface KubeconfigSource {
 
 /** Credentials and trust of one cluster, usable against any of its API servers. */
 export interface ClusterAccess extends Pick<KubeconfigSource, "remedies"> {
-    /** Address clients are meant to dial, for example `https://10.89.0.10:6443`. */
+    /** The server in the kubeconfig, for example `https://10.89.0.10:6443`. */
     readonly server: string;
     /** The namespace of the context. */
     readonly namespace?: string | undefined;
     /** The cluster's CA in PEM. */
     readonly certificateAuthority: string;
-    /** The certificate that they are, in PEM; undefined for a token and the like. */
+    /** The client certificate in PEM; undefined for other credentials, such as a token. */
     readonly clientCertificate: string | undefined;
     /** Connects to an API server: through the kubeconfig's proxy, if it has one. */
     readonly dial: Dial;
     /** Only with a credential plugin: has the next request get a new credential. */
     readonly dropCredential?: () => void;
-    /** Addresses to dial in place of all others, where only forwarded connections lead to the API servers. */
+    /** If the API servers are reachable only through tunnels: their local URLs, which replace all other addresses. */
     readonly forwards?: readonly string[];
     /**
      * The same credentials for another address of the same cluster. Loads the whole Kubernetes client, which is slow.

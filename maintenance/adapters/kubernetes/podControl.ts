@@ -31,13 +31,13 @@ import { tryReplacements } from "./tryReplacements";
 
 const UNAUTHORIZED = 401;
 const FORBIDDEN = 403;
-/** The authorizer's words, which no admission uses. */
-const MAY_NOT = /User ".*" cannot create resource "pods\/eviction"/;
+/** The authorizer's message, which distinguishes missing RBAC permissions from an admission denial. */
+const NOT_AUTHORIZED = /User ".*" cannot create resource "pods\/eviction"/;
 /** The API server's default for `terminationGracePeriodSeconds`. */
-const USUAL_GRACE_SECONDS = 30;
+const DEFAULT_GRACE_SECONDS = 30;
 const BUDGET = /disruption ?budget/i;
 
-/** Pods and their budgets over the Kubernetes API. @param reads how it is observed */
+/** Pods and their PDBs over the Kubernetes API. @param reads the source of reads, which may be cached */
 export function openPodControl(api: ApiCaller, reads: ClusterReads = freshReads(api)): PodControl {
     return {
         async evictable(nodes) {
@@ -88,7 +88,7 @@ function evictablePod(pod: Pod, owner: string): EvictablePod {
         toleratesCordon: toleratesCordon(pod),
         started: pod.status?.startTime !== undefined,
         ending: pod.metadata?.deletionTimestamp !== undefined,
-        graceSeconds: pod.spec?.terminationGracePeriodSeconds ?? USUAL_GRACE_SECONDS,
+        graceSeconds: pod.spec?.terminationGracePeriodSeconds ?? DEFAULT_GRACE_SECONDS,
         serves: serves(pod),
         ...terminationOf(pod),
         requests: requestsOf(pod),
@@ -102,7 +102,7 @@ function terminationOf({ spec }: Pod): Pick<EvictablePod, "sleepSeconds" | "isTi
     return { isTimedByKubelet: true, sleepSeconds: Math.min(...hooks.map((hook) => hook?.sleep?.seconds ?? 0)) };
 }
 
-/** All of the cluster, or of one namespace. */
+/** The PDBs of the whole cluster, or of one namespace. */
 async function budgets(reads: ClusterReads, within?: string): Promise<BudgetView[]> {
     const items = await reads.list("policy/v1/poddisruptionbudgets", { namespace: within });
     const namespaces = [...new Set(items.map(({ metadata }) => metadata?.namespace ?? ""))];
@@ -139,11 +139,10 @@ function isUnready(pod: Pod): boolean {
 }
 
 /**
- * One attempt with Eviction v1 (kubernetes.io/docs/concepts/scheduling-eviction/api-eviction). The uid keeps a namesake
- * that has come since, such as a StatefulSet's, from being evicted in its place. Whatever the server answers about the
- * pod is a result: budgets refuse with 429 and 500, admission with any code, a namespace that is being deleted with
- * 403.
- * @throws when no server answers, or none knows who asks
+ * One attempt with Eviction v1 (kubernetes.io/docs/concepts/scheduling-eviction/api-eviction). The UID precondition
+ * protects a newer pod with the same name, such as a StatefulSet's. Every response about the pod is a result rather
+ * than an error: PDBs reject with 429 and 500, admission with any code, and a terminating namespace with 403.
+ * @throws if no API server responds, or none accepts the credentials
  */
 async function evict(api: ApiCaller, pod: EvictablePod, dryRun: boolean): Promise<EvictionResult> {
     const { namespace, name, uid } = pod;
@@ -161,24 +160,24 @@ async function evict(api: ApiCaller, pod: EvictablePod, dryRun: boolean): Promis
         if (isGone(error)) return { kind: "gone" };
         const refusal = refusalIn(error);
         if (refusal === undefined) throw error;
-        if (refusal.code === FORBIDDEN && MAY_NOT.test(refusal.reason)) {
+        if (refusal.code === FORBIDDEN && NOT_AUTHORIZED.test(refusal.reason)) {
             return { kind: "forbidden", reason: refusal.reason };
         }
-        const said = refusal.causes.find(({ reason }) => reason === "DisruptionBudget")?.message;
-        const reason = said ?? refusal.reason;
-        // Whose name it is, is a courtesy: a question for it that fails says nothing of the eviction.
+        const budgetMessage = refusal.causes.find(({ reason }) => reason === "DisruptionBudget")?.message;
+        const reason = budgetMessage ?? refusal.reason;
+        // The PDB's name only improves the message, so a failed lookup does not change the result.
         const budget = BUDGET.test(reason) ? await blockingBudgets(api, pod, reason).catch(() => "") : "";
         return { kind: "blocked", budget, reason };
     }
 }
 
-/** What a server, or what it has asked itself, has against the eviction. */
+/** The rejection of an eviction by the API server, or by a webhook that it called. */
 function refusalIn(error: unknown): ApiError | undefined {
     if (error instanceof NoAnswerError) return error.refusals.at(-1);
     return error instanceof ApiError && (error.code !== UNAUTHORIZED || error.isDenial) ? error : undefined;
 }
 
-/** The budget that the server names, or those that select the pod and have nothing left to give. */
+/** The PDB that the server's message names, or else those that select the pod and overlap or are exhausted. */
 async function blockingBudgets(api: ApiCaller, { namespace, uid }: EvictablePod, reason: string): Promise<string> {
     const named = /disruption budget (\S+)/i.exec(reason)?.[1];
     const selecting = (await budgets(freshReads(api), namespace)).filter(({ pods }) => pods.includes(uid));
@@ -200,7 +199,7 @@ async function readyEndpoints(reads: ClusterReads, namespace: string): Promise<R
     });
 }
 
-/** Endpoints that still send traffic to a pod that was evicted (TRAPS 65), and not to a StatefulSet's new one of its name. */
+/** Endpoints that still list an evicted pod (TRAPS 65). A StatefulSet's new pod with the same name does not count. */
 async function endpointsNaming(
     reads: ClusterReads,
     evicted: readonly Pick<EvictedPod, "namespace" | "uid">[],

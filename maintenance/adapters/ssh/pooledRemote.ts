@@ -28,7 +28,7 @@ export interface SshProxy {
 /** The options of every SSH client. */
 export interface PoolOptions {
     readonly proxy?: SshProxy | undefined;
-    /** How long a host may take to answer a dial, retries included; 5 s when left out. */
+    /** The timeout for connecting to a host, including retries; 5 s by default. */
     readonly dialTimeout?: Duration | undefined;
     /** For slow hosts: raises every command's timeout, and the default of `dialTimeout`, to this. */
     readonly minTimeout?: Duration | undefined;
@@ -61,11 +61,11 @@ export type Dial<C> = (
     attempt: DialAttempt,
 ) => Promise<C>;
 
-/** A host that is booting is dialled again and again. */
+/** Connections are retried within this time, for a host that is booting. */
 const DIAL_TIMEOUT = Duration.seconds(5);
 const DEFAULT_TIMEOUT = Duration.seconds(30);
 
-/** Runs commands over one connection a host, dialled at the first command and kept open until `close`. */
+/** Runs commands over one connection for each host, opened at the first command and kept until `close`. */
 export function pooledRemote<C extends Connection>(dial: Dial<C>, options: PoolOptions): Remote & Tunnels {
     return new PooledRemote(dial, options);
 }
@@ -84,8 +84,8 @@ class PooledRemote<C extends Connection> implements Remote, Tunnels {
     ) {}
 
     /**
-     * A connection that broke is forgotten at once: one through a bastion does not tell its end, when the host behind it has
-     * gone, before the bastion itself has noticed.
+     * A broken connection is dropped from the pool immediately. A connection through a bastion does not close when the
+     * host behind it dies, until the bastion notices that itself.
      */
     async exec(host: RemoteHost, command: string, options: ExecOptions = {}): Promise<ExecResult> {
         const pending = this.connection(host, this.bastion());
@@ -121,13 +121,13 @@ class PooledRemote<C extends Connection> implements Remote, Tunnels {
         return minTimeout.isLongerThan(timeout) ? minTimeout : timeout;
     }
 
-    private connection(host: RemoteHost, bastion?: Bastion<C>, inTurn: Limit = this.handshakes): Pending<C> {
+    private connection(host: RemoteHost, bastion?: Bastion<C>, throttle: Limit = this.handshakes): Pending<C> {
         const known = this.connections.get(keyOf(host));
         if (known) return known;
         const timeout = this.options.dialTimeout ?? this.raised(DIAL_TIMEOUT);
         const attempt = this.backoffs.get(keyOf(host)) ?? dialBackoff();
         this.backoffs.set(keyOf(host), attempt);
-        const pending: Pending<C> = inTurn(() => this.dial(host, timeout, bastion, attempt)).then((connection) => {
+        const pending: Pending<C> = throttle(() => this.dial(host, timeout, bastion, attempt)).then((connection) => {
             connection.onClose(() => this.forget(host, pending));
             return { connection, limit: sessionLimit() };
         });
@@ -148,7 +148,7 @@ class PooledRemote<C extends Connection> implements Remote, Tunnels {
         const host: RemoteHost = { name: `bastion ${address}`, address, ssh };
         const connect = async () => {
             try {
-                // Not in turn: the handshakes that have the slots are waiting for this one.
+                // Bypasses the handshake limit: the handshakes that hold its slots are waiting for this one.
                 return (await this.connection(host, undefined, (work) => work())).connection;
             } catch (error) {
                 if (error instanceof UnreachableError)

@@ -61,7 +61,7 @@ class ClientConnection implements Connection {
             try {
                 client.exec(command, started);
             } catch {
-                // ssh2's "Not connected": the connection has ended, and the client has not said so yet.
+                // ssh2's "Not connected": the connection has closed, but the client has not emitted that yet.
                 lost();
             }
         });
@@ -102,8 +102,8 @@ class ClientConnection implements Connection {
 }
 
 /**
- * Leaves the end of a channel to the server. By itself, ssh2 closes a channel as soon as both directions have ended (Node's
- * autoDestroy), and sshd then keeps an exit status to itself that it has not sent yet: a busy one sends it after the output.
+ * Lets the server close the channel. By default, ssh2 closes a channel as soon as both directions have ended (Node's
+ * autoDestroy). sshd then never sends an exit status that is still pending, and a busy sshd sends it after the output.
  */
 function serverCloses(channel: ClientChannel): void {
     const { _readableState, _writableState } = channel as unknown as Record<string, { autoDestroy: boolean }>;

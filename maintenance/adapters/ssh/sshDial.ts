@@ -14,23 +14,23 @@ import {
     type RemoteHost,
 } from "./remote";
 
-/** What proves to a host who we are. */
+/** The SSH credentials. */
 export type SshIdentity = { readonly privateKey: string } | { readonly agentSocket: string };
 
-/** Opens a byte stream to a host's SSH port, for example through a bastion. The host has so many milliseconds to answer. */
+/** Opens a byte stream to a host's SSH port, for example through a bastion, within `milliseconds`. */
 export type Transport = (milliseconds: number) => Promise<Readable>;
 
-/** As in a stack's configuration. */
+/** The same default as in a stack's configuration. */
 export const DEFAULT_USER = "root";
-/** Likewise. */
+/** The same default as in a stack's configuration. */
 export const DEFAULT_PORT = 22;
 
 const RETRY_PAUSE_MILLISECONDS = 250;
 const KEEPALIVE_MILLISECONDS = 5000;
 
 /**
- * Opens one authenticated connection to the host with the pinned key. Refused and broken dials are tried again until the
- * time is over (a booting host, sshd's MaxStartups); a refused login and a wrong key are not.
+ * Opens one authenticated connection to the host with the pinned key. Refused and broken connections are retried until
+ * the timeout, for a booting host or sshd's MaxStartups. A refused login and a wrong host key are not retried.
  * @throws UnreachableError, HostKeyError or RemoteError (login refused)
  */
 export async function dial(
@@ -47,7 +47,7 @@ export async function dial(
             return await attempt(() => dialOnce(host, identity, Math.max(1, end - systemClock.monotonic()), transport));
         } catch (error) {
             if (!(error instanceof UnreachableError)) throw error;
-            // The last attempt often has no time left; what the one before saw tells more.
+            // The last attempt often has no time left, so the previous attempt's error is more informative.
             if (systemClock.monotonic() + RETRY_PAUSE_MILLISECONDS >= end) throw seen ?? error;
             seen = error;
             await new Promise((resolve) => setTimeout(resolve, RETRY_PAUSE_MILLISECONDS));

@@ -6,7 +6,7 @@ import { type EvictablePod, type PodObstacle, settledDisruptions } from "../../c
 import type { BlockedPod, PodFacts, DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import { against, listed, stays, type Check, type Finding, type Going } from "../check";
 
-/** The run may evict pods at all. */
+/** The kubeconfig has the RBAC permission to evict pods. */
 export const evictionsPermitted: Check<DisruptionFacts> = {
     name: "evictions-permitted",
     title: "the kubeconfig may evict pods",
@@ -22,7 +22,7 @@ export const evictionsPermitted: Check<DisruptionFacts> = {
               ],
 };
 
-/** Nothing stands against a drain that neither the cordon nor the node's return can lift (TRAPS 31). */
+/** Nothing blocks a drain that neither the cordon nor the node's return can resolve (TRAPS 31). */
 export const podsCanMove: Check<PodFacts> = {
     name: "pods-can-move",
     title: "every pod of the hosts that go can be evicted, and run elsewhere",
@@ -35,7 +35,7 @@ export const podsCanMove: Check<PodFacts> = {
         ...oncePerReason(
             decisiveObstacles(view),
             ({ pod }) => pod,
-            (each, pod) => hindered({ ...each, pod }),
+            (each, pod) => obstacleFinding({ ...each, pod }),
         ),
     ],
 };
@@ -133,10 +133,10 @@ export const podCaveats: Check<DisruptionFacts> = {
     title: "every pod leaves its node cleanly",
 
     findings(view) {
-        const told = view.obstacles.filter(
+        const caveats = view.obstacles.filter(
             ({ node, isLasting, isBound, failsJob }) => !isLasting && !isBound && !failsJob && !stays(view, node),
         );
-        return [...groupBy(told, (one) => one.kin ?? one).values()].flatMap(oneForAll);
+        return [...groupBy(caveats, (one) => one.kin ?? one).values()].flatMap(mergeAlike);
     },
 };
 
@@ -190,16 +190,18 @@ export function budgetRemedy({ namespace, uid, serves }: EvictablePod, { budgets
     return `${cause}: have those on a node that is down replaced, with \`kubectl delete pod --wait=false -n ${namespace} ${names}\``;
 }
 
-function hindered({ pod, node, why, next }: PodObstacle): Finding {
+function obstacleFinding({ pod, node, why, next }: PodObstacle): Finding {
     return against(`pod ${pod} on ${node} ${why}`, next);
 }
 
-function oneForAll([first, ...others]: readonly PodObstacle[]): Finding[] {
+function mergeAlike([first, ...others]: readonly PodObstacle[]): Finding[] {
     if (first === undefined) return [];
-    return [hindered(others.length === 0 ? first : { ...first, why: `${first.why} (${others.length} more alike)` })];
+    return [
+        obstacleFinding(others.length === 0 ? first : { ...first, why: `${first.why} (${others.length} more alike)` }),
+    ];
 }
 
-/** What to do about words of the API server that no budget has caused. */
+/** Advice for an eviction error that is not caused by a PDB, by the API server's message. */
 const REMEDIES: readonly (readonly [words: RegExp, next: string])[] = [
     [
         /being terminated/,
