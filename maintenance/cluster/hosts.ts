@@ -121,6 +121,8 @@ export interface StopOptions {
     readonly strict?: boolean | undefined;
     /** Stops only kubelet; all pods keep running. */
     readonly keepsServing?: boolean;
+    /** Whether the node stays Ready until kubelet is back, because it has not been drained. */
+    readonly keepsNodeReady?: boolean | undefined;
     /** The upgrade run whose files must be restored before kubelet starts again. */
     readonly preparedBy?: string | undefined;
     readonly report?: Report;

@@ -24,7 +24,8 @@ export const API_SERVER_START_DEADLINE = Duration.seconds(START_SECONDS).plus(MA
 
 /** Timer that starts a kubelet again which was stopped for a reboot that never came. */
 export const KUBELET_RETURN = "quorate-kubelet-return";
-const KUBELET_RETURN_SECONDS = 600;
+/** When that timer fires. */
+export const KUBELET_RETURN_SECONDS = 600;
 
 /** A control plane. It has a layout if another installer has set it up. */
 export interface ApiServerHost {

@@ -1,4 +1,4 @@
-# Defragments the host's member for as long as that makes progress. Needs the function `defragment`.
+# Defragments the host's member for as long as that makes progress. Needs nodeLease.sh and the function `defragment`.
 #
 # The member blocks all reads meanwhile, so a stacked one fails its liveness probe, as does the host's API server. A kubelet that restarts
 # counts failures from 0 again, and leaves all containers running. Nothing is stopped, so nothing has to be started if this script dies.
@@ -6,11 +6,6 @@ restart_kubelet() {
     ((SECONDS - restarted >= restart_seconds)) || return 0
     restarted=$SECONDS
     timeout 10 systemctl --no-block try-restart kubelet
-}
-# kubelet uses the host's own API server, so the node would become NotReady and lose its pods. admin.conf names the cluster's endpoint.
-renew_node_lease() {
-    timeout 5 kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-node-lease patch lease "$node" --type merge \
-        -p "{\"spec\":{\"renewTime\":\"$(date -u +%Y-%m-%dT%H:%M:%S.000000Z)\"}}" >/dev/null 2>&1
 }
 # etcd copies the database into a temporary file.
 is_stalled() {
@@ -31,6 +26,7 @@ while read -r -t "$poll_seconds" -u 3 _; result=$?; ((result != 1)); do
         echo "the defragmentation has written nothing for $stall_seconds s; check the disk of $data" >&2
         exit 1
     fi
+    # kubelet uses the host's own API server, so it cannot renew its Lease.
     [ ! -e "$manifest" ] || { restart_kubelet; renew_node_lease; }
 done
 wait "$pid"

@@ -96,7 +96,7 @@ export const CERTS = rollingAction({
                 [moveLeaderAway, withdrawApi],
                 [moveVip],
                 [moveServiceAddresses],
-                [stopApiServer({ withIngress: false })],
+                [stopApiServer({ withIngress: false, keepsNodeReady: true })],
                 [again],
             ],
             change: renewCertificates,

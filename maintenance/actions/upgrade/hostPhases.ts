@@ -17,6 +17,7 @@ import { stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { verify } from "../../phases/verify";
 import { runsMember, seeLeaderElsewhere } from "../../phases/etcd/moveLeaderAway";
 import { rebootHost } from "../../phases/host/rebootHost";
+import type { StopOptions } from "../../cluster/hosts";
 import type { HostContext, HostScope } from "../../phases/hostScope";
 import { notedOwnWork, noteOwnWork } from "../../phases/node/ownWorkNote";
 import { uncordon } from "../../phases/node/uncordon";
@@ -120,7 +121,7 @@ function restoringFilesFirst(phase: Phase<Scope>): Phase<Scope> {
 }
 
 /** A release that may already have started is rolled back only by the undo of {@link activateRelease}. */
-export function stopApiServerForUpgrade(options: { readonly withIngress: boolean }): Phase<Scope> {
+export function stopApiServerForUpgrade(options: Pick<StopOptions, "withIngress" | "keepsNodeReady">): Phase<Scope> {
     const hasPreparedRelease = (scope: Scope): boolean =>
         changesRelease(scope) && restartOf(scope) === undefined && scope.notes.read(BOOT_BEFORE) === undefined;
     return restoringFilesFirst(stopApiServer({ ...options, hasPreparedRelease }));

@@ -139,7 +139,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             [moveLeaderAway, withdrawApi],
             [moveVip],
             [moveServiceAddresses],
-            [stopApiServerForUpgrade({ withIngress: false })],
+            [stopApiServerForUpgrade({ withIngress: false, keepsNodeReady: true })],
             [againInPlace],
             [activateRelease],
         ],

@@ -82,7 +82,7 @@ export function openEtcdUpkeep(remote: Remote, inventory: ClusterInventory): Etc
         async defragment(host) {
             const step = {
                 unit: "quorate-etcd-defrag",
-                script: defragmentScript(host, inventoryHost(inventory, host).layout),
+                script: defragmentScript(inventory, inventoryHost(inventory, host)),
                 what: "defragmenting etcd's database",
                 deadline: DEFRAGMENT_DEADLINE.plus(MARGIN),
             };

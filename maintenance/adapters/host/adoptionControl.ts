@@ -1,10 +1,11 @@
 import { Duration } from "../../../model/duration";
+import type { ClusterInventory } from "../../../model/inventory";
 import {
     API_SERVER_STOP_DEADLINE,
     STOP_API_SERVER_UNIT,
     stopApiServerScript,
 } from "../../../steps/apiServer/apiServerScripts";
-import type { EtcdTopology } from "../../../steps/members/memberProcess";
+import { keepingNodeReady } from "../../../steps/kubelet/nodeLeaseScripts";
 import {
     adoptOwnScript,
     FORGET_KEYS,
@@ -21,10 +22,10 @@ import type { HostScripts } from "./hostScripts";
 const PATIENT = Duration.parse("10m");
 
 /** What a restore does besides when the snapshot is another cluster's. */
-export function adoptionControl({ run, change }: HostScripts, topology: EtcdTopology): AdoptionChanges {
+export function adoptionControl({ run, change }: HostScripts, inventory: ClusterInventory): AdoptionChanges {
     return {
         async keepOwn(host, id) {
-            await run(host, keepOwnScript(topology, id), "saving this cluster's nodes and system objects", PATIENT);
+            await run(host, keepOwnScript(inventory, id), "saving this cluster's nodes and system objects", PATIENT);
         },
         async installKeys(host, id) {
             await run(host, installKeysScript(id), "installing the other cluster's encryption keys");
@@ -33,7 +34,7 @@ export function adoptionControl({ run, change }: HostScripts, topology: EtcdTopo
             // Followed to its end: what is left of it when its connection breaks must not meet the cluster's own data, put back.
             await change(host, {
                 unit: "quorate-adopt-own",
-                script: adoptOwnScript(topology, id, revision),
+                script: adoptOwnScript(inventory, id, revision),
                 what: "restoring this cluster's nodes and system objects",
                 deadline: PATIENT,
             });
@@ -41,7 +42,7 @@ export function adoptionControl({ run, change }: HostScripts, topology: EtcdTopo
         async renewSecrets(host, revision) {
             await change(host, {
                 unit: "quorate-renew-secrets",
-                script: renewSecretsScript(topology, revision),
+                script: renewSecretsScript(inventory, revision),
                 what: "re-encrypting Secrets",
                 deadline: RENEW_DEADLINE,
             });
@@ -55,7 +56,7 @@ export function adoptionControl({ run, change }: HostScripts, topology: EtcdTopo
                 host,
                 {
                     unit: STOP_API_SERVER_UNIT,
-                    script: stopApiServerScript([]),
+                    script: keepingNodeReady(inventory, host, stopApiServerScript([])),
                     what: "stopping the API server",
                     deadline: API_SERVER_STOP_DEADLINE,
                 },

@@ -8,6 +8,7 @@ import {
 } from "../../../steps/apiServer/apiServerScripts";
 import { endpointWatch, watchedStopScript } from "../../../steps/apiServer/watchedStopScript";
 import { rollBackScript } from "../../../steps/release/releaseScripts";
+import { keepingNodeReady, LEASE_NOT_RENEWED } from "../../../steps/kubelet/nodeLeaseScripts";
 import { EndpointDownError, type StopOptions, EndpointUnwatchedError } from "../../cluster/hosts";
 import { distributionOf } from "../../distributions/distribution";
 import { runDetached } from "../ssh/detachedStep";
@@ -26,14 +27,20 @@ export async function stopApiServer(
     inventory: ClusterInventory,
     host: InventoryHost,
     ingressPods: readonly string[],
-    { report, warn, preparedBy, acceptDowntime, keepsServing, strict }: StopOptions,
+    { report, warn, preparedBy, acceptDowntime, keepsServing, keepsNodeReady, strict }: StopOptions,
 ): Promise<void> {
     const watch = endpointWatch(inventory, distributionOf(inventory).endpointNames(inventory.endpoint)[0]);
-    const stop = keepsServing ? STOP_KUBELET : stopApiServerScript(ingressPods, false, host);
+    const plainStop = keepsServing ? STOP_KUBELET : stopApiServerScript(ingressPods, false, host);
+    const stop = keepsNodeReady ? keepingNodeReady(inventory, host.name, plainStop) : plainStop;
     const restore = preparedBy === undefined ? undefined : rollBackScript(preparedBy, []);
     const isWatched = !acceptDowntime && (await mustFailOver(remote, inventory, host));
     const script = isWatched ? watchedStopScript({ ...watch, isRequired: strict }, stop, restore) : stop;
     const lines = (await runDetached(remote, host, { ...STEP, script }, { report })).split("\n");
+    if (lines.includes(LEASE_NOT_RENEWED))
+        warn?.(
+            "its node Lease cannot be renewed with kubectl and /etc/kubernetes/admin.conf, so the node may become " +
+                "NotReady, and its pods leave their Services, until kubelet is back",
+        );
     if (lines.includes("endpoint down"))
         throw new EndpointDownError(
             host.name,

@@ -4,6 +4,7 @@ import { type ClusterInventory, inventoryHosts } from "../../../model/inventory"
 import { Version } from "../../../model/version";
 import { activateKubeletScript, rollBackKubeletScript } from "../../../steps/kubelet/stagedSettings";
 import * as scripts from "../../../steps/release/releaseScripts";
+import { keepingNodeReady } from "../../../steps/kubelet/nodeLeaseScripts";
 import { findSnapshot } from "../../cluster/findSnapshot";
 import { isOnlyControlPlane } from "../../cluster/outages";
 import type { AddonControl, ReleaseControl } from "../../cluster/releases";
@@ -33,6 +34,16 @@ const STEPS = {
     "configure-cluster": "updating kubeadm's objects",
     "verify-leaders": "verifying the controller manager and the scheduler as leaders",
 };
+
+/** The rollback of a control plane stops its kubelet, also on a node that has not been drained. */
+export function rollingBack(
+    inventory: ClusterInventory,
+    host: string,
+    restarts: readonly scripts.Service[],
+    script: string,
+): string {
+    return restarts.includes("control-plane") ? keepingNodeReady(inventory, host, script) : script;
+}
 
 /** Runs the detached steps of an upgrade. A script that replaces files warns of the edits in them; only a `Reporter` receives those warnings. */
 export function openReleaseSteps(remote: Remote, inventory: ClusterInventory) {
@@ -86,7 +97,13 @@ export function openReleaseControl(remote: Remote, context: SnapshotCallerOption
             ),
         useLocalBalancer: (host, to) =>
             detached(host, "use-local-balancer", scripts.useLocalBalancerScript(inventory), to),
-        rollBack: (host, id, units, to) => detached(host, "roll-back-release", scripts.rollBackScript(id, units), to),
+        rollBack: (host, id, units, to) =>
+            detached(
+                host,
+                "roll-back-release",
+                rollingBack(inventory, host, units, scripts.rollBackScript(id, units)),
+                to,
+            ),
         canary: async (host) => void (await run(host, scripts.canaryScript(at(host)), "verifying its API server")),
         verifyLeaders: (host, to) => detached(host, "verify-leaders", scripts.verifyLeadersScript(at(host)), to),
     };

@@ -10,7 +10,7 @@ import type { KubernetesPackages } from "../../cluster/kubernetesPackages";
 import { isOnlyControlPlane } from "../../cluster/outages";
 import type { AddonControl, ReleaseControl } from "../../cluster/releases";
 import { openHostScripts } from "../host/hostScripts";
-import { openReleaseSteps } from "../host/releaseControl";
+import { openReleaseSteps, rollingBack } from "../host/releaseControl";
 import { linesOf, parseRunning } from "../host/releaseOutput";
 import type { Remote } from "../ssh/remote";
 import { readCluster, type ReadObject } from "./clusterObjects";
@@ -57,7 +57,8 @@ export function kubeadmReleases(shared: ReleaseControl, access: KubeadmAccess): 
             const version = await progress(host, runId, "version");
             if (version === undefined) return;
             await packages.rollBack(host, version, (line) => reporter.report(line));
-            await step(host, "roll-back-release", scripts.rollBackScript(runId, services), reporter);
+            const script = rollingBack(inventory, host, services, scripts.rollBackScript(runId, services));
+            await step(host, "roll-back-release", script, reporter);
         },
         verifyLeaders: (host, reporter) =>
             step(host, "verify-leaders", scripts.verifyLeadersScript(at(host)), reporter),

@@ -8,6 +8,8 @@ import { leaveServices } from "../pods/leaveServices";
 interface Options<S> {
     /** Whether the host's ingress pods stop with it; load balancers no longer send them requests. */
     readonly withIngress: boolean;
+    /** Whether the node stays Ready until kubelet is back, because it has not been drained. */
+    readonly keepsNodeReady?: boolean | undefined;
     /** Whether the run has prepared a release, which kubelet must not start with after a rollback. */
     readonly hasPreparedRelease?: (scope: S) => boolean;
 }
@@ -15,6 +17,7 @@ interface Options<S> {
 /** Shuts the API server down gracefully (TRAPS 66). Refuses to continue if the endpoint does not fail over to another one. */
 export function stopApiServer<S extends HostScope = HostScope>({
     withIngress,
+    keepsNodeReady,
     hasPreparedRelease,
 }: Options<S>): Phase<S> {
     return {
@@ -29,6 +32,7 @@ export function stopApiServer<S extends HostScope = HostScope>({
             try {
                 await ports.hosts.stopApiServer(host.name, {
                     withIngress,
+                    keepsNodeReady,
                     ...(keepsServing(scope) && { keepsServing: true }),
                     acceptDowntime: settings.acceptDowntime,
                     strict: settings.strict,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { CertificateList } from "../../../maintenance/report/certificateList";
 import type { ClusterLab } from "../clusterLab";
 import { countedText, underLoad } from "../probing";
-import { bootIds, nothingLeft } from "./traces";
+import { bootIds, nodeTimeouts, nothingLeft, stayedReady } from "./traces";
 
 /** Ends within a week, so that the cluster is not healthy until it is renewed. */
 const SHORT_LIVED = `
@@ -12,7 +12,7 @@ kubeadm certs renew scheduler.conf --config /root/short.yaml >/dev/null && rm /r
 /** @param rate requests a second to the application */
 export function renewed(lab: ClusterLab, rate: number): void {
     it(`fails no request, of ${rate} a second to the application and those to the API, while every certificate is made anew`, async () => {
-        const [before, boots] = [await certificates(lab), await bootIds(lab)];
+        const [before, boots, timeouts] = [await certificates(lab), await bootIds(lab), await nodeTimeouts(lab)];
         const { status, stdout, stderr } = await lab.quorate("certs", "renew", ...underLoad(rate));
         assert.equal(status, 0, stderr + stdout);
         console.log(`      ${countedText(lab)}`);
@@ -20,6 +20,7 @@ export function renewed(lab: ClusterLab, rate: number): void {
         const old = [...before].filter(([name, notAfter]) => after.get(name) === notAfter).map(([name]) => name);
         assert.deepEqual(old, []);
         assert.deepEqual(await bootIds(lab), boots);
+        await stayedReady(lab, timeouts);
         await nothingLeft(lab);
     });
 

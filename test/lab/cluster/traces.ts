@@ -62,6 +62,29 @@ export async function nothingLeft(lab: ClusterLab): Promise<void> {
     assert.doesNotMatch(await healthyStatus(lab), /maint|drain/);
 }
 
+/** When the node controller last marked each node NotReady, for want of renewals of its Lease. To be compared with an earlier time. */
+export async function nodeTimeouts(lab: ClusterLab): Promise<readonly string[]> {
+    const selector = "--field-selector=involvedObject.kind=Node,reason=NodeNotReady,source=node-controller";
+    const format = 'jsonpath={range .items[*]}{.involvedObject.name} {.lastTimestamp}{"\\n"}{end}';
+    const { status, stdout, stderr } = await lab.kubectl("get", "events", "-A", selector, "-o", format);
+    assert.equal(status, 0, stderr);
+    return stdout.split("\n").filter((line) => line !== "");
+}
+
+/** No node but these has become NotReady since `before` was read. */
+export async function stayedReady(
+    lab: ClusterLab,
+    before: readonly string[],
+    except: readonly string[] = [],
+): Promise<void> {
+    const added = (await nodeTimeouts(lab)).filter((line) => !before.includes(line));
+    assert.deepEqual(
+        added.filter((line) => !except.includes(line.split(" ")[0])),
+        [],
+        "nodes became NotReady",
+    );
+}
+
 interface NodeList {
     readonly items: readonly {
         readonly metadata: { readonly name: string; readonly annotations?: Readonly<Record<string, string>> };

@@ -9,7 +9,7 @@ import { applied } from "../preparedCluster";
 import { countedText, underLoad, ROUTE } from "../probing";
 import { kubectlOk } from "./pods";
 import { journal } from "./runFolders";
-import { bootIds, noDrift, nothingLeft } from "./traces";
+import { bootIds, noDrift, nodeTimeouts, nothingLeft, stayedReady } from "./traces";
 
 /** The process of every container and of every service that requests pass through. */
 export const PROCESSES = `
@@ -43,8 +43,9 @@ export function upgraded(lab: ClusterLab, rate: number): void {
         await offerUpdates(lab, ["w1", "lb1"]);
         await lab.on("lb2", "cd /usr/lib/*-linux-gnu && cp -p libssl.so.3 libssl.new && mv libssl.new libssl.so.3");
         assert.match((await lab.quorate("status")).stdout, /WARNING lb2: a deleted library[^]*haproxy/);
-        const before = await bootIds(lab);
+        const [before, timeouts] = [await bootIds(lab), await nodeTimeouts(lab)];
         await upgrade(lab, "--packages", "security", ...underLoad(rate));
+        await stayedReady(lab, timeouts, ["w1"]);
         const after = await bootIds(lab);
         assert.deepEqual(
             [...before.keys()].filter((host) => before.get(host) !== after.get(host)),

@@ -10,6 +10,7 @@ import {
 import { watchedStopScript, SHOW_API_ROUTE } from "../../../steps/apiServer/watchedStopScript";
 import { holdScript, startUnitScript } from "../../../steps/drain/drainScripts";
 import { DISCONNECT_KUBELET, RECONNECT_KUBELET } from "../../../steps/kubelet/disconnectScripts";
+import { keepingNodeReady } from "../../../steps/kubelet/nodeLeaseScripts";
 import { pauseKubeletScript, RESUME_KUBELET } from "../../../steps/kubelet/pauseScripts";
 import { betweenCommand, FIND_API_SERVERS, pauseCommand } from "../../../steps/apiServer/pauseCommands";
 import { renderEtcdInstall, renderInstall } from "../../../steps/release/installScript";
@@ -237,7 +238,8 @@ export const SENT: readonly string[] = [
     etcdctlScript(kubeadm.hosts[0]!, "alarm list"),
     showDiskScript(controlPlane),
     showFillScript({ name: "cp1" }),
-    defragmentScript("cp1"),
+    defragmentScript(kubeadm, kubeadm.hosts[0]!),
+    keepingNodeReady(sampleInventory(), "cp1", STOP_KUBELET),
     inPodScript("10.244.1.2", "true"),
     SHOW_SANDBOX_IMAGE,
     SHOW_API_ROUTE,

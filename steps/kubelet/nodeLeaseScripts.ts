@@ -1,0 +1,36 @@
+import { layoutOf } from "../../model/hostLayout";
+import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
+import { API_SERVER_START_DEADLINE, KUBELET_RETURN_SECONDS } from "../apiServer/apiServerScripts";
+import { loadScript } from "../hostScript";
+import { maintenanceScript } from "../maintenanceScript";
+
+/** The line that {@link keepingNodeReady} prints if the Lease cannot be renewed. */
+export const LEASE_NOT_RENEWED = "node lease not renewed";
+
+/** Defines `renew_node_lease` for a control plane. */
+export function nodeLeaseFunctions(inventory: ClusterInventory, node: string): string {
+    const others = inventoryHosts(inventory, "control-plane").filter(({ name }) => name !== node);
+    const settings = { node, api_servers: others.map((host) => `https://${host.address}:${layoutOf(host).apiPort}`) };
+    return maintenanceScript("node-lease", settings, loadScript(__dirname, "nodeLease.sh"));
+}
+
+/** Runs a script that stops the kubelet of an undrained control plane. The node stays Ready until kubelet is back, or overdue. */
+export function keepingNodeReady(inventory: ClusterInventory, node: string, script: string): string {
+    const functions = nodeLeaseFunctions(inventory, node);
+    const times = {
+        poll_seconds: 5,
+        // Until then, a renewal by kubelet may precede its stop.
+        stop_seconds: 20,
+        lifetime_seconds: KUBELET_RETURN_SECONDS + API_SERVER_START_DEADLINE.wholeSeconds,
+    };
+    const program = maintenanceScript("keep-node-ready", times, functions, loadScript(__dirname, "keepNodeReady.sh"));
+    const settings = { unit: "quorate-node-lease", program, failure: LEASE_NOT_RENEWED };
+    const start = maintenanceScript(
+        "renew-node-lease",
+        settings,
+        functions,
+        loadScript(__dirname, "startKeepingReady.sh"),
+    );
+    // The first line names the script in errors.
+    return script.replace("\n", () => `\n(\n${start})\n`);
+}
