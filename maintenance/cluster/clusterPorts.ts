@@ -16,6 +16,7 @@ import type { KubernetesPackages } from "./kubernetesPackages";
 import type { LeaderReadings } from "./leaders";
 import type { NodeControl } from "./nodes";
 import type { PodControl } from "./pods";
+import type { ProxyControl } from "./proxies";
 import type { AddonControl, PackageControl, ReleaseControl } from "./releases";
 import type { ReplacementPodReadings } from "./replacementPods";
 import type { RolloutControl } from "./rollouts";
@@ -35,6 +36,7 @@ export interface ClusterPorts {
     readonly replacementPods: ReplacementPodReadings;
     readonly rollouts: RolloutControl;
     readonly services: ServiceReadings;
+    readonly proxies: ProxyControl;
     readonly health: HealthReadings;
     readonly components: ComponentReadings;
     readonly leaders: LeaderReadings;

@@ -9,6 +9,7 @@ import { gateBlockers } from "../adapters/gates/gateBlockers";
 import { openHostControl } from "../adapters/host/hostControl";
 import { openKubeletControl } from "../adapters/host/kubeletControl";
 import { openPackageControl } from "../adapters/host/packageControl";
+import { openProxyControl } from "../adapters/host/proxyControl";
 import { openUpgradePorts } from "./openUpgradePorts";
 import { readReadiness } from "../adapters/kubernetes/apiServer";
 import { freshReads } from "../adapters/kubernetes/clusterReads";
@@ -52,6 +53,7 @@ export function openClusterPorts(
         replacementPods: openReplacementPods(api),
         rollouts: openRolloutControl(api),
         services: openServiceReadings(api, inventory),
+        proxies: openProxyControl(remote, inventory, api),
         health: {
             results: () => healthResults(api, inventory.healthChecks),
             blockers: gateBlockers(api, clock, timeout),

@@ -12,6 +12,7 @@ import type { KubernetesPackages } from "../cluster/kubernetesPackages";
 import type { LeaderReadings } from "../cluster/leaders";
 import type { NodeReadings } from "../cluster/nodes";
 import type { PodReadings } from "../cluster/pods";
+import type { ProxyReadings } from "../cluster/proxies";
 import type { AddonControl, PackageControl, ReleaseReadings } from "../cluster/releases";
 import type { ReplacementPodReadings } from "../cluster/replacementPods";
 import type { RolloutReadings } from "../cluster/rollouts";
@@ -65,6 +66,7 @@ const READINGS: Record<
     replacementPods: { unscheduled: true, unschedulable: true, evidence: true } satisfies Names<ReplacementPodReadings>,
     rollouts: { singles: true, unfinished: true } satisfies Names<RolloutReadings>,
     services: { movableIngress: true, loadBalanced: true } satisfies Names<ServiceReadings>,
+    proxies: { list: true, lastSyncs: true } satisfies Names<ProxyReadings>,
     health: { results: true, blockers: true } satisfies Names<HealthReadings>,
     leaders: { leases: true } satisfies Names<LeaderReadings>,
     etcd: { view: true, members: true, status: true, health: true, alarms: true } satisfies Names<EtcdReadings>,

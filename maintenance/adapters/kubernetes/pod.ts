@@ -91,6 +91,7 @@ export interface PodCondition {
 }
 
 export interface PodStatus {
+    readonly hostIP?: string;
     readonly phase?: string;
     readonly reason?: string;
     /** Set when the kubelet has started the pod. */

@@ -1,6 +1,7 @@
 import { BlockedError } from "../../base/blockedError";
 import type { PodControl } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
+import { awaitProxies } from "./awaitProxies";
 import { evictedBefore } from "./evictedPods";
 import { namedIn, replacementCauses } from "./replacementCauses";
 import { WaitingPods } from "./waitingPods";
@@ -12,6 +13,7 @@ import { parseWorkloads, WORKLOADS_NOTE } from "../workloadRecord";
  */
 export function drainStep(run: (scope: HostScope) => Promise<void>): (scope: HostScope) => Promise<void> {
     return async (scope) => {
+        await awaitProxies(scope);
         const waiting = new WaitingPods(scope);
         try {
             await run({ ...scope, ports: { ...scope.ports, pods: drainingPods(scope, waiting) } });

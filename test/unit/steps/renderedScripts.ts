@@ -64,6 +64,7 @@ import {
 import { renderAddons } from "../../../steps/network/addonsScript";
 import { closedPortsScript, ingressChoiceScript, ingressScript } from "../../../steps/proofs/ingressScripts";
 import { networkScript } from "../../../steps/proofs/networkScript";
+import { showProxiesScript } from "../../../steps/proofs/proxyScripts";
 import { inPodScript, SHOW_SANDBOX_IMAGE } from "../../../steps/proofs/podScripts";
 import {
     bootIdScript,
@@ -242,6 +243,7 @@ export const SENT: readonly string[] = [
     keepingNodeReady(sampleInventory(), "cp1", STOP_KUBELET),
     inPodScript("10.244.1.2", "true"),
     SHOW_SANDBOX_IMAGE,
+    showProxiesScript(["10.89.0.31"]),
     SHOW_API_ROUTE,
     watchedStopScript({ url: "https://10.89.0.10:6443", address: "10.89.0.10", failoverSeconds: 10 }, "true"),
     networkScript([{ pod: "a/b", address: "10.244.1.2", port: 80 }], "10.96.0.10", "cluster.local"),

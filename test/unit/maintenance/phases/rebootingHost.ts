@@ -211,7 +211,8 @@ export class RebootingHost {
                 unschedulable: () => Promise.resolve([]),
                 evidence: () => Promise.resolve({ pods: [], events: [], refusals: [] }),
             },
-            services: { movableIngress: () => Promise.resolve([]), loadBalanced: () => Promise.resolve([]) },
+            proxies: { list: () => Promise.resolve([]) },
+services: { movableIngress: () => Promise.resolve([]), loadBalanced: () => Promise.resolve([]) },
             rollouts: {
                 singles: (pods: readonly EvictablePod[]) =>
                     Promise.resolve(pods.map((pod) => ({ ...pod, obstacle: "" }))),

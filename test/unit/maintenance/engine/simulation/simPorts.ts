@@ -98,7 +98,8 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             unschedulable: () => Promise.resolve([]),
             evidence: () => Promise.resolve({ pods: [], events: [], refusals: [] }),
         },
-        services: { movableIngress: () => Promise.resolve([]), loadBalanced: () => Promise.resolve([]) },
+        proxies: { list: () => Promise.resolve([]) },
+services: { movableIngress: () => Promise.resolve([]), loadBalanced: () => Promise.resolve([]) },
         health: {
             blockers: request((gate) => world.blockers?.(gate, world) ?? []),
             results: request(() => {

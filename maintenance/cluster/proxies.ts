@@ -1,0 +1,29 @@
+/** A running kube-proxy. */
+export interface ServiceProxy {
+    readonly node: string;
+    readonly address: string;
+    /** Changes when it restarts. */
+    readonly instance: string;
+}
+
+/** When a kube-proxy last wrote its rules. */
+export interface LastSync {
+    /** By its own clock; only for comparison with its other syncs. */
+    readonly at: number;
+    /** Milliseconds before its response. */
+    readonly age: number;
+}
+
+/** What kube-proxy reports. */
+export interface ProxyReadings {
+    /** Those whose pods are ready; none in a cluster without kube-proxy. */
+    list(): Promise<readonly ServiceProxy[]>;
+    /** Queries them from one host. @returns by node; without those that are unreachable, unhealthy, or older than Kubernetes 1.33 */
+    lastSyncs(from: string, proxies: readonly ServiceProxy[]): Promise<ReadonlyMap<string, LastSync>>;
+}
+
+/** Shows whether kube-proxy follows the API. */
+export interface ProxyControl extends ProxyReadings {
+    /** Makes a change that affects no Service, and that every kube-proxy with a working watch syncs for. */
+    sendChange(): Promise<void>;
+}

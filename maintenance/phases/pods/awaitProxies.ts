@@ -1,0 +1,135 @@
+import { Duration } from "../../../model/duration";
+import { errorLine } from "../../base/errorLine";
+import { LockLostError } from "../../base/lockErrors";
+import { shortList } from "../../base/shortList";
+import { untilOrLast } from "../../base/until";
+import type { LastSync, ProxyControl, ServiceProxy } from "../../cluster/proxies";
+import { type HostScope, STILL_TRUE } from "../hostScope";
+
+/** After an outage, client-go waits for up to 60 s before it watches again, and as long again if it must relist. */
+const DEADLINE = Duration.seconds(150);
+/** From a change until the query. */
+const SYNC_MILLISECONDS = 200;
+/** If all have synced so soon after the first change, that change was the cause. */
+const PROMPT_MILLISECONDS = 2000;
+/** Two syncs within this time are not both periodic: `syncPeriod` is 30 s by default. */
+const CONSECUTIVE_MILLISECONDS = 20_000;
+/** Rounds in a row that may fail, as API servers come and go. */
+const ATTEMPTS = 3;
+
+/** What this process has seen of a cluster's proxies. */
+interface Observations {
+    /** Shared by the hosts of a batch. */
+    check?: Promise<void> | undefined;
+    /** By host, in monotonic time. */
+    readonly checkedAt: Map<string, number>;
+    /** Instances that have let the deadline pass, and are not waited for again. */
+    readonly stalled: Set<string>;
+    /** Nodes that a warning has named as unchecked. */
+    readonly unchecked: Set<string>;
+}
+
+const observations = new WeakMap<ProxyControl, Observations>();
+
+/**
+ * Waits until every kube-proxy follows changes of endpoints. After an API outage it reconnects with a backoff, and routes to evicted
+ * pods until then, although it is ready. A proxy that cannot be queried, or never syncs, is a warning.
+ */
+export async function awaitProxies(scope: HostScope): Promise<void> {
+    const { proxies, clock } = scope.ports;
+    const seen: Observations = observations.get(proxies) ?? { checkedAt: new Map(), stalled: new Set(), unchecked: new Set() };
+    observations.set(proxies, seen);
+    if (clock.monotonic() - (seen.checkedAt.get(scope.host.name) ?? -Infinity) < STILL_TRUE.milliseconds) return;
+    await (seen.check ??= check(scope, seen).finally(() => (seen.check = undefined)));
+    seen.checkedAt.set(scope.host.name, clock.monotonic());
+}
+
+async function check(scope: HostScope, seen: Observations): Promise<void> {
+    const { ports, progress } = scope;
+    const rounds = new SyncRounds(scope, seen.stalled);
+    await untilOrLast({
+        deadline: DEADLINE,
+        interval: Duration.milliseconds(800),
+        clock: ports.clock,
+        observe: () => rounds.next(),
+        satisfied: () => rounds.pending?.length === 0 || rounds.failures.length >= ATTEMPTS,
+        describe: () => rounds.failures.at(-1) ?? `waiting for kube-proxy to sync on ${nodesOf(rounds.pending ?? [])}`,
+        report: (line) => progress.report(line),
+    });
+    const { pending = [], failures, unreachable } = rounds;
+    const unnamed = unreachable.filter(({ node }) => !seen.unchecked.has(node));
+    for (const { node } of unnamed) seen.unchecked.add(node);
+    if (unnamed.length > 0)
+        progress.warn(
+            `could not check that kube-proxy has synced on ${nodesOf(unnamed)}: it is unhealthy, older than ` +
+                `Kubernetes 1.33, or its health port cannot be reached from ${scope.host.name}`,
+        );
+    if (failures.length > 0) progress.warn(`could not check that kube-proxy has synced: ${failures.at(-1)}`);
+    else if (pending.length > 0) {
+        for (const { instance } of pending) seen.stalled.add(instance);
+        progress.warn(
+            `kube-proxy has not synced for ${DEADLINE} on ${nodesOf(pending)}, and may route to evicted pods; check its log`,
+        );
+    }
+}
+
+/** Sends changes, and observes which proxies sync for them. */
+class SyncRounds {
+    /** Undefined until they are listed. */
+    pending: readonly ServiceProxy[] | undefined;
+    readonly unreachable: ServiceProxy[] = [];
+    /** Of the latest rounds. */
+    failures: readonly string[] = [];
+    private start: number | undefined;
+    /** By node, the latest sync since the first change. */
+    private readonly previous = new Map<string, number>();
+
+    constructor(
+        private readonly scope: HostScope,
+        private readonly stalled: ReadonlySet<string>,
+    ) {}
+
+    async next(): Promise<void> {
+        const { host, ports } = this.scope;
+        const { proxies, clock } = ports;
+        this.pending ??= (await this.attempt(() => proxies.list()))?.filter(({ instance }) => !this.stalled.has(instance));
+        const { pending } = this;
+        if (pending === undefined) return;
+        if (pending.length > 0) {
+            const start = (this.start ??= clock.monotonic());
+            if (!(await this.attempt(() => proxies.sendChange().then(() => true)))) return;
+            await clock.pause(SYNC_MILLISECONDS);
+            const syncs = await this.attempt(() => proxies.lastSyncs(host.name, pending));
+            if (syncs === undefined) return;
+            this.unreachable.push(...pending.filter(({ node }) => !syncs.has(node)));
+            const behind = this.stillBehind(syncs, clock.monotonic() - start);
+            this.pending = pending.filter(({ node }) => behind.has(node));
+        }
+        this.failures = [];
+    }
+
+    /** @param elapsed since the first change */
+    private stillBehind(syncs: ReadonlyMap<string, LastSync>, elapsed: number): ReadonlySet<string> {
+        const synced = [...syncs].filter(([, { age }]) => age <= elapsed);
+        if (synced.length === syncs.size && elapsed <= PROMPT_MILLISECONDS) return new Set();
+        const behind = new Set(syncs.keys());
+        for (const [node, { at }] of synced) {
+            const gap = at - (this.previous.get(node) ?? at);
+            if (gap > 0 && gap < CONSECUTIVE_MILLISECONDS) behind.delete(node);
+            this.previous.set(node, at);
+        }
+        return behind;
+    }
+
+    private attempt<T>(request: () => Promise<T>): Promise<T | undefined> {
+        return request().catch((error: unknown) => {
+            if (error instanceof LockLostError) throw error;
+            this.failures = [...this.failures, errorLine(error)];
+            return undefined;
+        });
+    }
+}
+
+function nodesOf(proxies: readonly ServiceProxy[]): string {
+    return shortList(proxies.map(({ node }) => node));
+}
