@@ -8,12 +8,21 @@ export interface SinglePod extends EvictedPod {
     readonly obstacle: string;
 }
 
+/** A pod that no rollout is going to replace. */
+export interface AbandonedPod {
+    readonly uid: string;
+    /** What became of the rollout, as the predicate of a sentence. */
+    readonly reason: string;
+}
+
 /** What Deployments tell of pods that they can move without a gap. */
 export interface RolloutReadings {
     /** Those of these pods that are the only one their owner wants, apart from those that are ending. */
     singles(pods: readonly EvictablePod[]): Promise<readonly SinglePod[]>;
     /** What the rollouts of these pods' Deployments still lack, in words. Empty: they are complete. One that is gone lacks nothing. */
     unfinished(pods: readonly EvictedPod[]): Promise<readonly string[]>;
+    /** Those of these pods that are not terminating, although their Deployment's rollout is complete or paused. */
+    abandoned(pods: readonly Omit<SinglePod, "obstacle">[]): Promise<readonly AbandonedPod[]>;
 }
 
 /** Moves them. */

@@ -2,7 +2,7 @@ import type { AppsV1Api, ConfigurationOptions } from "@kubernetes/client-node";
 import pLimit from "p-limit";
 import { ownerKey } from "../../cluster/ownerTurns";
 import type { EvictablePod, EvictedPod } from "../../cluster/pods";
-import type { RolloutControl, SinglePod } from "../../cluster/rollouts";
+import type { AbandonedPod, RolloutControl, SinglePod } from "../../cluster/rollouts";
 import { groupBy } from "../../../model/groupBy";
 import type { ApiCaller } from "./apiCaller";
 import { changeInTurn } from "./changeInTurn";
@@ -32,6 +32,10 @@ export function openRolloutControl(api: ApiCaller, reads: ClusterReads = freshRe
             const found = await Promise.all([...owners.values()].map((pod) => deploymentOf(reads, pod)));
             return found.flatMap((deployment) => (deployment === undefined ? [] : lacking(deployment)));
         },
+        async abandoned(pods) {
+            const limit = pLimit(PARALLEL);
+            return (await Promise.all(pods.map((pod) => limit(() => abandoned(reads, pod))))).flat();
+        },
         restart: (pod, at) => restart(api, pod, at),
     };
 }
@@ -42,10 +46,23 @@ async function single(reads: ClusterReads, pod: EvictablePod): Promise<SinglePod
     const deployment = await deploymentOf(reads, pod);
     const wanted = deployment === undefined ? await wantedPods(reads, pod) : (deployment.spec?.replicas ?? 1);
     if (wanted !== 1) return [];
-    const found = await reads.read("v1/pods", name, namespace);
-    if (found?.metadata?.uid !== uid || found.metadata.deletionTimestamp !== undefined) return [];
+    if (!(await isStaying(reads, pod))) return [];
     const obstacle = deployment === undefined ? "is not a Deployment" : await surgeObstacle(reads, deployment, pod);
     return [{ namespace, name, uid, owner, node, obstacle }];
+}
+
+/** Reads the pod last: a Deployment reports a complete rollout only after it has deleted the old pod. */
+async function abandoned(reads: ClusterReads, pod: Omit<SinglePod, "obstacle">): Promise<AbandonedPod[]> {
+    const deployment = await deploymentOf(reads, pod);
+    const isPaused = deployment?.spec?.paused === true;
+    if (deployment !== undefined && !isPaused && lacking(deployment).length > 0) return [];
+    const reason = isPaused ? "was paused" : "was reverted, probably by a GitOps controller, an operator or a webhook";
+    return (await isStaying(reads, pod)) ? [{ uid: pod.uid, reason }] : [];
+}
+
+async function isStaying(reads: ClusterReads, { namespace, name, uid }: Omit<SinglePod, "obstacle">): Promise<boolean> {
+    const found = await reads.read("v1/pods", name, namespace);
+    return found?.metadata?.uid === uid && found.metadata.deletionTimestamp === undefined;
 }
 
 /** Undefined for one that is gone, and for an owner of another kind. */

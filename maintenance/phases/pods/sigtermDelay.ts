@@ -89,11 +89,13 @@ export class SigtermDelay {
      * which is a warning.
      * @param start starts the rollouts
      * @param poll called while it waits
+     * @param abandoned the UIDs of those pods that no rollout is going to delete
      */
     async duringRollouts(
         pods: readonly EvictablePod[],
         start: () => Promise<void>,
         poll: () => Promise<void>,
+        abandoned: () => Promise<readonly string[]>,
     ): Promise<void> {
         const {
             ports: { clock },
@@ -110,7 +112,9 @@ export class SigtermDelay {
             while (clock.monotonic() < (routed.length > 0 ? end : Math.min(end, resumeAt))) {
                 await clock.pause(POLL.milliseconds);
                 await poll();
-                const before = routed;
+                const staying = await abandoned();
+                for (const pod of missed) if (staying.includes(pod.uid)) missed.delete(pod);
+                const before = routed.filter(({ uid }) => !staying.includes(uid));
                 routed = await this.stillRouted(before);
                 const withdrawn = before.filter((each) => !routed.includes(each));
                 await this.moveUdpFlows(withdrawn);

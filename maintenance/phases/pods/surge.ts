@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import { ownerLabel } from "../../cluster/awaitedOwners";
 import type { HostScope } from "../hostScope";
 import type { EvictablePod } from "../../cluster/pods";
-import type { SinglePod } from "../../cluster/rollouts";
+import type { AbandonedPod, SinglePod } from "../../cluster/rollouts";
 import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
 import { awaitNothingLeft } from "../awaitNothingLeft";
@@ -28,7 +28,8 @@ type Surged = Omit<SinglePod, "obstacle"> & {
 /**
  * Moves the only pods of Deployments by a rollout while the node is cordoned: the new pod is ready elsewhere before the old one
  * ends, which no eviction can do (kubernetes/kubernetes#48307, #66811). The drain then finds nothing of them. A rollout that
- * somebody else has begun comes to its end first: it may have moved the pod already.
+ * somebody else has begun comes to its end first: it may have moved the pod already. A pod whose restart is reverted or paused is
+ * left to the drain.
  */
 export const surge: Phase<HostScope> = {
     name: "surge",
@@ -48,8 +49,10 @@ export const surge: Phase<HostScope> = {
             const start = async (): Promise<void> => {
                 for (const pod of pods) await order(scope, pod);
             };
-            await new SigtermDelay(scope).duringRollouts(old, start, () => retryWithdrawals(scope));
-            await awaitRollouts(scope, surgedBefore(scope), { gone: true });
+            // The wait below reports a query that keeps failing.
+            const abandoned = async () => (await scope.ports.rollouts.abandoned(pods).catch(() => [])).map(({ uid }) => uid);
+            await new SigtermDelay(scope).duringRollouts(old, start, () => retryWithdrawals(scope), abandoned);
+            warnOfEvictions(scope, await awaitRollouts(scope, surgedBefore(scope), { gone: true }));
         });
     }),
 };
@@ -106,20 +109,38 @@ async function awaitOthersCordoned(scope: HostScope): Promise<void> {
     }
 }
 
-/** @param gone whether the pods themselves must have left the host, and its Services */
-async function awaitRollouts(scope: HostScope, pods: readonly (SinglePod | Surged)[], { gone = false } = {}) {
+function warnOfEvictions(scope: HostScope, abandoned: readonly AbandonedPod[]): void {
+    for (const pod of surgedBefore(scope)) {
+        const reason = abandoned.find(({ uid }) => uid === pod.uid)?.reason;
+        if (reason === undefined) continue;
+        scope.progress.warn(
+            `the rollout restart of ${ownerLabel(pod)} ${reason}; pod ${pod.name} is evicted instead, and the ` +
+                "workload is down until its replacement is ready",
+        );
+    }
+}
+
+/**
+ * @param gone whether the pods themselves must have left the host, and its Services
+ * @returns the pods that no rollout replaces; they are not waited for
+ */
+async function awaitRollouts(scope: HostScope, all: readonly (SinglePod | Surged)[], { gone = false } = {}): Promise<readonly AbandonedPod[]> {
     const { host, ports } = scope;
-    const chosen = (there: readonly EvictablePod[]) => there.filter(({ uid }) => pods.some((pod) => pod.uid === uid));
-    const deadline = timeToEnd(scope, chosen(await podsThere(scope)));
+    const among = (pods: typeof all, there: readonly EvictablePod[]) => there.filter(({ uid }) => pods.some((pod) => pod.uid === uid));
+    const deadline = timeToEnd(scope, among(all, await podsThere(scope)));
+    let abandoned: readonly AbandonedPod[] = [];
     const missing = async () => {
         // The rollout stops the old pod as soon as the new one is ready.
         await retryWithdrawals(scope);
+        abandoned = await ports.rollouts.abandoned(all);
+        const pods = all.filter((pod) => !abandoned.some(({ uid }) => uid === pod.uid));
         const unfinished = await ports.rollouts.unfinished(pods);
         if (unfinished.length > 0 || !gone) return unfinished;
-        const left = chosen(await ports.pods.evictable([host.name]));
+        const left = among(pods, await ports.pods.evictable([host.name]));
         if (left.length === 0) return ports.pods.unsettled(pods);
         return left.map(({ namespace, name, owner }) => `pod ${namespace}/${name} of ${owner} is still there`);
     };
     const what = `replacements for the single-replica pods on ${host.name}`;
     await awaitNothingLeft(scope, { what, deadline, missing });
+    return abandoned;
 }

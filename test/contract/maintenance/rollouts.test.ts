@@ -131,6 +131,26 @@ describe("Deployments of one pod over the Kubernetes API", () => {
         }
     });
 
+    const restarts: readonly (readonly [title: string, change: Change | undefined, pod: object, reason?: RegExp])[] = [
+        ["whose restart was reverted", {}, {}, /^was reverted/],
+        ["that was paused", { spec: { paused: true }, status: { updatedReplicas: 0 } }, {}, /^was paused/],
+        ["that was deleted without its pod", undefined, {}, /^was reverted/],
+        ["whose controller has yet to see the restart", { status: { observedGeneration: 2 } }, {}],
+        ["whose new pod starts", { status: { replicas: 2 } }, {}],
+        ["whose old pod terminates", {}, { deletionTimestamp: AT }],
+        ["whose old pod is gone", {}, { uid: "another" }],
+    ];
+    for (const [title, change, metadata, reason] of restarts)
+        it(`${reason ? "has" : "has not"} abandoned its pod: one ${title}`, async () => {
+            const rollouts = await open(({ path }) => {
+                if (path.endsWith("/deployments/web")) return change && { body: deployment(change) };
+                return { body: { metadata: { uid: web.uid, ...metadata } } };
+            });
+            const found = await rollouts.abandoned([web]);
+            assert.deepEqual(found.map(({ uid }) => uid), reason ? [web.uid] : []);
+            if (reason) assert.match(found[0].reason, reason);
+        });
+
     it("say what their rollout lacks, until the old pod is gone", async () => {
         const quota = { type: "ReplicaFailure", status: "True", message: "exceeded quota: small" };
         const stages: readonly (readonly [status: object, lacks: string])[] = [

@@ -217,6 +217,7 @@ services: { movableIngress: () => Promise.resolve([]), loadBalanced: () => Promi
                 singles: (pods: readonly EvictablePod[]) =>
                     Promise.resolve(pods.map((pod) => ({ ...pod, obstacle: "" }))),
                 unfinished: () => Promise.resolve([]),
+                abandoned: () => Promise.resolve([]),
                 restart: ({ name }: EvictablePod) => this.act(`restart ${name}`),
             },
             etcd: {

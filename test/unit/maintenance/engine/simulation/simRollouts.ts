@@ -38,6 +38,12 @@ export function rollouts(world: World, request: Request): ClusterPorts["rollouts
             settle(world);
             return pods.map(({ owner }) => nameOf(owner)).filter((owner) => isUnderWay(world, owner));
         }),
+        abandoned: request((pods: readonly EvictablePod[]) => {
+            settle(world);
+            return pods
+                .filter(({ uid, owner }) => world.pods.has(uid) && !isUnderWay(world, nameOf(owner)))
+                .map(({ uid }) => ({ uid, reason: "was reverted" }));
+        }),
         restart: request((pod: EvictedPod, at: string) => {
             settle(world);
             const owner = nameOf(pod.owner);

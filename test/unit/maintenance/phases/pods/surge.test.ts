@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type { HostScope } from "../../../../../maintenance/phases/hostScope";
+import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
 import { surge } from "../../../../../maintenance/phases/pods/surge";
 import { ApiError } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
 import { LockLostError } from "../../../../../maintenance/base/lockErrors";
@@ -133,6 +134,41 @@ describe("the only pod of a Deployment", () => {
         });
         await surge.run({ ...scope, settings: { ...scope.settings, policy: "force" } });
         assert.match(warnings.join(), /exceeded quota/);
+    });
+
+    for (const after of [0, 2000, 50_000])
+        it(`is left to the drain at once, with a warning, if an operator reverts the restart after ${after} ms`, async () => {
+            const { world, ports, scope, warnings, nodes } = setUp();
+            const [{ restart }, { pause }] = [ports.rollouts, ports.clock];
+            let revertAt = Infinity;
+            ports.rollouts.restart = async (...order) => {
+                await restart(...order);
+                world.pods.get("web-1")!.readyAt = Infinity;
+                revertAt = world.now + after;
+            };
+            ports.clock.pause = async (milliseconds) => {
+                await pause(milliseconds);
+                if (world.now >= revertAt) world.pods.delete("web-1");
+            };
+            await surge.run(scope);
+            assert.ok(world.now - revertAt < 2000, `noticed after ${world.now - revertAt} ms`);
+            assert.deepEqual([nodes(), world.hosts.get("w1")!.pausedUntil], [["w1"], undefined]);
+            assert.deepEqual(warnings, [
+                "the rollout restart of Deployment default/web was reverted; pod web-0 is evicted instead, and the workload is down until its replacement is ready",
+            ]);
+            await evictRest.run(scope);
+            assert.deepEqual(nodes(), ["w2"]);
+        });
+
+    it("is not waited for by a resumed run if its Deployment was paused during the restart", async () => {
+        const { ports, scope, warnings } = setUp();
+        ports.rollouts.restart = () => Promise.reject(new LockLostError("killed"));
+        await assert.rejects(surge.run(scope), /killed/);
+        ports.rollouts.singles = async (pods) => pods.map((pod) => ({ ...pod, obstacle: "is paused" }));
+        ports.rollouts.unfinished = async (pods) => pods.map(() => "has created 0 of 1 new pods");
+        ports.rollouts.abandoned = async (pods) => pods.map(({ uid }) => ({ uid, reason: "was paused" }));
+        await surge.run(scope);
+        assert.match(warnings.join(), /was paused; pod web-0 is evicted instead/);
     });
 
     it("is made anew although an API server was away when that was ordered", async () => {
