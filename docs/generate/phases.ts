@@ -10,7 +10,7 @@ import { purposeOf } from "../../maintenance/report/availability/looks";
 import { code, head, table } from "./markdown";
 
 /** Titles name the host, and nothing else of the run. */
-const HOST = { host: { name: "HOST" } } as HostScope<Context>;
+const HOST = { host: { name: "HOST" }, notes: { read: () => undefined } } as unknown as HostScope<Context>;
 
 function rows(sequence: Sequence<Context>): string[][] {
     return allSteps(sequence).flatMap((together, index) =>

@@ -32,6 +32,8 @@ export interface ActionWords {
     readonly finished: string;
     /** Before the names of the remaining hosts: `not rebooted`. */
     readonly left: string;
+    /** The advice after these hosts were rolled back, if not to resume. */
+    readonly retry?: (hosts: string) => string;
 }
 
 /** The line above the steps of a plan that is only proposed. */

@@ -48,10 +48,11 @@ export function rollingAction(
         scheduler: SCHEDULER,
         stuckHosts: STUCK_HOSTS,
         summary(outcome) {
-            const { finished, left } = action.words;
+            const { finished, left, retry } = action.words;
             if (outcome.kind !== "finished") {
                 const hosts = shortList([...new Set(outcome.left.map(subjectOf))]);
-                const next = outcome.isForBudget ? "" : `; \`${RESUME}\` continues`;
+                const advice = (hosts && retry?.(hosts)) || `\`${RESUME}\` continues`;
+                const next = outcome.isForBudget ? "" : `; ${advice}`;
                 return `${outcome.why}; nothing is left half done${hosts && `; ${left}: ${hosts}`}${next}`;
             }
             const skipped = outcome.skipped.length === 0 ? "" : `; skipped: ${outcome.skipped.join(", ")}`;

@@ -45,6 +45,7 @@ export const UNDRAIN_HOST = rollingAction({
         nothing: "Nothing to do: the host is not drained.",
         finished: "the host is back in service",
         left: "still drained",
+        retry: (host) => `fix the cause, then run \`quorate undrain ${host}\` again`,
     },
 });
 

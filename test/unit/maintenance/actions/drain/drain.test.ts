@@ -340,7 +340,7 @@ describe("quorate drain and undrain", function () {
         tamper = ({ hosts }) => (hosts.podNetworkProof = async () => ({ passed: false, seen: "no route" }));
         const { code, text } = await quorate("undrain w1");
         assert.notEqual(code, 0);
-        assert.match(text, /no route.*still drained: w1/);
+        assert.match(text, /no route.*still drained: w1; fix the cause, then run `quorate undrain w1` again/);
         assert.deepEqual([world.ingress.get("lb1/w1"), world.lease?.holder], ["maint", ""]);
         assert.ok(world.hosts.get("w1")!.cordonedBy && world.drains!["w1"]);
     });

@@ -12,6 +12,13 @@ describe("rebooting a host", () => {
         assert.deepEqual(host.done, ["note boot-id", "reboot w1"]);
     });
 
+    it("does not announce a second reboot to an abort or a resumed run", () => {
+        const host = new RebootingHost("w2");
+        assert.equal(rebootHost.title(host.scope), "reboot w2");
+        host.notes.set("boot-id", "b-1");
+        assert.equal(rebootHost.title(host.scope), "finish the reboot of w2");
+    });
+
     it("sets the servers of a control plane aside again before the order: a reloaded balancer has forgotten (TRAPS 20)", async () => {
         const host = new RebootingHost("cp1");
         host.bootIds = ["b-1", "b-1", "b-2"];
