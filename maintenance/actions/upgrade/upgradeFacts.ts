@@ -7,7 +7,7 @@ import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { errorLine } from "../../base/errorLine";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import { withoutName } from "../../base/withoutName";
-import { type Finding, findingsOf, problem } from "../../checks/check";
+import { type Finding, findingsOf, hostFindings } from "../../checks/check";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { PackageState } from "../../cluster/hosts";
 import type { ManualEdit, NodePreview } from "../../cluster/kubeadm";
@@ -84,8 +84,8 @@ export async function gatherPackageFacts(
 }
 
 function hostFailures(failed: Readonly<Record<string, string>>): Finding[] {
-    return Object.entries(failed).map(([subject, error]) =>
-        problem({ subject, found: withoutName(error, subject), expected: "", next: "" }),
+    return Object.entries(failed).flatMap(([host, error]) =>
+        hostFindings("problem", host, [withoutName(error, host)]),
     );
 }
 
