@@ -4,9 +4,11 @@ import { loadScript, renderSettings, type ShellSettings, stepLibrary } from "./h
 export const HOST_LOCK = loadScript(__dirname, "hostLock.sh");
 /** The function `retry`, for scripts that wait. */
 export const RETRY = loadScript(__dirname, "retry.sh");
+/** The function `unload`, for scripts that reuse the name of a transient unit; needs `retry`. */
+export const UNLOAD = loadScript(__dirname, "unload.sh");
 /** The function `own_servers`, for scripts that end servers of the control plane. */
 export const OWN_SERVERS = loadScript(__dirname, "ownServers.sh");
-/** The function `end_servers`; needs both. */
+/** The function `end_servers`; needs `retry` and `own_servers`. */
 export const END_SERVERS = loadScript(__dirname, "endServers.sh");
 /** The functions of steps.sh, for a script that replaces files. It prints their warnings about edits by hand. */
 export const STEP_FUNCTIONS = `${stepLibrary()}log=/dev/null\nexec 4>&1\n`;

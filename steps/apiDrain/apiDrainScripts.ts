@@ -1,6 +1,6 @@
 import { ADMIN } from "../connections/connectionScripts";
 import { loadScript, RELEASE_LIBRARY } from "../hostScript";
-import { maintenanceScript, RETRY, STEP_FUNCTIONS } from "../maintenanceScript";
+import { maintenanceScript, RETRY, STEP_FUNCTIONS, UNLOAD } from "../maintenanceScript";
 import { MANIFESTS } from "../manifests/manifestScripts";
 
 /** Covers closing the connections, and Pulumi's start of the next step. */
@@ -15,5 +15,5 @@ export function restartPendingScript(configuration: string): string {
 /** Drains a server in HAProxy until it fails its health check, or for `seconds` at most. Fails for the last server in rotation. */
 export function drainScript(adminSocket: string, backend: string, server: string, seconds = DRAIN_SECONDS): string {
     const settings = { admin_socket: adminSocket, backend, server, drain_seconds: seconds };
-    return maintenanceScript("drain-api-server", settings, RETRY, ADMIN, loadScript(__dirname, "drain.sh"));
+    return maintenanceScript("drain-api-server", settings, RETRY, UNLOAD, ADMIN, loadScript(__dirname, "drain.sh"));
 }

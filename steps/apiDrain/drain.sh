@@ -1,5 +1,5 @@
 # On a load balancer: drains an API server until it stops. A systemd unit both starts and ends the drain, so no caller has to come
-# back. From the stop on, health checks keep the server out of rotation. Needs retry.sh and admin.sh.
+# back. From the stop on, health checks keep the server out of rotation. Needs retry.sh, unload.sh and admin.sh.
 unit=quorate-api-drain-$server
 
 states() { admin <<<"show stat" | awk -F, -v backend="$backend" '$1 == backend && $2 !~ /^(FRONT|BACK)END$/ { print $2, $18 }'; }
@@ -15,7 +15,7 @@ hold_drain() {
 set_state() { admin <<<"set server $backend/$server state $1"; }
 
 # That of an interrupted pulumi up may be about to expire.
-timeout 20 systemctl stop "$unit" 2>/dev/null
+unload
 # The previous control plane has only just restarted.
 retry 10 0.5 has_peer || { echo "no other API server is in rotation" >&2; exit 1; }
 # A server that an operator has drained stays drained.

@@ -1,7 +1,7 @@
 import { Duration } from "../../model/duration";
 import { PORTS } from "../../model/ports";
 import { loadScript } from "../hostScript";
-import { maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
+import { maintenanceScript, OWN_SERVERS, RETRY, UNLOAD } from "../maintenanceScript";
 
 /** What a drill does to one host. */
 export interface Fault {
@@ -49,11 +49,11 @@ export function faultScript({ kind, servers = [], units = [], fillsSharedDisk }:
 export function injectScript(fault: Fault, address: string, lifetime: Duration): string {
     const seconds = lifetime.plus(FAULT_DELAY).wholeSeconds;
     const settings = { ...PLACE, lifetime: seconds, program: faultScript(fault, address) };
-    return maintenanceScript("inject-fault", settings, RETRY, load("unload.sh"), load("inject.sh"));
+    return maintenanceScript("inject-fault", settings, RETRY, UNLOAD, load("inject.sh"));
 }
 
 /** Reverts the fault, and prints what became of it. Idempotent. */
-export const CLEAR_FAULT = maintenanceScript("clear-fault", PLACE, RETRY, load("unload.sh"), load("clear.sh"));
+export const CLEAR_FAULT = maintenanceScript("clear-fault", PLACE, RETRY, UNLOAD, load("clear.sh"));
 
 /** Prints the host's state if a fault is still active there. */
 export const ACTIVE_FAULT = `timeout 10 systemctl is-active ${PLACE.unit} | grep -xE '(de)?activ(e|ating)' || true`;

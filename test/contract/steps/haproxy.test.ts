@@ -184,7 +184,7 @@ describe("HAProxy before the API", function () {
 
         beforeEach(() => {
             host().write("/run/unit", "");
-            host().fake("systemctl");
+            host().fake("systemctl", "echo not-found");
             host().fake("systemd-run", `flock ${host().at("/run/unit")} "\${@:4}" &>/dev/null &`);
         });
         afterEach(() => Promise.all(NAMES.map((name) => set(name, "ready"))));
@@ -204,6 +204,15 @@ describe("HAProxy before the API", function () {
             await drain(3);
             await unitExit();
             assert.match(await state(), /^UP/);
+        });
+
+        it("waits until the unit of an interrupted drain has freed its name", async () => {
+            const isLoaded = `(($(grep -c "^systemctl show" ${host().at("/calls")}) < 3))`;
+            host().fake("systemctl", `if ${isLoaded}; then echo loaded; else echo not-found; fi`);
+            const start = `flock ${host().at("/run/unit")} "\${@:4}" &>/dev/null &`;
+            host().fake("systemd-run", `if ${isLoaded}; then echo "Unit was already loaded" >&2; exit 1; fi\n${start}`);
+            await drain(3);
+            await unitExit();
         });
 
         it("keeps an operator's drain", async () => {
