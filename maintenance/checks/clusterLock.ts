@@ -57,7 +57,10 @@ export const maintenanceLease: Check<Observation> = {
         const { holder, lender, acquiredAt, renewedAt, durationSeconds } = lease.value;
         const held = `held by ${holder} since ${acquiredAt.toISOString()}`;
         if (observedAt.getTime() - renewedAt.getTime() <= durationSeconds * GRACE_FACTOR * 1000)
-            return report(held, `wait for that run to finish; if it has stopped, ${afterInterruption(lender || holder)}`);
+            return report(
+                held,
+                `wait for that run to finish; if it has stopped, ${afterInterruption(lender || holder)}`,
+            );
         return report(`${held}, and not renewed since ${renewedAt.toISOString()}`, afterInterruption(lender || holder));
     },
 };

@@ -84,9 +84,7 @@ export async function gatherPackageFacts(
 }
 
 function hostFailures(failed: Readonly<Record<string, string>>): Finding[] {
-    return Object.entries(failed).flatMap(([host, error]) =>
-        hostFindings("problem", host, [withoutName(error, host)]),
-    );
+    return Object.entries(failed).flatMap(([host, error]) => hostFindings("problem", host, [withoutName(error, host)]));
 }
 
 /** Asks every host and the API. A failed query becomes a finding. @throws StoredFormatError */

@@ -32,7 +32,8 @@ type Seen = { readonly bootId: string } | { readonly silent: string };
 export const rebootHost: Phase<HostScope> = {
     name: "reboot",
     purpose: "change",
-    title: ({ host, notes }) => `${notes.read(BOOT_ID_NOTE) === undefined ? "reboot" : "finish the reboot of"} ${host.name}`,
+    title: ({ host, notes }) =>
+        `${notes.read(BOOT_ID_NOTE) === undefined ? "reboot" : "finish the reboot of"} ${host.name}`,
     deadline: ({ settings }) => settings.deadlines.boot,
     pending: isStillToReboot,
 

@@ -37,7 +37,11 @@ const observations = new WeakMap<ProxyControl, Observations>();
  */
 export async function awaitProxies(scope: HostScope): Promise<void> {
     const { proxies, clock } = scope.ports;
-    const seen: Observations = observations.get(proxies) ?? { checkedAt: new Map(), stalled: new Set(), unchecked: new Set() };
+    const seen: Observations = observations.get(proxies) ?? {
+        checkedAt: new Map(),
+        stalled: new Set(),
+        unchecked: new Set(),
+    };
     observations.set(proxies, seen);
     if (clock.monotonic() - (seen.checkedAt.get(scope.host.name) ?? -Infinity) < STILL_TRUE.milliseconds) return;
     await (seen.check ??= check(scope, seen).finally(() => (seen.check = undefined)));
@@ -92,7 +96,9 @@ class SyncRounds {
     async next(): Promise<void> {
         const { host, ports } = this.scope;
         const { proxies, clock } = ports;
-        this.pending ??= (await this.attempt(() => proxies.list()))?.filter(({ instance }) => !this.stalled.has(instance));
+        this.pending ??= (await this.attempt(() => proxies.list()))?.filter(
+            ({ instance }) => !this.stalled.has(instance),
+        );
         const { pending } = this;
         if (pending === undefined) return;
         if (pending.length > 0) {

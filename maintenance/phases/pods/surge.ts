@@ -50,7 +50,8 @@ export const surge: Phase<HostScope> = {
                 for (const pod of pods) await order(scope, pod);
             };
             // The wait below reports a query that keeps failing.
-            const abandoned = async () => (await scope.ports.rollouts.abandoned(pods).catch(() => [])).map(({ uid }) => uid);
+            const abandoned = async () =>
+                (await scope.ports.rollouts.abandoned(pods).catch(() => [])).map(({ uid }) => uid);
             await new SigtermDelay(scope).duringRollouts(old, start, () => retryWithdrawals(scope), abandoned);
             warnOfEvictions(scope, await awaitRollouts(scope, surgedBefore(scope), { gone: true }));
         });
@@ -124,9 +125,14 @@ function warnOfEvictions(scope: HostScope, abandoned: readonly AbandonedPod[]): 
  * @param gone whether the pods themselves must have left the host, and its Services
  * @returns the pods that no rollout replaces; they are not waited for
  */
-async function awaitRollouts(scope: HostScope, all: readonly (SinglePod | Surged)[], { gone = false } = {}): Promise<readonly AbandonedPod[]> {
+async function awaitRollouts(
+    scope: HostScope,
+    all: readonly (SinglePod | Surged)[],
+    { gone = false } = {},
+): Promise<readonly AbandonedPod[]> {
     const { host, ports } = scope;
-    const among = (pods: typeof all, there: readonly EvictablePod[]) => there.filter(({ uid }) => pods.some((pod) => pod.uid === uid));
+    const among = (pods: typeof all, there: readonly EvictablePod[]) =>
+        there.filter(({ uid }) => pods.some((pod) => pod.uid === uid));
     const deadline = timeToEnd(scope, among(all, await podsThere(scope)));
     let abandoned: readonly AbandonedPod[] = [];
     const missing = async () => {

@@ -35,7 +35,9 @@ describe("kube-proxy over the API and its health port", () => {
             "10.89.0.33": LIVEZ.replace(/,"status".*/, "}"),
             "10.89.0.34": "<html>\n</html>",
         };
-        const cases = Object.entries(responses).map(([address, body]) => `*//${address}:10256/livez) echo '${body}' ;;`);
+        const cases = Object.entries(responses).map(
+            ([address, body]) => `*//${address}:10256/livez) echo '${body}' ;;`,
+        );
         host().fake("curl", `case "$*" in ${cases.join("\n")} esac`);
         const addresses = [...Object.keys(responses), "example.org"];
         const proxies = await open(() => list(...addresses.map((address) => pod(address, address))));
@@ -47,7 +49,10 @@ describe("kube-proxy over the API and its health port", () => {
     it("deletes its EndpointSlice, also one that a killed run has left", async () => {
         const proxies = await open(({ method }) => (method === "POST" ? refusal(409, "exists") : { body: {} }));
         await proxies.sendChange();
-        assert.deepEqual(server.asked.map(({ method }) => method), ["POST", "DELETE"]);
+        assert.deepEqual(
+            server.asked.map(({ method }) => method),
+            ["POST", "DELETE"],
+        );
         assert.ok(server.asked[1].path.endsWith(`/endpointslices/${server.asked[0].body.metadata.name}`));
     });
 });

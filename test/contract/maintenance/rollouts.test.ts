@@ -147,7 +147,10 @@ describe("Deployments of one pod over the Kubernetes API", () => {
                 return { body: { metadata: { uid: web.uid, ...metadata } } };
             });
             const found = await rollouts.abandoned([web]);
-            assert.deepEqual(found.map(({ uid }) => uid), reason ? [web.uid] : []);
+            assert.deepEqual(
+                found.map(({ uid }) => uid),
+                reason ? [web.uid] : [],
+            );
             if (reason) assert.match(found[0].reason, reason);
         });
 

@@ -66,7 +66,9 @@ export class BashHost {
     /** The text with each of a host's paths replaced by its path on this machine. */
     moved(text: string): string {
         // The root itself may be under one of these paths.
-        return text.replaceAll(HOST_PATHS, (found, _, at) => (text.startsWith(this.root, at) ? found : this.root + found));
+        return text.replaceAll(HOST_PATHS, (found, _, at) =>
+            text.startsWith(this.root, at) ? found : this.root + found,
+        );
     }
 
     /** Every file with its mode and content, and every folder, by path. */

@@ -212,7 +212,7 @@ export class RebootingHost {
                 evidence: () => Promise.resolve({ pods: [], events: [], refusals: [] }),
             },
             proxies: { list: () => Promise.resolve([]) },
-services: { movableIngress: () => Promise.resolve([]), loadBalanced: () => Promise.resolve([]) },
+            services: { movableIngress: () => Promise.resolve([]), loadBalanced: () => Promise.resolve([]) },
             rollouts: {
                 singles: (pods: readonly EvictablePod[]) =>
                     Promise.resolve(pods.map((pod) => ({ ...pod, obstacle: "" }))),

@@ -99,7 +99,7 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             evidence: () => Promise.resolve({ pods: [], events: [], refusals: [] }),
         },
         proxies: { list: () => Promise.resolve([]) },
-services: { movableIngress: () => Promise.resolve([]), loadBalanced: () => Promise.resolve([]) },
+        services: { movableIngress: () => Promise.resolve([]), loadBalanced: () => Promise.resolve([]) },
         health: {
             blockers: request((gate) => world.blockers?.(gate, world) ?? []),
             results: request(() => {
