@@ -31,6 +31,7 @@ describe("external traffic during a drain", function () {
             restart: async () =>
                 void (next = cluster.add(old.owner, "new", "w2", { readyAt: cluster.world.now + 5000 })),
             unfinished: async () => (next && !cluster.isReady(next) ? ["the new pod is starting"] : []),
+            abandoned: async () => [],
         };
     }
 
