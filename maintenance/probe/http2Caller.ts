@@ -10,21 +10,29 @@ import type { Target } from "./target";
  */
 export function http2Caller(connection: Target["connection"], moment: () => Moment): Caller {
     const kept = new Map<number, Http2Connection>();
-    const send = (ask: Ask, channel: number, timeout: number) => {
-        const known = kept.get(channel);
-        const used = known?.isUsable ? known : new Http2Connection(ask, moment);
-        const result = used.send(ask, timeout);
-        if (used !== known) known?.retire();
-        if (connection === "new") used.retire();
-        else kept.set(channel, used);
+    const sendOnNew = (ask: Ask, timeout: number) => {
+        const own = new Http2Connection(ask, moment);
+        const result = own.send(ask, timeout);
+        own.retire();
         return result;
+    };
+    const keptFor = (ask: Ask, channel: number): Http2Connection => {
+        const known = kept.get(channel);
+        if (known?.isUsable) return known;
+        known?.retire();
+        const opened = new Http2Connection(ask, moment);
+        kept.set(channel, opened);
+        return opened;
     };
     return {
         async call(ask, channel, timeout) {
-            const first = await send(ask, channel, timeout);
+            const first = await (connection === "new"
+                ? sendOnNew(ask, timeout)
+                : keptFor(ask, channel).send(ask, timeout));
             const left = () => timeout - (moment().awake - first.start.awake);
             const retriedOnFreshConnection = first.unprocessed === "refused";
-            const second = retriedOnFreshConnection ? await send(ask, channel, left()) : first;
+            // Other requests could use up a shared connection, and there is only one more attempt.
+            const second = retriedOnFreshConnection ? await sendOnNew(ask, left()) : first;
             const fellBack = second.unprocessed === "no HTTP/2";
             const last = fellBack ? await exchange(ask, false, left(), moment) : second;
             return { ...last, start: first.start, retriedOnFreshConnection, fellBack };

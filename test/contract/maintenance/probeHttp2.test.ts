@@ -46,7 +46,7 @@ describe("the prober's HTTP/2 client", function () {
         return { error, reused, resent };
     }
     const [FRESH, KEPT] = [false, true].map((reused) => ({ error: null, reused, resent: false }));
-    const refuse: Handler = ({ stream }) => stream.close(constants.NGHTTP2_REFUSED_STREAM);
+    const refuse: Handler = ({ stream }) => stream.on("error", () => undefined).close(constants.NGHTTP2_REFUSED_STREAM);
     const cut = () => web.sockets.forEach((socket) => socket.resetAndDestroy());
     const end = () => web.sockets.forEach((socket) => socket.destroy());
     /** Acts when the client has acknowledged everything that was sent before. */
@@ -71,7 +71,18 @@ describe("the prober's HTTP/2 client", function () {
 
     it("resends a refused stream", async () => {
         next(refuse);
-        assert.deepEqual([await post(), await post()], [{ ...FRESH, resent: true }, KEPT]);
+        assert.deepEqual([await post(), await post()], [{ ...FRESH, resent: true }, FRESH]);
+    });
+
+    it("resends to a connection of its own, which no other request can use up", async () => {
+        const used = new WeakSet();
+        web.handle = (request, response) => {
+            if (used.has(request.stream.session!)) return refuse(request, response);
+            used.add(request.stream.session!);
+            response.end();
+        };
+        const results = await Promise.all([post(), post(), post()]);
+        assert.deepEqual(results, [FRESH, { ...FRESH, resent: true }, { ...FRESH, resent: true }]);
     });
 
     it("resends it only once", async () => {

@@ -13,6 +13,7 @@ import { Duration } from "../../../model/duration";
 import { type TestAuthority, testAuthority } from "../../fakes/testCertificates";
 import { TYPESCRIPT } from "../../runner/typescript";
 import { badGateway } from "./probeServer";
+import { startTlsServer, TOMORROW } from "./probeTlsServer";
 import { pause, ProbedCluster } from "./probedCluster";
 
 describe("the prober beside a run", function () {
@@ -116,6 +117,28 @@ describe("the prober beside a run", function () {
         const given = { outputs, cwd: folder, json: false, timeout: Duration.seconds(10), probe: true };
         await (await startProber(folder, { ...given, ...parsed }, () => undefined)).stop();
         assert.deepEqual([...seen], ["PUT text/plain order"]);
+    });
+
+    it("passes on each URL with its host name, and a CA that the run has read from a pipe", async () => {
+        const { folder, outputs } = cluster;
+        const secure = await startTlsServer(authority.issue("shop.test", TOMORROW));
+        const pipe = join(folder, "ca.pipe");
+        execFileSync("mkfifo", [pipe]);
+        spawn("sh", ["-c", 'printf %s "$1" >"$0"', pipe, authority.pem]);
+        const command = new Command();
+        ingressOptions().forEach((option) => command.addOption(option));
+        const urls = [cluster.web.url, secure.url.replace("https", "wss")].flatMap((url) => ["--probe-ingress", url]);
+        const hosts = ["blog.test", "shop.test"].flatMap((host) => ["--probe-ingress-host", host]);
+        const parsed = command.parse([...urls, ...hosts, "--probe-ca-file", pipe], { from: "user" }).opts();
+        rmSync(pipe);
+        const given = { outputs, cwd: folder, json: false, timeout: Duration.seconds(10), probe: true, verbose: true };
+        try {
+            const { summary } = await (await startProber(folder, { ...given, ...parsed }, () => undefined)).stop();
+            assert.match(summary, /ingress is http:\/\/blog.test\/\ningress-2 is wss:\/\/shop.test\//);
+            assert.match(summary, /\nApplication: .*WebSocket handshakes.*; 20 WebSocket sessions: /);
+        } finally {
+            await secure.close();
+        }
     });
 
     it("ends with 1 over it, and says so already while it runs", async () => {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { answeringPod } from "../../../../maintenance/probe/answeringPod";
+import { applicationsOf, firstRoute } from "../../../../maintenance/probe/applications";
 import { apiTargets, ingressTargets, readinessTargets } from "../../../../maintenance/probe/clusterTargets";
 import { failureClass } from "../../../../maintenance/probe/failureClass";
 import { servedStatuses, SUCCESS } from "../../../../maintenance/probe/servedStatuses";
@@ -95,6 +96,30 @@ describe("what is probed", () => {
             ["cp1", "cp2", "cp3"].map((name) => [`readyz/${name}`, false, 6443]),
         );
         assert.deepEqual(readinessTargets(INVENTORY, { ...PLAN, apiRate: 0 }), []);
+    });
+});
+
+describe("repeated URLs and host names", () => {
+    for (const [urls, hosts, pairs] of [
+        [["a", "b"], ["x", "y"], "a@x b@y"],
+        [["a", "b"], "x", "a@x b@x"],
+        ["a", ["x", "y"], "a@x a@y"],
+        [["a", "b"], ["", "y"], "a@- b@y"],
+        [["a", "a"], undefined, "a@-"],
+        [undefined, "x", ""],
+    ] as const) {
+        it(`are paired as "${pairs}"`, () =>
+            assert.equal(
+                applicationsOf(urls, hosts)
+                    .map(({ url, host = "-" }) => `${url}@${host}`)
+                    .join(" "),
+                pairs,
+            ));
+    }
+
+    it("give a run's ingress check the first HTTP route", () => {
+        const route = firstRoute(["wss://a/chat", "https://a/cart?token=x"], ["chat.test", "shop.test:8443"]);
+        assert.deepEqual(route, { host: "shop.test", path: "/cart" });
     });
 });
 
