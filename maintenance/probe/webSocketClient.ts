@@ -33,6 +33,7 @@ const ABNORMAL_CLOSURE = 1006;
 
 /** Makes one attempt. Never throws. @param timeout milliseconds, as for `exchange`, for the handshake and for each ping */
 export function openWebSocket(question: Question, timeout: number, moment: () => Moment): Promise<Opening> {
+    // eslint-disable-next-line @typescript-eslint/no-require-imports -- only a ws or wss URL needs it
     const { WebSocket } = require("ws") as { WebSocket: new (url: string, options: object) => WebSocket };
     const { secure, path, headers, lookup } = question;
     const options = { headers, lookup, perMessageDeflate: false, ...(secure && tlsOptions(question)) };
