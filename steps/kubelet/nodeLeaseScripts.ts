@@ -1,7 +1,7 @@
 import { layoutOf } from "../../model/hostLayout";
 import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
 import { API_SERVER_START_DEADLINE, KUBELET_RETURN_SECONDS } from "../apiServer/apiServerScripts";
-import { loadScript } from "../hostScript";
+import { loadScript, renderSettings } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
 
 /** The line that {@link keepingNodeReady} prints if the Lease cannot be renewed. */
@@ -11,26 +11,29 @@ export const LEASE_NOT_RENEWED = "node lease not renewed";
 export function nodeLeaseFunctions(inventory: ClusterInventory, node: string): string {
     const others = inventoryHosts(inventory, "control-plane").filter(({ name }) => name !== node);
     const settings = { node, api_servers: others.map((host) => `https://${host.address}:${layoutOf(host).apiPort}`) };
-    return maintenanceScript("node-lease", settings, loadScript(__dirname, "nodeLease.sh"));
+    return [...renderSettings(settings), loadScript(__dirname, "nodeLease.sh")].join("\n");
 }
 
-/** Runs a script that stops the kubelet of an undrained control plane. The node stays Ready until kubelet is back, or overdue. */
-export function keepingNodeReady(inventory: ClusterInventory, node: string, script: string): string {
-    const functions = nodeLeaseFunctions(inventory, node);
+/** What the unit of {@link keepingNodeReady} runs. */
+export function keepNodeReadyScript(inventory: ClusterInventory, node: string): string {
     const times = {
         poll_seconds: 5,
         // Until then, a renewal by kubelet may precede its stop.
         stop_seconds: 20,
         lifetime_seconds: KUBELET_RETURN_SECONDS + API_SERVER_START_DEADLINE.wholeSeconds,
     };
-    const program = maintenanceScript("keep-node-ready", times, functions, loadScript(__dirname, "keepNodeReady.sh"));
-    const settings = { unit: "quorate-node-lease", program, failure: LEASE_NOT_RENEWED };
-    const start = maintenanceScript(
-        "renew-node-lease",
-        settings,
-        functions,
+    const texts = [nodeLeaseFunctions(inventory, node), loadScript(__dirname, "keepNodeReady.sh")];
+    return maintenanceScript("keep-node-ready", times, ...texts);
+}
+
+/** Runs a script that stops the kubelet of an undrained control plane. The node stays Ready until kubelet is back, or overdue. */
+export function keepingNodeReady(inventory: ClusterInventory, node: string, script: string): string {
+    const program = keepNodeReadyScript(inventory, node);
+    const start = [
+        ...renderSettings({ unit: "quorate-node-lease", program, failure: LEASE_NOT_RENEWED }),
+        nodeLeaseFunctions(inventory, node),
         loadScript(__dirname, "startKeepingReady.sh"),
-    );
+    ];
     // The first line names the script in errors.
-    return script.replace("\n", () => `\n(\n${start})\n`);
+    return script.replace("\n", () => `\n(\n${start.join("\n")})\n`);
 }

@@ -10,7 +10,7 @@ import {
 import { watchedStopScript, SHOW_API_ROUTE } from "../../../steps/apiServer/watchedStopScript";
 import { holdScript, startUnitScript } from "../../../steps/drain/drainScripts";
 import { DISCONNECT_KUBELET, RECONNECT_KUBELET } from "../../../steps/kubelet/disconnectScripts";
-import { keepingNodeReady } from "../../../steps/kubelet/nodeLeaseScripts";
+import { keepingNodeReady, keepNodeReadyScript } from "../../../steps/kubelet/nodeLeaseScripts";
 import { pauseKubeletScript, RESUME_KUBELET } from "../../../steps/kubelet/pauseScripts";
 import { betweenCommand, FIND_API_SERVERS, pauseCommand } from "../../../steps/apiServer/pauseCommands";
 import { renderEtcdInstall, renderInstall } from "../../../steps/release/installScript";
@@ -240,6 +240,7 @@ export const SENT: readonly string[] = [
     showDiskScript(controlPlane),
     showFillScript({ name: "cp1" }),
     defragmentScript(kubeadm, kubeadm.hosts[0]!),
+    keepNodeReadyScript(sampleInventory(), "cp1"),
     keepingNodeReady(sampleInventory(), "cp1", STOP_KUBELET),
     inPodScript("10.244.1.2", "true"),
     SHOW_SANDBOX_IMAGE,
@@ -365,6 +366,8 @@ export const SENT: readonly string[] = [
     address.reconnectScript(moving),
     address.closeSocketsScript(moving.address, 30),
     address.STOP_PASSING_ON,
+    address.resetConnectionsScript(moving),
+    address.CHECK_FORWARDING,
     kubeVip.SHOW_KUBE_VIP,
     kubeVip.stopKubeVipScript(7, 30, moving.address),
     kubeVip.extendAddressScript(moving.address),

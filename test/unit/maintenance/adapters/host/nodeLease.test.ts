@@ -2,7 +2,9 @@ import assert from "node:assert/strict";
 import { CERTS } from "../../../../../maintenance/actions/certs/certs";
 import { UPGRADE } from "../../../../../maintenance/actions/upgrade/upgrade";
 import { openHostControl } from "../../../../../maintenance/adapters/host/hostControl";
+import { openReleaseControl } from "../../../../../maintenance/adapters/host/releaseControl";
 import { DetachedHost } from "../../../../fakes/detachedHost";
+import { FakeRemote } from "../../../../fakes/fakeRemote";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { bashHost } from "../../../steps/bashHost";
 import { RebootingHost } from "../../phases/rebootingHost";
@@ -87,6 +89,17 @@ describe("a control plane whose kubelet is stopped without a drain", () => {
                 .run(scope);
             assert.deepEqual(asked, [isKept]);
         });
+
+    it("is kept Ready by a rollback that restarts the control plane, and by no other", async () => {
+        const remote = new FakeRemote({ "roll-back-release": {} });
+        const releases = openReleaseControl(new DetachedHost(remote), { inventory: sampleInventory() });
+        for (const restarts of [["kubelet", "control-plane"], []])
+            await releases.rollBack("cp1", "run-1", restarts, () => undefined);
+        assert.deepEqual(
+            remote.asked.map(({ command }) => command.includes("renew_node_lease")),
+            [true, false],
+        );
+    });
 
     it("is not kept Ready after a drain", async () => {
         await stop("", {});
