@@ -21,7 +21,7 @@ export function readClusterFile(path: string): StackOutputs {
     return readClusterText(text, `--cluster ${path}`);
 }
 
-/** The same for a file's text. Discovery reads its own output with this, so it writes nothing that commands refuse. */
+/** Parses a cluster file's text. Discovery checks its output with this, so it writes nothing that commands refuse. */
 export function readClusterText(text: string, subject: string): StackOutputs {
     const file = parseClusterFile(parseClusterYaml(text, subject), subject);
     const inventory = clusterFileInventory(file, subject);

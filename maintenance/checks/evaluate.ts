@@ -16,7 +16,7 @@ export function evaluate<Facts>(checks: readonly Check<Facts>[], view: Facts & G
     return all.filter((finding) => isCause(finding) || !unreachable.includes(finding.subject));
 }
 
-/** The same findings as distinct lines: the subject, what is wrong, and what to do. */
+/** The findings of these checks as distinct lines: the subject, what is wrong, and what to do. */
 export function reasons<Facts>(checks: readonly Check<Facts>[], view: Facts & Going): string[] {
     return findingLines(evaluate(checks, view));
 }

@@ -19,7 +19,7 @@ export interface AvailabilityGap {
     readonly affects: readonly string[];
     /** What is missing, and what fails. */
     readonly problem: string;
-    /** The same on each of `hosts`. */
+    /** The edits to make on each of `hosts`. */
     readonly edits: readonly GapEdit[];
     /** A package to install on them. */
     readonly install?: string;

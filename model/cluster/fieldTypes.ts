@@ -73,7 +73,7 @@ export function struct(...groups: readonly (readonly [ValueType, string])[]): Va
     return { ...MAP, fields: new Map(fields) };
 }
 
-/** The known field that a name stands for, if any. */
+/** The known field that a name resembles, apart from case, separators and a plural `s`. */
 export function similarField({ fields }: ValueType, name: string): string | undefined {
     return [...(fields?.keys() ?? [])].find((field) => isSimilarKey(field, name));
 }

@@ -55,7 +55,7 @@ const CONFIGURATION = struct(
     ],
 );
 
-/** The field of KubeProxyConfiguration that a name stands for, if any. */
+/** The field of KubeProxyConfiguration that a name resembles, if any. */
 export function similarKubeProxyField(name: string): string | undefined {
     return similarField(CONFIGURATION, name);
 }

@@ -67,7 +67,7 @@ const KUBELET_CONFIGURATION = struct(
     [struct([INTEGER, "idsPerPod"]), "userNamespaces"],
 );
 
-/** The field of KubeletConfiguration that a name stands for, if any. */
+/** The field of KubeletConfiguration that a name resembles, if any. */
 export function similarKubeletField(name: string): string | undefined {
     return similarField(KUBELET_CONFIGURATION, name);
 }

@@ -21,7 +21,7 @@ const time = (stamp: Date | string | undefined): number => new Date(stamp ?? 0).
 const componentOf = (pod: V1Pod): string => pod.metadata?.labels?.["component"] ?? "";
 
 /**
- * Restart counts do not tell a crash: these components also exit at every reboot, API server restart and lost Lease. This leaves out
+ * Restart counts do not show a crash: these components also exit at every reboot, API server restart and lost Lease. This leaves out
  * exits by a signal, exits before the node's API server became ready, and those that the log explains.
  */
 export async function componentCrashes(api: ApiCaller): Promise<ComponentCrash[]> {

@@ -20,7 +20,7 @@ export async function readKubeadmSettings(api: ApiCaller): Promise<KubeadmSettin
     return parseKubeadmSettings(found?.data?.["ClusterConfiguration"] ?? "");
 }
 
-/** The same from the text of a ClusterConfiguration. */
+/** Parses the certificate settings from the text of a ClusterConfiguration. */
 export function parseKubeadmSettings(text: string): KubeadmSettings {
     return schema.parse(parse(text) ?? {});
 }

@@ -75,7 +75,7 @@ export function merged(text: string, entries: ClusterEntries, select: boolean): 
         if (entry === undefined) items.add(node({ name, [LISTS[list]]: settings }));
         else if (list === "users" || !isMap(before)) entry.set(LISTS[list], node(settings));
         else {
-            // kubectl refuses either of these beside certificate-authority-data.
+            // kubectl refuses either of these together with certificate-authority-data.
             for (const key of ["certificate-authority", "insecure-skip-tls-verify"]) before.delete(key);
             for (const [key, value] of Object.entries(settings)) before.set(key, node(value));
         }

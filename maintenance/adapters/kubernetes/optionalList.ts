@@ -9,7 +9,7 @@ export function optionalList<T>(api: ApiCaller, path: string): Promise<readonly 
     return orEmpty(listPages<T>(api, { path }));
 }
 
-/** The same for a list that is already requested. */
+/** Like {@link optionalList}, for a request that is already in flight. */
 export async function orEmpty<T>(list: Promise<readonly T[]>): Promise<readonly T[]> {
     try {
         return await list;

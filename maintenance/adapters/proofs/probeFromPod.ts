@@ -64,7 +64,7 @@ async function verify(context: ProbeContext, { script, targets }: HostProbes): P
     const failed = targets.filter((target) => output.includes(target));
     if (failed.length === 0) return { passed: true, seen: "" };
 
-    // Policies apply to the same pod on every node, so another node tells a policy from a fault.
+    // Policies apply to the same pod on every node, so another node shows whether a policy is the cause.
     const mayBePolicy = hasOwnCni(inventory) || isolated.size > 0;
     const elsewhere = mayBePolicy ? await runOnOtherNodes(context, pod, script) : [];
     const name = `${pod.metadata?.namespace}/${pod.metadata?.name}`;

@@ -19,7 +19,7 @@ interface Remaining {
 }
 
 /**
- * The part of a run's disruption that is still worse than before the run, and the same in words. A host that is down and
+ * The part of a run's disruption that is still worse than before the run, and its description. A host that is down and
  * that the operator has removed or taken out of service is an accepted loss. So is a drained host, until `quorate undrain` verifies it,
  * unless it is stuck.
  * @throws when the API cannot be read
