@@ -24,9 +24,9 @@ import type { ServiceReadings } from "./services";
 import type { UnattendedStore } from "./unattended";
 
 /**
- * Everything of a cluster that maintenance talks to. Hosts are named as in the inventory; a node has its host's name. Readings
- * may be asked at any time and change nothing. Changes are idempotent, return when what they set was read back, and throw
- * otherwise; they are fenced by the run's lock before a phase sees them (see `run/fencedPorts.ts`).
+ * The interfaces through which maintenance reaches a cluster. Hosts are named as in the inventory, and a node has its
+ * host's name. Reads change nothing and may be called at any time. Changes are idempotent, return after verifying their
+ * result, and throw otherwise. Phases receive them fenced by the cluster lock (see `rolling/fencedPorts.ts`).
  */
 export interface ClusterPorts {
     readonly balancers: BalancerControl;
@@ -58,13 +58,13 @@ export interface ClusterPorts {
     /** The same ports, with every API request sent to the server at this URL. */
     readonly at: (server: string) => ClusterPorts;
     /**
-     * Nodes, pods and rollouts for questions about many hosts at once: each list is read once, and what is observed is up to 5 s old. For a plan,
-     * not for a gate. Left out: only the ordinary ones.
+     * Cached reads of nodes, pods and rollouts, for queries about many hosts. Each list is read once and may be 5 s
+     * old, so use it for a plan, never for a gate. If it is undefined, use the ordinary ports.
      */
     readonly survey?: () => Pick<ClusterPorts, "nodes" | "pods" | "rollouts">;
 }
 
-/** What the real ports need beside their connections. */
+/** What the real ports need in addition to their connections. */
 export interface ClusterPortsOptions {
     readonly inventory: ClusterInventory;
     readonly route: IngressRoute | undefined;

@@ -1,10 +1,10 @@
 import type { EvictablePod, EvictedPod } from "./pods";
 
-/** The only pod that its owner wants: while it moves nobody serves, unless the new one comes first. */
+/** The pod of a workload with one replica. Evicting it causes downtime, unless its replacement starts first. */
 export interface SinglePod extends EvictedPod {
     readonly uid: string;
     readonly node: string;
-    /** Why its owner cannot make the new one first, as a sentence part; empty when it can. */
+    /** Why its owner cannot start the replacement first, as a clause; empty if it can. */
     readonly obstacle: string;
 }
 
@@ -15,25 +15,28 @@ export interface AbandonedPod {
     readonly reason: string;
 }
 
-/** What Deployments tell of pods that they can move without a gap. */
+/** Reads which single-replica workloads can move without downtime. */
 export interface RolloutReadings {
-    /** Those of these pods that are the only one their owner wants, apart from those that are ending. */
+    /** The given pods that are their owner's only replica, except those that are terminating. */
     singles(pods: readonly EvictablePod[]): Promise<readonly SinglePod[]>;
-    /** What the rollouts of these pods' Deployments still lack, in words. Empty: they are complete. One that is gone lacks nothing. */
+    /**
+     * Describes the unfinished rollouts of these pods' Deployments; empty if all are complete. A deleted Deployment
+     * counts as complete.
+     */
     unfinished(pods: readonly EvictedPod[]): Promise<readonly string[]>;
     /** Those of these pods that are not terminating, although their Deployment's rollout is complete or paused. */
     abandoned(pods: readonly Omit<SinglePod, "obstacle">[]): Promise<readonly AbandonedPod[]>;
 }
 
-/** Moves them. */
+/** Moves single-replica Deployments. */
 export interface RolloutChanges {
     /**
-     * Has the pod's Deployment make its pod anew, as `kubectl rollout restart` does. Nothing when a rollout is under way, which
-     * does the same, or when this very restart was ordered before.
-     * @param at ISO time that stands for the restart
+     * Restarts the pod's Deployment, like `kubectl rollout restart`. Does nothing if a rollout is in progress, which
+     * replaces the pod anyway, or if this restart was already requested.
+     * @param at the ISO time that identifies the restart
      */
     restart(pod: EvictedPod, at: string): Promise<void>;
 }
 
-/** Deployments that make a new pod before the old one ends. */
+/** Rolling restarts, which start a Deployment's new pod before the old one terminates. */
 export interface RolloutControl extends RolloutReadings, RolloutChanges {}

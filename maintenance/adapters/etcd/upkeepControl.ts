@@ -11,20 +11,22 @@ import { etcdctlScript } from "../../../steps/etcd/etcdctlCommand";
 import { openEtcd } from "./etcdctl";
 import { leaseTime } from "./leaseTime";
 
-/** For what reads or writes a whole database: etcd advises against more than 8 GiB, which a slow disk reads in this time. */
+/**
+ * For operations that read or write a whole database. A slow disk reads 8 GiB, etcd's advised maximum, in this time.
+ */
 const LONG = Duration.parse("10m");
 const SHORT = Duration.seconds(10);
-/** For the connection, beside etcdctl's own time. */
+/** For the SSH connection, in addition to etcdctl's own timeout. */
 const MARGIN = Duration.seconds(10);
 
-/** Answers to a revision that a member does not have: not yet, or not any more. */
+/** etcd's errors for a revision that a member does not have yet, or has compacted. */
 const FUTURE = /required revision is a future revision/;
 const COMPACTED = /required revision has been compacted/;
 
-/** Its leader renews it every other second, so it tells how old a revision is. */
+/** The controller manager renews this Lease every 2 s, so its history maps revisions to times. */
 const LEASE = "/registry/leases/kube-system/kube-controller-manager";
 
-/** etcd's members, each asked on its own host, over SSH. */
+/** etcd maintenance over SSH. Each member is queried on its own host. */
 export function openEtcdUpkeep(remote: Remote, inventory: ClusterInventory): EtcdUpkeep {
     const exec = (host: string, command: string, time = SHORT) => {
         const on = inventoryHost(inventory, host);
@@ -32,8 +34,8 @@ export function openEtcdUpkeep(remote: Remote, inventory: ClusterInventory): Etc
             timeout: time.plus(MARGIN),
         });
     };
-    const ask = async (host: string, command: string) => succeeded(host, command, await exec(host, command));
-    /** The lease as it was at a revision, 0 for now; undefined when it is not there, or forgotten. */
+    const run = async (host: string, command: string) => succeeded(host, command, await exec(host, command));
+    /** The Lease at a revision, or the current one for 0; undefined if it is missing or compacted. */
     const leaseAt = async (host: string, revision: number): Promise<Renewal | undefined> => {
         const command = `get ${LEASE} -w json --rev=${revision}`;
         const result = await exec(host, command);
@@ -89,38 +91,38 @@ export function openEtcdUpkeep(remote: Remote, inventory: ClusterInventory): Etc
             await runDetached(remote, inventoryHost(inventory, host), step);
         },
         async disarm(host) {
-            await ask(host, "alarm disarm");
+            await run(host, "alarm disarm");
         },
         async proveWrite(host) {
-            // A lease is a write that the quota counts, and ends by itself.
-            await ask(host, "lease grant 1");
+            // Granting a lease is a write that counts against the quota, and the lease expires by itself.
+            await run(host, "lease grant 1");
         },
     };
 }
 
-/** When a lease was renewed, in milliseconds since 1970, and the revision that this has made. */
+/** A renewal of the Lease: its revision, and its time in milliseconds since 1970. */
 interface Renewal {
     readonly revision: number;
     readonly time: number;
 }
 
-/** The revision of the last renewal up to a time, by halving; undefined when none is remembered. */
+/** Finds the revision of the last renewal at or before `limit` by binary search; undefined if all are compacted. */
 async function lastRenewal(
     newest: Renewal,
     limit: number,
     at: (revision: number) => Promise<Renewal | undefined>,
 ): Promise<number | undefined> {
     let found: number | undefined;
-    for (let [old, young] = [0, newest.revision]; young - old > 1;) {
-        const middle = Math.floor((old + young) / 2);
+    for (let [older, newer] = [0, newest.revision]; newer - older > 1;) {
+        const middle = Math.floor((older + newer) / 2);
         const then = await at(middle);
-        if (then !== undefined && then.time > limit) young = then.revision;
-        else [old, found] = [middle, then?.revision];
+        if (then !== undefined && then.time > limit) newer = then.revision;
+        else [older, found] = [middle, then?.revision];
     }
     return found;
 }
 
-/** @throws RemoteError with what etcdctl says */
+/** @throws RemoteError with etcdctl's error */
 function succeeded(host: string, command: string, { code, stdout, stderr }: ExecResult): string {
     if (code === 0) return stdout;
     throw new RemoteError(host, `etcdctl ${command} failed with exit status ${code}`, code, tail(stderr, 1));

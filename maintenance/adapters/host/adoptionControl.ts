@@ -18,25 +18,26 @@ import {
 import type { AdoptionChanges } from "../../cluster/restore";
 import type { HostScripts } from "./hostScripts";
 
-/** For all that a large cluster has of its own. */
-const PATIENT = Duration.parse("10m");
+/** Long enough to copy a large cluster's own objects. */
+const LONG = Duration.parse("10m");
 
-/** What a restore does besides when the snapshot is another cluster's. */
+/** The additional steps for restoring another cluster's snapshot. */
 export function adoptionControl({ run, change }: HostScripts, inventory: ClusterInventory): AdoptionChanges {
     return {
         async keepOwn(host, id) {
-            await run(host, keepOwnScript(inventory, id), "saving this cluster's nodes and system objects", PATIENT);
+            await run(host, keepOwnScript(inventory, id), "saving this cluster's nodes and system objects", LONG);
         },
         async installKeys(host, id) {
             await run(host, installKeysScript(id), "installing the other cluster's encryption keys");
         },
         async adoptOwn(host, id, revision) {
-            // Followed to its end: what is left of it when its connection breaks must not meet the cluster's own data, put back.
+            // A detached step, so that it is awaited even if the connection breaks. Otherwise it could keep running
+            // after a rollback, and write into the cluster's own data.
             await change(host, {
                 unit: "quorate-adopt-own",
                 script: adoptOwnScript(inventory, id, revision),
                 what: "restoring this cluster's nodes and system objects",
-                deadline: PATIENT,
+                deadline: LONG,
             });
         },
         async renewSecrets(host, revision) {
@@ -48,7 +49,7 @@ export function adoptionControl({ run, change }: HostScripts, inventory: Cluster
             });
         },
         async waitForTokens(host) {
-            const empty = await run(host, WAIT_FOR_TOKENS, "waiting for new service account tokens", PATIENT);
+            const empty = await run(host, WAIT_FOR_TOKENS, "waiting for new service account tokens", LONG);
             return empty.match(/\S+/g) ?? [];
         },
         async stopServer(host, report) {

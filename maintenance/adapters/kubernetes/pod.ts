@@ -7,12 +7,14 @@ import type {
     V1TopologySpreadConstraint,
 } from "@kubernetes/client-node";
 
-/** On a pod that kubelet has made from a file: the API only mirrors it. */
+/** Marks a mirror pod: the API's copy of a static pod. */
 export const MIRROR_ANNOTATION = "kubernetes.io/config.mirror";
-/** On pods of a Job with `backoffLimitPerIndex`: how many of their index have failed (k8s.io/api, batch/v1/types.go). */
+/**
+ * On pods of a Job with `backoffLimitPerIndex`: the number of failures of their index (k8s.io/api, batch/v1/types.go).
+ */
 export const INDEX_FAILURES = "batch.kubernetes.io/job-index-failure-count";
 
-/** Which object it is, and whose. */
+/** An object's identity and owners. */
 export interface ObjectIdentity {
     readonly name?: string;
     readonly namespace?: string;
@@ -20,9 +22,9 @@ export interface ObjectIdentity {
     readonly ownerReferences?: readonly Owner[];
 }
 
-/** What is read of an object's metadata. */
+/** The metadata fields that quorate uses. */
 export interface ObjectMetadata extends ObjectIdentity {
-    /** A text as the server writes it; the client's own calls make a date of it. */
+    /** A string in raw responses; the generated client converts it to a Date. */
     readonly deletionTimestamp?: string | Date;
     readonly labels?: Readonly<Record<string, string>>;
     readonly annotations?: Readonly<Record<string, string>>;

@@ -13,11 +13,11 @@ import { MERGE_PATCH } from "./nodeControl";
 import { wantedPods } from "./podOwners";
 import { surgeObstacle } from "./surgeObstacle";
 
-/** Questions under way at once. */
+/** Concurrent requests. */
 const PARALLEL = 20;
 const DEPLOYMENT = "Deployment/";
 
-/** Deployments over the Kubernetes API. @param reads how they are observed */
+/** Deployments over the Kubernetes API. @param reads the source of reads, which may be cached */
 export function openRolloutControl(api: ApiCaller, reads: ClusterReads = freshReads(api)): RolloutControl {
     return {
         async singles(pods) {
@@ -40,7 +40,7 @@ export function openRolloutControl(api: ApiCaller, reads: ClusterReads = freshRe
     };
 }
 
-/** The pod, when its owner wants no other one and it is not ending. */
+/** Returns the pod if it is its owner's only replica, and is not terminating. */
 async function single(reads: ClusterReads, pod: EvictablePod): Promise<SinglePod[]> {
     const { namespace, name, uid, owner, node } = pod;
     const deployment = await deploymentOf(reads, pod);
@@ -65,24 +65,27 @@ async function isStaying(reads: ClusterReads, { namespace, name, uid }: Omit<Sin
     return found?.metadata?.uid === uid && found.metadata.deletionTimestamp === undefined;
 }
 
-/** Undefined for one that is gone, and for an owner of another kind. */
+/** Undefined if the Deployment is gone, or the owner is of another kind. */
 async function deploymentOf(reads: ClusterReads, { namespace, owner }: EvictedPod): Promise<Deployment | undefined> {
     if (!owner.startsWith(DEPLOYMENT)) return undefined;
     const name = owner.slice(DEPLOYMENT.length);
     return reads.read("apps/v1/deployments", name, namespace);
 }
 
-/** What `kubectl rollout status` waits for, and what keeps the controller from making pods, such as a quota. */
+/**
+ * What `kubectl rollout status` would wait for, with anything that keeps the controller from creating pods, such as a
+ * quota.
+ */
 function lacking({ metadata, spec, status }: Deployment): string[] {
     const name = `Deployment ${metadata?.namespace}/${metadata?.name}`;
     if ((status?.observedGeneration ?? 0) < (metadata?.generation ?? 0)) return [`${name} is being updated`];
     const wanted = spec?.replicas ?? 1;
-    const { updatedReplicas: made = 0, replicas = 0, availableReplicas: available = 0 } = status ?? {};
+    const { updatedReplicas: updated = 0, replicas = 0, availableReplicas: available = 0 } = status ?? {};
     const failure = status?.conditions?.find(({ type, status }) => type === "ReplicaFailure" && status === "True");
     const why = failure?.message === undefined ? "" : ` (${failure.message})`;
-    if (made < wanted) return [`${name} has created ${made} of ${wanted} new pods${why}`];
+    if (updated < wanted) return [`${name} has created ${updated} of ${wanted} new pods${why}`];
     if (available < wanted) return [`${name} has ${available} of ${wanted} pods available`];
-    if (replicas <= made) return [];
+    if (replicas <= updated) return [];
     const isReady = available === replicas;
     return [`${name} ${isReady ? "still has its old pod" : "waits for its new pod to be available"}`];
 }
