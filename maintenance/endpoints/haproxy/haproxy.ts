@@ -45,7 +45,7 @@ export function openHaproxy(
         // Old workers keep connections to a server that the configuration no longer has.
         const servers = isHandWritten
             ? found.servers
-            : balancer.backends.map(({ name }) => ({ backend: name, name: wanted.host }));
+            : balancer.backends.filter(hasIdleSessions).map(({ name }) => ({ backend: name, name: wanted.host }));
         const routes = routesTo(wanted, balancer, { ...found, servers }).filter(({ ports }) => ports.length > 0);
         const script = endServerConnectionsScript(found.adminSocket, routes, QUIET_SECONDS, wanted.purpose);
         const what = `closing the ${wanted.purpose === "api" ? "API" : "ingress"} connections to ${wanted.host}`;
@@ -71,6 +71,11 @@ export function openHaproxy(
         endApiConnections: (host) => endConnections({ purpose: "api", host }),
         endIngressConnections: (host) => endConnections({ purpose: "ingress", host }),
     };
+}
+
+/** In `http` mode, an ingress session with a server is a request in progress, or a WebSocket. */
+function hasIdleSessions({ purpose, protocol }: InventoryLoadBalancer["backends"][number]): boolean {
+    return purpose === "api" || protocol === "tcp";
 }
 
 function declaredServers({ backends }: InventoryLoadBalancer): Control["servers"] {

@@ -107,6 +107,20 @@ describe("control of the balancers", () => {
         assert.match(haproxies.scripts[0], /^sessions=.* srv=cp9 '\)$/m);
     });
 
+    for (const [protocol, isClosed] of [
+        ["tcp", true],
+        ["http", false],
+    ])
+        it(`${isClosed ? "closes idle" : "closes no"} ingress sessions in ${protocol} mode`, async () => {
+            const [haproxies, inventory] = [new FakeHaproxies(), sampleInventory()];
+            const loadBalancers = inventory.loadBalancers.map((balancer) => ({
+                ...balancer,
+                backends: balancer.backends.map((backend) => ({ ...backend, protocol })),
+            }));
+            await openBalancerControl(haproxies, { ...inventory, loadBalancers }).endIngressConnections("cp1");
+            assert.equal(/^sessions=.*be=ingress-http/m.test(haproxies.scripts[0]), isClosed);
+        });
+
     it("reports the failure of one load balancer only after the others have finished", async () => {
         let isClosed = false;
         const control = controlAll([
