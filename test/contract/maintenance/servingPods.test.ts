@@ -36,7 +36,11 @@ describe("the pods that serve on a node", () => {
             {},
         ],
         ["one behind a node-local NodePort", { spec: { externalTrafficPolicy: "Local" } }, { hasLocalNodePort: true }],
-        ["a node-local one", { spec: { internalTrafficPolicy: "Local" } }, { isReplaceable: false }],
+        [
+            "a node-local one with clients outside the cluster",
+            { spec: { internalTrafficPolicy: "Local", type: "NodePort" } },
+            { isReplaceable: false },
+        ],
         ["one that is published when unready", { spec: { publishNotReadyAddresses: true } }, { isReplaceable: false }],
         ["the last ready one", { other: terminating }, { isReplaceable: false }],
         ["one whose sibling is on the same node", { other: { nodeName: "w1" } }, { isReplaceable: false }],
@@ -49,6 +53,7 @@ describe("the pods that serve on a node", () => {
     for (const [title, cluster] of [
         ["an unready one", { own: { conditions: { ready: false, serving: false } } }],
         ["one that is only scraped", { port: { name: "http-metrics" } }],
+        ["one whose clients stop with its node", { spec: { internalTrafficPolicy: "Local", type: "ClusterIP" } }],
     ])
         it(`exclude ${title}`, async () => assert.deepEqual(await serving(cluster), []));
 
