@@ -109,7 +109,7 @@ function lackOfCapacity(facts: WorkloadFacts): WorkloadFinding[] {
 
 /** Endpoints that get SIGTERM while proxies still route to them, because no drain of quorate can delay it. */
 function earlySigterm({ pods, risks, endpoints, manager }: WorkloadFacts): WorkloadFinding[] {
-    const fix = "add a preStop hook that sleeps for 5 s";
+    const fix = "add a preStop hook with `sleep: {seconds: 5}`; an exec hook can fail or return at once";
     const found = pods.flatMap((pod) => {
         if (!pod.serves || sleepsFor(pod, SIGTERM_DELAY) || !endpoints.has(pod.uid)) return [];
         if (manager !== undefined) return { pod, detail: "gets SIGTERM while requests still arrive", fix };
