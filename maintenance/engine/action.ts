@@ -11,17 +11,17 @@ import type { Plan, Step } from "./plan";
 /** The command that continues most interrupted runs. */
 export const RESUME = "quorate resume";
 
-/** A kind of change to a cluster, as data. The engine runs all of them. */
+/** A kind of change to a cluster, such as a reboot or an upgrade, described as data. One engine runs every action. */
 export interface Action<C extends Context = RollingContext> {
     /** Stored in journals. */
     readonly name: string;
-    /** In sentences: `reboot of cp1`. */
+    /** Its name in messages, as in `reboot of cp1`. */
     readonly noun: string;
-    /** What starts it: `quorate reboot`. */
+    /** The command that starts it: `quorate reboot`. */
     readonly command: string;
     /** When the command runs this action instead of its usual one: `with a single control plane`. */
     readonly where?: string;
-    /** What continues an interrupted run: `quorate resume`. */
+    /** The command that resumes an interrupted run: `quorate resume`. */
     readonly goOn: string;
     readonly sequences: Sequences<C>;
     /**
@@ -50,7 +50,7 @@ export interface Action<C extends Context = RollingContext> {
     skips?(run: PlanRun<C>, because: Error): boolean;
     /** Without it, `quorate abort` keeps the lock for as long as a host is stuck. */
     readonly stuckHosts?: StuckHosts<C>;
-    /** What is wrong with the cluster after the last host; empty when nothing is. */
+    /** Describes what is wrong with the cluster after the last host; empty if it is healthy. */
     verify?(run: PlanRun<C>, hosts: readonly string[]): Promise<string>;
     /** The last line of a run. Without it, the cause of a rollback is thrown. */
     summary?(outcome: RunOutcome): string;
@@ -131,7 +131,7 @@ export interface Downtime<C extends Context = RollingContext> {
     isApiDown(context: C): Promise<boolean>;
 }
 
-/** Runs a change only while the cluster lock is ours. @throws LockLostError */
+/** Runs a change only while this run holds the cluster lock. @throws LockLostError */
 export type Guard = <T>(change: () => Promise<T>) => Promise<T>;
 
 /** Phases in order; those of one inner list run concurrently. */

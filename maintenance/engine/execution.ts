@@ -29,18 +29,18 @@ export type Execution<C extends Context = RollingContext> = C & {
     readonly plan: Plan;
     readonly session: Session;
     readonly runId: string;
-    /** For its log, events and report. */
+    /** The run's directory, for its log, events and report. */
     readonly folder: string | undefined;
     readonly journal: JournalFile;
     readonly lock: { readonly guard: Guard; release(): Promise<void> };
     readonly window?: Window | undefined;
-    /** Starts to observe the cluster, and returns what stops that. */
+    /** Starts observing the cluster, and returns a function that stops it. */
     readonly lanes?: ((write: Display["lane"]) => () => void) | undefined;
     readonly nodeEvents?: NodeEvents | undefined;
     readonly isAborting?: true;
 };
 
-/** How a run ended that has left nothing half done. */
+/** The end of a run that has left nothing half done. */
 interface Ended {
     readonly state: Exclude<Notice["state"], "started">;
     readonly text: string;
@@ -184,7 +184,7 @@ function recordEnd(
     measured: Measured | undefined,
 ): void {
     if (measured?.exceeded) session.supervisor?.fail(runId, measured.exceeded);
-    // A drill judges its own measurement, and has no summary.
+    // A drill evaluates its own measurement, and has no summary.
     const verdict = measured?.summary ? (VERDICTS[measured.code] ?? "inconclusive") : "not measured";
     session.notifier?.add(`${text}\n${measured?.summary ?? ""}`.trim(), { state, verdict });
 }

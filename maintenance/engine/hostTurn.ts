@@ -18,13 +18,13 @@ const UNDO = "undo-";
 
 export type TurnResult = { readonly kind: "done" } | { readonly kind: "put-back"; readonly because: Error };
 
-/** A host is stuck in the middle of its turn: the run must stop. */
+/** A host is stuck in the middle of its sequence, so the run must stop. */
 export class TurnFailed extends Error {
     constructor(
         readonly host: string,
         readonly phase: string,
         override readonly cause: unknown,
-        /** Why the host was to be put back, when that is what failed. */
+        /** If the rollback is what failed: the error that caused the rollback. */
         because?: Error,
     ) {
         const why = because === undefined ? "" : `; it was being rolled back, because ${errorLine(because)}`;
@@ -33,21 +33,21 @@ export class TurnFailed extends Error {
     }
 }
 
-/** What belongs to a phase that is told. */
-interface Telling {
-    /** It is being put back. */
+/** Details for the events of a phase. */
+interface PhaseEventOptions {
+    /** The phase is being rolled back. */
     readonly undone?: boolean;
     readonly deadlineMs?: number | undefined;
-    /** Why it is put back. */
+    /** The cause of the rollback. */
     readonly because?: Error | undefined;
 }
 
-/** One run through a sequence, for a host or a lockstep step, from wherever the journal says that it is. */
+/** Runs one sequence for a host or a lockstep step, resuming from its state in the journal. */
 export class HostTurn<C extends Context> {
-    private isReturnPossible = false;
-    private isOut = false;
-    /** When the last gate has looked. */
-    private gated: ClockReading | undefined;
+    private canRollBack = false;
+    private isPrepared = false;
+    /** When the last gate that passed read the cluster. */
+    private lastGateAt: ClockReading | undefined;
     /** During an abort, the phases that had already failed. */
     private stuckIn: readonly string[] = [];
     private readonly scope: HostScope<C>;
@@ -66,13 +66,13 @@ export class HostTurn<C extends Context> {
         const host = inventory.hosts.find(({ name }) => name === key);
         const subject = (this.subject = subjectOf(key));
         this.sequence = sequenceFor(sequences, { ...step, ...(host && { role: host.role }) });
-        const added: TurnScope = {
+        const turnScope: TurnScope = {
             runId: context.runId,
             action: context.action,
             together: this.sequence.lockstep ? step.hosts : batch,
             outages: context.action.downtime?.outages(context, step, key),
             ...shared,
-            // Notes of an earlier turn that was rolled back do not count.
+            // Notes of an earlier attempt that was rolled back do not count.
             notes: {
                 read: (name, of = key) => runState(journal.entries)[of]?.notes[name],
                 write: (name, value) => journal.append({ kind: "note", host: key, key: name, value }),
@@ -83,11 +83,11 @@ export class HostTurn<C extends Context> {
             },
             hasFinished: (phase) => this.record()?.finished.includes(phase) ?? false,
             confirmOut: () => this.confirmOut(),
-            passedGate: (asked) => void (this.gated = asked),
+            passedGate: (checkedAt) => void (this.lastGateAt = checkedAt),
         };
-        const clock = interruptibleClock(ports.clock, stop, () => this.isReturnPossible);
+        const clock = interruptibleClock(ports.clock, stop, () => this.canRollBack);
         // Lockstep phases are typed without a host.
-        this.scope = { ...context, ...added, ports: { ...ports, clock }, host: host as InventoryHost };
+        this.scope = { ...context, ...turnScope, ports: { ...ports, clock }, host: host as InventoryHost };
     }
 
     /**
@@ -97,29 +97,29 @@ export class HostTurn<C extends Context> {
     async run(): Promise<TurnResult> {
         if (this.record()?.isRollingBack) await this.putBack();
         try {
-            if (this.isPastReturn()) await this.takeOutAgain();
+            if (this.isPastPointOfNoReturn()) await this.prepareAgain();
             else {
-                await this.takeOut();
-                await this.mark("back");
+                await this.prepare();
+                await this.journalHost("back");
             }
             await this.runPhase(this.sequence.change);
-            for (const together of this.sequence.back) await this.runTogether(together);
+            for (const together of this.sequence.back) await this.runConcurrently(together);
         } catch (error) {
             const because = causeOf(error);
             if (!(because instanceof Error && this.rollsBack(error))) throw error;
             // If the process dies during the rollback, `abort` finishes it; `resume` finishes it and starts over.
-            if (this.isPastReturn()) await this.mark("away");
+            if (this.isPastPointOfNoReturn()) await this.journalHost("away");
             await this.putBack(because);
             return { kind: "put-back", because };
         }
-        await this.mark("done");
+        await this.journalHost("done");
         return { kind: "done" };
     }
 
     /**
-     * Undoes the phases that have started, the last one first.
-     * @param because why
-     * @throws TurnFailed when something cannot be undone
+     * Rolls back the phases that have started, in reverse order.
+     * @param because the cause of the rollback
+     * @throws TurnFailed if a phase cannot be rolled back
      */
     async putBack(because?: Error): Promise<void> {
         const { away } = this.sequence;
@@ -132,13 +132,13 @@ export class HostTurn<C extends Context> {
         for (const phase of phases.toReversed()) {
             const undo = async () => phase.undo?.(this.scopeOf(phase));
             if (phase.undo)
-                await this.tell(phase, undo, { undone: true, because }).catch(async (error: unknown) => {
-                    await this.enter(phase, "failed", errorLine(causeOf(error)));
+                await this.withEvents(phase, undo, { undone: true, because }).catch(async (error: unknown) => {
+                    await this.journalPhase(phase, "failed", errorLine(causeOf(error)));
                     throw error;
                 });
-            await this.enter(phase, "undone");
+            await this.journalPhase(phase, "undone");
         }
-        await this.mark("put-back");
+        await this.journalHost("put-back");
     }
 
     /**
@@ -151,7 +151,7 @@ export class HostTurn<C extends Context> {
         const { action, journal } = this.context;
         if (mayAbandon) this.stuckIn = failedPhases(journal.entries, this.key);
         try {
-            await (this.isPastReturn() ? this.run() : this.putBack());
+            await (this.isPastPointOfNoReturn() ? this.run() : this.putBack());
             return undefined;
         } catch (error) {
             if (!(error instanceof TurnFailed) || error.cause instanceof LockLostError) throw error;
@@ -169,7 +169,7 @@ export class HostTurn<C extends Context> {
     }
 
     /** Whether the change may have started. */
-    private isPastReturn(): boolean {
+    private isPastPointOfNoReturn(): boolean {
         return this.record()?.stage === "back";
     }
 
@@ -177,50 +177,51 @@ export class HostTurn<C extends Context> {
         const { rollback } = this.sequence;
         const isFailure = error instanceof TurnFailed && !(error.cause instanceof LockLostError);
         if (causeOf(error) instanceof RollbackError) return true;
-        if (this.isPastReturn()) return isFailure && rollback === "always" && this.step.mode !== "finish";
-        return isReturnable(causeOf(error)) || (isFailure && rollback !== undefined);
+        if (this.isPastPointOfNoReturn()) return isFailure && rollback === "always" && this.step.mode !== "finish";
+        return allowsRollback(causeOf(error)) || (isFailure && rollback !== undefined);
     }
 
-    private async takeOut(): Promise<void> {
-        const checkStop = () => this.isReturnPossible && this.context.stop.check();
+    private async prepare(): Promise<void> {
+        const checkStop = () => this.canRollBack && this.context.stop.check();
         this.context.stop.check();
-        await this.mark("away");
-        this.isReturnPossible = true;
+        await this.journalHost("away");
+        this.canRollBack = true;
         try {
             for (const together of this.sequence.away) {
                 checkStop();
-                if (together.some(({ isFinal }) => isFinal)) this.isReturnPossible = false;
-                await this.runTogether(together);
+                if (together.some(({ isFinal }) => isFinal)) this.canRollBack = false;
+                await this.runConcurrently(together);
             }
             checkStop();
         } finally {
-            this.isReturnPossible = false;
+            this.canRollBack = false;
         }
-        this.isOut = true;
+        this.isPrepared = true;
     }
 
     /**
-     * A driver that ended right before the change may have done so hours ago: everything is asked and done once more, but for
-     * turning back. The change may also be under way and take its time, so it is asked for again before each step.
+     * Repeats the gates and the preparation before the change, without the option of a rollback: the previous quorate
+     * process may have exited hours ago. The change may also be in progress already, so this checks before each step
+     * whether it is still pending.
      */
-    private async takeOutAgain(): Promise<void> {
-        this.isOut = false;
+    private async prepareAgain(): Promise<void> {
+        this.isPrepared = false;
         for (const together of this.sequence.away) {
             if (!(await this.isPending())) return;
             try {
-                await this.runTogether(together);
+                await this.runConcurrently(together);
             } catch (error) {
                 if (await this.isPending()) throw error;
                 return;
             }
         }
-        this.isOut = await this.isPending();
+        this.isPrepared = await this.isPending();
     }
 
     private async confirmOut(): Promise<boolean> {
-        const age = this.gated === undefined ? 0 : ageOf(this.gated, this.context.ports.clock);
-        if (this.isOut && age > STILL_TRUE.milliseconds) await this.takeOutAgain();
-        return this.isOut;
+        const age = this.lastGateAt === undefined ? 0 : ageOf(this.lastGateAt, this.context.ports.clock);
+        if (this.isPrepared && age > STILL_TRUE.milliseconds) await this.prepareAgain();
+        return this.isPrepared;
     }
 
     private async isPending(): Promise<boolean> {
@@ -238,50 +239,53 @@ export class HostTurn<C extends Context> {
         return [...new Set(outages?.flatMap(({ affects }) => affects))];
     }
 
-    /** A failure counts once all have come to their end; one after which the host can be put back counts least. */
-    private async runTogether(phases: readonly Phase<HostScope<C>>[]): Promise<void> {
+    /**
+     * Runs phases concurrently, and waits for all of them. Of several failures, it prefers one that rules out a
+     * rollback.
+     */
+    private async runConcurrently(phases: readonly Phase<HostScope<C>>[]): Promise<void> {
         const results = await Promise.allSettled(phases.map((phase) => this.runPhase(phase)));
         const failures = results.flatMap((result) => (result.status === "rejected" ? [result.reason as unknown] : []));
-        if (failures.length > 0) throw failures.find((failure) => !isReturnable(causeOf(failure))) ?? failures[0];
+        if (failures.length > 0) throw failures.find((failure) => !allowsRollback(causeOf(failure))) ?? failures[0];
     }
 
     private async runPhase(phase: Phase<HostScope<C>>): Promise<void> {
         if (phase.shouldRun && !phase.shouldRun(this.scope)) return;
-        await this.enter(phase, "started");
+        await this.journalPhase(phase, "started");
         const deadlineMs = phase.deadline?.(this.scopeOf(phase)).milliseconds;
         try {
-            await this.tell(phase, () => this.carryOut(phase), { deadlineMs });
+            await this.withEvents(phase, () => this.invoke(phase), { deadlineMs });
         } catch (error) {
-            await this.enter(phase, "failed", errorLine(causeOf(error)));
+            await this.journalPhase(phase, "failed", errorLine(causeOf(error)));
             throw error;
         }
-        await this.enter(phase, "finished");
+        await this.journalPhase(phase, "finished");
     }
 
-    /** Past the point of return a refusal is a failure like any other. */
-    private async carryOut(phase: Phase<HostScope<C>>): Promise<void> {
+    /** After the point of no return, a refusal becomes an ordinary failure. */
+    private async invoke(phase: Phase<HostScope<C>>): Promise<void> {
         try {
             await phase.run(this.scopeOf(phase));
         } catch (error) {
             const { lockstep, away, rollback } = this.sequence;
             const isHarmless = rollback === "always" || (lockstep && away.flat().some((each) => each === phase));
-            if (!(error instanceof RefusedError && this.isPastReturn()) || isHarmless) throw error;
+            if (!(error instanceof RefusedError && this.isPastPointOfNoReturn()) || isHarmless) throw error;
             const next = `it stays out of service: fix this, then run \`${this.context.action.goOn}\``;
             throw new Error(this.sequence.lockstep ? error.seen.join("; ") : `${error.seen.join("; ")}; ${next}`);
         }
     }
 
-    private async tell(
+    private async withEvents(
         { name, purpose, title, subjects, keepsServing }: Phase<HostScope<C>>,
         work: () => Promise<void>,
-        { undone = false, deadlineMs, because }: Telling,
+        { undone = false, deadlineMs, because }: PhaseEventOptions,
     ): Promise<void> {
         const phase = undone ? UNDO + name : name;
         const { reporter, ports } = this.context;
         const host = this.subject;
         const named = subjects?.() ?? [];
         const downtime = this.acceptedDowntime(
-            !keepsServing && (undone || purpose === "change" || this.isPastReturn()),
+            !keepsServing && (undone || purpose === "change" || this.isPastPointOfNoReturn()),
         );
         const event = (state: "started" | "finished" | "failed", detail: string) =>
             (named.length > 0 ? named : [host]).forEach((subject) =>
@@ -301,18 +305,22 @@ export class HostTurn<C extends Context> {
             await (this.context.guard?.(work) ?? work());
         } catch (error) {
             event("failed", errorLine(error));
-            // The change may have gone through earlier phases again.
+            // The change may have repeated earlier phases, whose failure already names its phase.
             throw error instanceof TurnFailed ? error : new TurnFailed(host, phase, error, because);
         }
         event("finished", "");
     }
 
-    private enter(phase: Phase<HostScope<C>>, state: "started" | "finished" | "failed" | "undone", detail?: string) {
+    private journalPhase(
+        phase: Phase<HostScope<C>>,
+        state: "started" | "finished" | "failed" | "undone",
+        detail?: string,
+    ) {
         const entry = { kind: "phase", host: this.key, phase: phase.name, state } as const;
         return this.context.journal.append(detail === undefined ? entry : { ...entry, detail });
     }
 
-    private mark(state: "away" | "back" | "done" | "put-back") {
+    private journalHost(state: "away" | "back" | "done" | "put-back") {
         return this.context.journal.append({ kind: "host", host: this.key, state });
     }
 
@@ -325,7 +333,7 @@ function causeOf(error: unknown): unknown {
     return error instanceof TurnFailed ? error.cause : error;
 }
 
-/** Nothing is broken: the host is put back. */
-function isReturnable(cause: unknown): cause is RefusedError | InterruptedError {
+/** Whether an error is a refusal or a signal. Nothing is broken then, so the host is rolled back. */
+function allowsRollback(cause: unknown): cause is RefusedError | InterruptedError {
     return cause instanceof RefusedError || cause instanceof InterruptedError;
 }

@@ -2,7 +2,7 @@ import { chatServiceOf } from "../adapters/webhook/chatServices";
 import { postJson } from "../adapters/webhook/postJson";
 import { errorLine } from "../base/errorLine";
 
-/** What a webhook is told. */
+/** The body of a webhook notification. */
 export interface Notice {
     readonly cluster: string;
     /** Empty if no run has started. */

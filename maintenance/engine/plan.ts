@@ -5,28 +5,31 @@ import { isNode } from "../../model/hosts";
 const role = z.enum(ROLES);
 const zone = z.string().exactOptional();
 
-/** Written into the journal, so a resumed run reads the plan of its first start. */
+/** Stored in the journal, so that a resumed run uses its original plan. */
 export const planSchema = z.object({
-    /** One after the other; the hosts of one step go together. */
+    /** Steps run one at a time. The hosts of one step are changed in parallel. */
     steps: z.array(z.object({ role, hosts: z.array(z.string()).min(1), zone })),
-    /** Hosts that were asked for and are left alone, with the reason. */
+    /** Selected hosts that the run skips, with the reason. */
     skipped: z.array(z.object({ host: z.string(), why: z.string() })),
     /** Deployments whose only pod is moved by a rollout, with the host; missing when there are none. */
     surged: z.array(z.string()).optional(),
 });
 
-/** Who is changed, in which order. Plain data: printed by `--dry-run`, executed by the run, compared in tests. */
+/**
+ * Which hosts are changed, in which order. It is plain data: `--dry-run` prints it, the run executes it, and tests
+ * compare it.
+ */
 export type RunPlan = z.output<typeof planSchema>;
 export type PlanStep = RunPlan["steps"][number];
 
 /** Hosts that run one sequence. Each step finishes before the next one starts. */
 export interface Step {
-    /** Its name; by default the role. */
+    /** The sequence's name; by default the role. */
     readonly sequence?: string;
     readonly role?: PlanStep["role"];
     /** May be empty for a lockstep sequence. */
     readonly hosts: readonly string[];
-    /** Of its hosts, when the plan was made. */
+    /** The zone of its hosts when the plan was made. */
     readonly zone?: string;
     /** After an interruption: `finish` rolls nothing back, whatever happens; `undo` only rolls back the phases before the change. */
     readonly mode?: "finish" | "undo" | undefined;
@@ -57,7 +60,10 @@ export function subjectOf(key: string): string {
     return key.startsWith("@") ? "cluster" : key;
 }
 
-/** The same names, one of them at the end: who leads etcd or has the address moves it once. */
+/**
+ * Moves one name to the end. If the etcd leader or the VIP's holder goes last, the leadership or the VIP moves only
+ * once.
+ */
 export function withLast(names: readonly string[], last: string | undefined): string[] {
     return [...names.filter((name) => name !== last), ...names.filter((name) => name === last)];
 }

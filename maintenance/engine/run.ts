@@ -35,7 +35,7 @@ export interface Job<C extends Context> {
     readonly lock: LockRequest;
     /** By default a new one. */
     readonly runId?: string;
-    /** The job may fail requests, so it needs `--yes` when it cannot ask. Other jobs go ahead. */
+    /** The job may cause failed requests, so it needs `--yes` without a terminal. Other jobs start unconfirmed then. */
     readonly needsConsent?: true;
     /** A last check that is only conclusive while the lock is held. */
     checkLocked?(): Promise<void>;
@@ -73,7 +73,10 @@ export interface PlanSummary {
     readonly plan: string;
 }
 
-/** An older plan is made again. Gates recheck a rolling run; but lost hosts may be back within seconds, with data that a recovery would discard. */
+/**
+ * A plan that is older than this is made again. A rolling run has gates that recheck the cluster. A recovery has none,
+ * and lost hosts may return within seconds, with data that it would discard.
+ */
 const FRESH = { hosts: Duration.seconds(5), other: Duration.seconds(60) };
 
 /**
@@ -192,7 +195,7 @@ async function confirm(text: string, ask: NonNullable<Io["ask"]>): Promise<void>
     throw new InterruptedError("the plan was not confirmed; nothing was changed");
 }
 
-/** For work that changes nothing, so nobody has to wait for it. @throws InterruptedError at the first signal */
+/** Runs read-only work, and abandons it at the first signal. @throws InterruptedError */
 function unlessStopped<T>(work: () => Promise<T>, { io, stop }: Session): Promise<T> {
     return new Promise((resolve, reject) => {
         const interrupt = () => {
@@ -221,7 +224,10 @@ function preview<C extends Context>(proposal: Proposal<C>, session: Session): nu
     return EXIT.ok;
 }
 
-/** What a job on the hosts proposes. Its host lock is by default on every reachable etcd host, and continues the same command's. */
+/**
+ * What a {@link hostJob} proposes. By default, its host lock goes on every reachable etcd host, and takes over that of
+ * the same command.
+ */
 export type HostProposal<Settings> = Omit<Proposal<RecoveryContext<Settings>>, "context" | "plan" | "hostLock"> & {
     readonly settings: Settings;
     readonly steps: readonly Step[];

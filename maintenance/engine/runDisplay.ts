@@ -18,21 +18,21 @@ const REDRAW_MILLISECONDS = 500;
 
 export interface DisplayOptions {
     readonly folder: string | undefined;
-    /** Of the events on standard output; without it they are in the run's folder only. */
+    /** The format of events on standard output. Without it, they are written only to the run's directory. */
     readonly format: DataFormat | undefined;
     readonly plan: Plan;
     readonly sequences: Sequences<Context>;
-    /** Only a rolling run has a table, and events on standard output; that of the others is for their result. */
+    /** Only a rolling run has a live table and events on standard output. Other runs print their result there. */
     readonly isRolling: boolean;
 }
 
 /**
- * Where a run is shown: a table on a terminal, lines elsewhere, events on standard output. Its folder gets the events and the
- * lines always, so nothing is lost with the terminal.
+ * Shows a run: as a table on a terminal and as lines elsewhere, with events on standard output. The run's directory
+ * always gets the events and the lines, so closing the terminal loses nothing.
  */
 export interface Display {
     readonly reporter: RunReporter;
-    /** Writes a change in the cluster among the events. */
+    /** Writes an observed change in the cluster as an event. */
     lane(event: LaneEvent): void;
     /** Shows what the prober has counted so far. */
     counts(counts: RequestCounts): void;
@@ -88,7 +88,10 @@ function openTable({ plan, sequences }: DisplayOptions, { stderr, environment }:
     return { reporter: live, counts: (counts) => live.counts(counts), close };
 }
 
-/** On a full disk the record has a gap. What a run needs to go on is in its journal, without which nothing is changed. */
+/**
+ * Best effort: on a full disk, the log has a gap. A resume needs only the journal, and nothing is changed unless that
+ * is written.
+ */
 function record(folder: string | undefined, file: string, text: string): void {
     try {
         if (folder !== undefined) appendFileSync(join(folder, file), text);

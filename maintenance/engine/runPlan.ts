@@ -21,13 +21,13 @@ export async function runPlan<C extends Context>(run: PlanRun<C>): Promise<RunOu
     await skipAbsentHosts(run);
     if (!(await isInApiOutage(run, journal.entries))) {
         await action.markPending?.(run, hostsIn(journal.entries, ["done"]), false);
-        await action.markPending?.(run, leftOf(run), true);
+        await action.markPending?.(run, remainingKeys(run), true);
     }
     const committed = plan.steps.filter(({ mode }) => mode === "finish");
-    for (const key of leftOf(run, committed)) await journal.append({ kind: "host", host: key, state: "back" });
+    for (const key of remainingKeys(run, committed)) await journal.append({ kind: "host", host: key, state: "back" });
     const stopped = await runSteps(run);
     if (stopped !== undefined) {
-        const outcome = { ...stopped, left: leftOf(run) };
+        const outcome = { ...stopped, left: remainingKeys(run) };
         await leaveNothing(run, "stopped", outcome.why);
         return outcome;
     }
@@ -74,7 +74,7 @@ export async function abortRun<C extends Context>(run: PlanRun<C>, mayAbandon = 
     for (const { key, turn } of [...turns(putBack), ...turns(finished, finished)]) {
         const why = await turn.abort(mayAbandon).catch((error: unknown) => void failures.push(error));
         if (why !== undefined) abandoned.set(key, why);
-        if (lossAmong(failures)) break;
+        if (findLockLoss(failures)) break;
     }
     if (failures.length > 0) throw fail(run, failures);
     for (const key of abandoned.keys()) run.reporter.hostEnded(subjectOf(key), "failed", "it is still stuck");
@@ -88,7 +88,7 @@ export async function abortRun<C extends Context>(run: PlanRun<C>, mayAbandon = 
     };
 }
 
-/** In the plan's order, except that a step with a deferred host is tried again after the others. */
+/** Runs the steps in the plan's order, except that a step with a deferred host is tried again after the others. */
 async function runSteps<C extends Context>(run: PlanRun<C>): Promise<Stopped | undefined> {
     const { scheduler } = run.action;
     // An interrupted step may have overtaken earlier ones.
@@ -104,7 +104,7 @@ async function runSteps<C extends Context>(run: PlanRun<C>): Promise<Stopped | u
             else open = open.filter((other) => other !== step);
         }
         if (deferred.length === 0) return undefined;
-        const why = await scheduler?.awaitDeferred(run, leftOf(run, deferred));
+        const why = await scheduler?.awaitDeferred(run, remainingKeys(run, deferred));
         if (why) return run.stop.reason === undefined ? { kind: "refused", why } : reasonNotToBegin(run);
     }
 }
@@ -119,7 +119,7 @@ async function undoStep<C extends Context>(run: PlanRun<C>, step: Step): Promise
 
 async function runStep<C extends Context>(run: PlanRun<C>, step: Step): Promise<Stopped | "deferred" | undefined> {
     await startOver(run, step);
-    for (let left = leftOf(run, [step]); left.length > 0; left = leftOf(run, [step])) {
+    for (let left = remainingKeys(run, [step]); left.length > 0; left = remainingKeys(run, [step])) {
         const next = isBegun(run, left) ? left : await startable(run, left);
         if (!Array.isArray(next)) return next;
         if (next.length === 0) return "deferred";
@@ -202,12 +202,12 @@ async function runBatch<C extends Context>(run: PlanRun<C>, step: Step, batch: r
 function fail({ reporter }: { readonly reporter: RunReporter }, failures: readonly unknown[]): unknown {
     const stuck = failures.filter((failure) => failure instanceof TurnFailed);
     for (const { host, message } of stuck) reporter.hostEnded(host, "failed", message);
-    const loss = lossAmong(failures);
+    const loss = findLockLoss(failures);
     const halfDone = stuck.map(({ host, phase }) => `${host} in phase ${phase}`);
     return loss === undefined ? failures[0] : new LockLostError(loss.what, halfDone);
 }
 
-function lossAmong(failures: readonly unknown[]): LockLostError | undefined {
+function findLockLoss(failures: readonly unknown[]): LockLostError | undefined {
     const causes = failures.map((failure) => (failure instanceof TurnFailed ? failure.cause : failure));
     return causes.find((cause) => cause instanceof LockLostError);
 }
@@ -262,17 +262,17 @@ async function skip<C extends Context>({ journal, reporter }: PlanRun<C>, host: 
     reporter.hostEnded(host, "skipped", detail);
 }
 
-/** What the journal calls the turns of a step. */
+/** The journal keys of a step: its hosts, or one key for a lockstep step. */
 function keysOf<C extends Context>({ sequences }: PlanRun<C>, step: Step): readonly string[] {
     return sequenceFor(sequences, step).lockstep ? [lockstepKey(step)] : step.hosts;
 }
 
 /** The hosts that a run has neither finished nor skipped. */
 export function hostsLeft<C extends Context>(run: PlanRun<C>): string[] {
-    return leftOf(run).filter((key) => subjectOf(key) === key);
+    return remainingKeys(run).filter((key) => subjectOf(key) === key);
 }
 
-function leftOf<C extends Context>(run: PlanRun<C>, steps = run.plan.steps): string[] {
+function remainingKeys<C extends Context>(run: PlanRun<C>, steps = run.plan.steps): string[] {
     const over = hostsIn(run.journal.entries, ["done", "skipped"]);
     return steps.flatMap((step) => keysOf(run, step)).filter((key) => !over.includes(key));
 }

@@ -13,7 +13,7 @@ import type { Notifier } from "./notifier";
 import type { Prober } from "./prober";
 import type { Supervisor } from "./unattended/supervisor";
 
-/** How the operator has asked for a run. Made in `cli/`. */
+/** The operator's options for a run. The commands in `cli/` create it. */
 export interface Session {
     readonly io: Io;
     readonly stop: StopRequest;
@@ -24,7 +24,7 @@ export interface Session {
     readonly yes?: boolean;
     /** The operator confirms that the process that holds the host lock on another machine is gone. */
     readonly takeOver?: boolean;
-    /** Of standard output; undefined for text. */
+    /** The format of standard output; undefined for text. */
     readonly format?: DataFormat | undefined;
     readonly notifier?: Notifier | undefined;
     /** Only with `--unattended`. */
@@ -33,7 +33,10 @@ export interface Session {
     readonly proberOptions?: readonly string[];
     /** Why there is no prober, unless the operator has turned it off. */
     readonly whyUnmeasured?: string;
-    /** Returns once the prober sends requests; undefined if it can measure nothing from here. @param folder of the run */
+    /**
+     * Returns once the prober sends requests; undefined if it can measure nothing from here. @param folder the run's
+     * directory
+     */
     readonly startProber?:
         ((folder: string, write: (text: string) => unknown) => Promise<Prober | undefined>) | undefined;
 }
@@ -47,9 +50,9 @@ export interface SshCluster {
 /** A cluster with its API. The methods throw ConfigError when there is no kubeconfig. */
 export interface MaintenanceCluster extends SshCluster {
     /**
-     * Not fenced.
-     * @param warn told what makes a step less than seamless
-     * @param inventory in place of the cluster's, for a run that skips hosts
+     * The cluster's ports, not yet fenced by the lock.
+     * @param warn receives anything that may make a step disruptive
+     * @param inventory replaces the cluster's, for a run that skips hosts
      */
     ports(route: IngressRoute | undefined, warn: (line: string) => void, inventory?: ClusterInventory): ClusterPorts;
     /** What is observed during a run. */
@@ -59,6 +62,6 @@ export interface MaintenanceCluster extends SshCluster {
     /** Whether this machine reaches the endpoint only through SSH or a proxy. */
     isApiRelayed?(): Promise<boolean>;
     faults(): FaultControl;
-    /** Of the kubeconfig in use. */
+    /** The client certificate of the kubeconfig in use. */
     ownCertificates(): readonly CertificateFacts[];
 }

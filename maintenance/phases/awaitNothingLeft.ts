@@ -4,20 +4,26 @@ import { errorLine } from "../base/errorLine";
 import { LockLostError } from "../base/lockErrors";
 import { until } from "../base/until";
 
-/** Tight, because every second of it is a second of the host's absence; a question is one or two requests as a rule. */
+/** Short, because every second of waiting prolongs the host's downtime. A poll usually costs one or two requests. */
 const INTERVAL = Duration.milliseconds(500);
 
 interface Wait {
-    /** As the end of "timed out waiting for". */
+    /** Completes the message "timed out waiting for ...". */
     readonly what: string;
     readonly deadline: Duration;
-    /** Between two questions; longer where one asks much. */
+    /** The pause between two polls. Set a longer one for an expensive poll. */
     readonly interval?: Duration;
-    /** What is still missing, in words. Failing to ask is one thing missing: servers come and go during a reboot. */
+    /**
+     * Describes what is still missing. An error counts as one missing item, because servers restart during a reboot.
+     */
     missing(): Promise<readonly string[]>;
 }
 
-/** Waits until nothing is missing. @throws DeadlineError with what is, LockLostError at once */
+/**
+ * Polls until nothing is missing.
+ * @throws DeadlineError with what is still missing
+ * @throws LockLostError immediately
+ */
 export async function awaitNothingLeft({ ports, progress }: HostScope, wait: Wait): Promise<void> {
     await until({
         what: wait.what,
@@ -37,7 +43,7 @@ export async function awaitNothingLeft({ ports, progress }: HostScope, wait: Wai
 
 const SHOWN = 5;
 
-/** The first few of these, as one line. */
+/** The first few items, as one line. */
 export function summary(missing: readonly string[]): string {
     const rest = missing.length - SHOWN;
     return missing.slice(0, SHOWN).join("; ") + (rest > 0 ? `; and ${rest} more` : "");

@@ -10,21 +10,26 @@ import type { RecoveryPorts } from "../cluster/recoveryPorts";
 import type { RunBaseline } from "../cluster/runBaseline";
 import type { GateFacts } from "../facts/disruption/disruptionFacts";
 
-/** What was seen of the cluster longer ago is no reason to change a host: the driver was stopped since, or its machine slept. */
+/**
+ * How long a gate's result is valid. An older one means that this process was stopped, or its machine was suspended.
+ */
 export const STILL_TRUE = Duration.seconds(30);
 
-/** What happens to a host whose pods cannot be evicted in time: the run ends, goes on without it, or deletes the pods. */
+/**
+ * What happens if a host's pods cannot be evicted in time: the run stops (`block`), skips the host, or deletes the pods
+ * (`force`).
+ */
 export type DrainPolicy = "block" | "skip" | "force";
 
-/** Longest waits. */
+/** The timeouts of a host's phases. */
 export interface DisruptionDeadlines {
-    /** Live sessions of a server in maint; what is left then is cut. */
+    /** For the open sessions of a server in `maint`. Any that remain are cut. */
     readonly sessions: Duration;
     readonly drain: Duration;
     readonly volumes: Duration;
-    /** From the order to reboot until SSH answers with a new boot id. */
+    /** From the reboot request until SSH reports a new boot ID. */
     readonly boot: Duration;
-    /** From then until node, pods, pod network and ingress are ready, each. */
+    /** After the boot, for each of the node, its pods, the pod network and ingress to become ready. */
     readonly ready: Duration;
     /** Between hosts, for bound pods and each health check; by default the check's own. */
     readonly health?: Duration | undefined;
@@ -32,9 +37,9 @@ export interface DisruptionDeadlines {
 
 export interface DisruptionSettings {
     readonly policy: DrainPolicy;
-    /** Whether a load balancer that had the virtual address gets it back. */
+    /** Whether a load balancer that held the virtual IP (VIP) gets it back. */
     readonly takeAddressBack: boolean;
-    /** Whether the only pod of a Deployment is moved by making the new one first. */
+    /** Whether a single-replica Deployment starts its new pod before the old one terminates. */
     readonly surge: boolean;
     /** How long a pod keeps running after its endpoints are withdrawn; not at all if left out. */
     readonly sigtermDelay?: Duration | undefined;
@@ -51,26 +56,28 @@ export interface DisruptionSettings {
 }
 
 /**
- * What a phase wants to know again after a crash, by a key of its own; kept in the journal, per host. Written before the
- * mutation that it describes, for example the boot id before the order to reboot.
+ * Values that a phase needs again after a crash, stored in the journal by host and key. A note is written before the
+ * change that it describes, for example the boot ID before the reboot request.
  */
 export interface HostNotes {
-    /** @param host another one of the batch */
+    /** @param host another host of the batch; by default this one */
     read(key: string, host?: string): string | undefined;
     /** Returns when it is on disk. */
     write(key: string, value: string): Promise<void>;
 }
 
-/** Where a phase tells what it sees; the last line stands beside the phase's name. */
+/** Where a phase reports its progress. The last line is shown next to the phase's name. */
 export interface HostProgress {
     report(line: string): void;
     warn(line: string): void;
 }
 
 /**
- * What the phases of one host may read. A phase that finds a reason to leave the host alone throws RefusedError, or
- * BlockedError for pods that cannot be evicted: this host is then put back as it was. Any other error stops the run with
- * the host as it is. Waits use `ports.clock`: its pause throws when the run is interrupted where turning back is possible.
+ * What the phases of one host can use.
+ *
+ * A phase that finds a reason not to continue throws RefusedError, or BlockedError for pods that cannot be evicted; the
+ * host is then rolled back. Any other error stops the run, and leaves the host as it is. Waits must use `ports.clock`,
+ * whose pause throws if the run is interrupted while a rollback is possible.
  */
 export type HostScope<C extends Context = RollingContext> = Scope<C> & { readonly host: InventoryHost };
 
@@ -80,21 +87,21 @@ export type HostContext<C extends Context = RollingContext> = C & { readonly hos
 /** The scope of a lockstep phase, which has no single host. */
 export type Scope<C extends Context> = C & TurnScope;
 
-/** What an action brings to the engine. */
+/** What an action supplies to the engine. */
 export interface Context {
     readonly inventory: Pick<ClusterInventory, "clusterName" | "installer" | "hosts" | "outOfService">;
     readonly settings: unknown;
     readonly ports: { readonly clock: Clock };
 }
 
-/** Of actions that take hosts out of service. */
+/** The context of actions that take hosts out of service. */
 export interface RollingContext {
     readonly inventory: ClusterInventory;
     readonly settings: DisruptionSettings;
     readonly ports: ClusterPorts;
 }
 
-/** Of actions that need only SSH. */
+/** The context of actions that need only SSH. */
 export interface RecoveryContext<Settings> {
     readonly inventory: ClusterInventory;
     readonly settings: Settings;
@@ -108,17 +115,20 @@ export interface BatchScope {
     readonly gates: { query?: () => Promise<GateFacts> };
 }
 
-/** For a batch that starts. */
+/** The shared state for a new batch. */
 export function newBatchScope(): BatchScope {
     return { owners: new OwnerTurns(), gates: {} };
 }
 
-/** What the engine adds. */
+/** What the engine adds to an action's context for each host or lockstep step. */
 export interface TurnScope extends BatchScope {
     /** The hosts of the batch, or of the lockstep step. */
     readonly together: readonly string[];
     readonly runId: string;
-    /** What is done with the host, as the noun of a sentence, `reboot`, how it is begun again, `quorate reboot`, and how it goes on. */
+    /**
+     * For messages: the action's noun (`reboot`), the command that restarts it (`quorate reboot`), and the one that
+     * resumes it.
+     */
     readonly action: { readonly noun: string; readonly command: string; readonly goOn: string };
     /** What is unavoidably down during the host's change; undefined for an action that allows no downtime. */
     readonly outages?: readonly Outage[] | undefined;
@@ -127,10 +137,10 @@ export interface TurnScope extends BatchScope {
     /** Whether a phase has already finished for this host, and has not been rolled back. A resumed run repeats such phases. */
     hasFinished(phase: string): boolean;
     /**
-     * Whether this very driver has seen all phases before the change through: what an earlier one saw may be hours old. Where
-     * the last gate has looked longer ago than {@link STILL_TRUE}, they are gone through again first.
+     * Whether this process has completed all phases before the change; the checks of an earlier process may be hours
+     * old. If the last gate is older than {@link STILL_TRUE}, those phases are repeated first.
      */
     confirmOut(): Promise<boolean>;
-    /** A gate has let the host pass. @param asked when it began the look that it goes by */
+    /** Records that a gate has passed. @param asked when its successful check started */
     passedGate(asked: ClockReading): void;
 }

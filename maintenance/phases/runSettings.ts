@@ -5,10 +5,10 @@ import { storedDuration } from "../../model/storedValues";
 import { runBaselineSchema } from "../cluster/runBaseline";
 import type { DisruptionSettings } from "./hostScope";
 
-const written = z.object({
+const storedSettings = z.object({
     policy: z.enum(["block", "skip", "force"]),
     takeAddressBack: z.boolean(),
-    // Missing in the journals of versions before it.
+    // Missing in the journals of versions without `--surge`.
     surge: z.boolean().default(false),
     sigtermDelay: storedDuration.optional(),
     strict: z.boolean().optional(),
@@ -42,25 +42,25 @@ const written = z.object({
         .optional(),
 });
 
-/** What a run keeps to from its first start on, however often it is resumed. */
+/** The settings of a run. They are fixed at its start, and stay the same whenever it is resumed. */
 export interface RunSettings extends DisruptionSettings {
     /** Workers that the run skips. */
     readonly outOfService?: readonly string[] | undefined;
-    /** Those of the health checks when the run was planned. If this is missing, no warning stops the run. */
+    /** The health checks' warnings when the run was planned. If this is missing, no warning stops the run. */
     readonly healthWarnings?: string[] | undefined;
     /** Earlier runs whose faults were gone or accepted when this one was planned. */
     readonly settledRuns?: readonly string[] | undefined;
     readonly hostDelay?: Duration | undefined;
     /** Names of the gates that the run does not evaluate. */
     readonly ignoredGates?: readonly string[] | undefined;
-    /** In the notation of windows. */
+    /** The maintenance window, as in `Mon-Fri 22:00-05:00 Europe/Berlin`. */
     readonly window?: string | undefined;
     readonly hookBefore?: string | undefined;
     readonly hookAfter?: string | undefined;
     readonly route?: IngressRoute | undefined;
 }
 
-/** For the journal. */
+/** Serializes the settings for the journal. */
 export function writeSettings(settings: RunSettings): unknown {
     const deadlines = Object.entries(settings.deadlines) as [string, Duration][];
     return {
@@ -71,7 +71,7 @@ export function writeSettings(settings: RunSettings): unknown {
     };
 }
 
-/** From the journal. @throws ZodError for the settings of another version */
+/** Parses the settings from a journal. @throws ZodError for the settings of another version */
 export function readSettings(value: unknown): RunSettings {
-    return written.parse(value);
+    return storedSettings.parse(value);
 }

@@ -3,10 +3,11 @@ import { awaitNothingLeft } from "./awaitNothingLeft";
 import type { HostScope } from "./hostScope";
 
 /**
- * Asks for a change until it is taken: API servers come and go during a run, and admission may be against it for a while.
- * @param what as the end of "timed out waiting for"
- * @param change idempotent
- * @throws DeadlineError with the last answer, LockLostError at once
+ * Retries a change until the API accepts it. API servers restart during a run, and admission may reject it for a while.
+ * @param what completes the message "timed out waiting for ..."
+ * @param change must be idempotent
+ * @throws DeadlineError with the last error
+ * @throws LockLostError immediately
  */
 export function untilTaken(
     scope: HostScope,

@@ -5,7 +5,7 @@ const time = z.string();
 const host = z.string();
 
 const entrySchema = z.discriminatedUnion("kind", [
-    /** First of all: what was decided. `plan` and `settings` are the action's own. */
+    /** The first entry. The format of `plan` and `settings` depends on the action. */
     z.object({
         kind: z.literal("run"),
         time,
@@ -24,9 +24,9 @@ const entrySchema = z.discriminatedUnion("kind", [
         state: z.enum(["started", "finished", "failed", "undone"]),
         detail: z.string().optional(),
     }),
-    /** What a phase has to know again after a crash. */
+    /** A value that a phase needs again after a crash. */
     z.object({ kind: z.literal("note"), time, host, key: z.string(), value: z.string() }),
-    /** `away`: under way and can be put back. `back`: it can only be finished. The others are ends. */
+    /** `away`: in progress, and can be rolled back. `back`: past the point of no return. The other states are final. */
     z.object({
         kind: z.literal("host"),
         time,
@@ -34,7 +34,7 @@ const entrySchema = z.discriminatedUnion("kind", [
         state: z.enum(["away", "back", "done", "put-back", "skipped"]),
         detail: z.string().optional(),
     }),
-    /** Last of all, unless the run was killed. `stopped`: it can be resumed. */
+    /** The last entry, unless the run was killed. A `stopped` run can be resumed. */
     z.object({
         kind: z.literal("end"),
         time,
@@ -43,28 +43,28 @@ const entrySchema = z.discriminatedUnion("kind", [
     }),
 ]);
 
-/** One line of a journal. An intent is written before the change that it announces. */
+/** One line of a journal. The intent to make a change is written before the change. */
 export type JournalEntry = z.output<typeof entrySchema>;
-/** An entry before it has its time. */
+/** An entry without its timestamp. */
 export type NewEntry = JournalEntry extends infer Entry
     ? Entry extends JournalEntry
         ? Omit<Entry, "time">
         : never
     : never;
 
-/** What a run has done, on disk before anything else happens. */
+/** The write-ahead log of a run. */
 export interface Journal {
     readonly entries: readonly JournalEntry[];
-    /** Returns when the entry would survive a loss of power. */
+    /** Returns when the entry would survive a power loss. */
     append(entry: NewEntry): Promise<void>;
 }
 
 /**
- * Reads NDJSON. A last line without its end was being written when the writer was killed, so nothing followed from it: it
- * is left out.
- * @param path of the file, for messages
+ * Parses a journal's NDJSON. An incomplete last line is ignored: the writer was killed while writing it, so it took no
+ * action on it.
+ * @param path the file's path, for messages
  * @throws StoredFormatError for a journal of a newer version
- * @throws Error naming the line that is no entry
+ * @throws Error naming a line that is not a valid entry
  */
 export function parseJournal(text: string, path = "journal"): JournalEntry[] {
     const complete = text.slice(0, text.lastIndexOf("\n") + 1);

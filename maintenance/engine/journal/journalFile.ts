@@ -6,21 +6,25 @@ import { LockLostError } from "../../base/lockErrors";
 import { type Journal, type JournalEntry, parseJournal } from "./journal";
 
 /**
- * A journal in a file, which is made or continued. Every entry is flushed to the disk before the next step. Once another process
- * has written to it, `append` throws LockLostError: a driver that has stood still must not write over what was done meanwhile.
+ * A journal in a new or existing file. Every entry is flushed to disk before the next step. Once another process has
+ * written to the file, `append` throws LockLostError, so that a process that was suspended cannot overwrite that
+ * progress.
  */
 export interface JournalFile extends Journal {
     close(): void;
 }
 
-/** For the one process that may write to it: a line without its end is taken off. @throws Error when the file is no journal */
+/**
+ * Opens a journal for its only writer, and truncates an incomplete last line. @throws Error if the file is not a
+ * journal
+ */
 export function openJournalFile(path: string, clock: Clock): JournalFile {
     const file = openSync(path, "a+", 0o600);
     const text = readFileSync(path, "utf8");
     const entries: JournalEntry[] = parseJournal(text, path);
     let bytes = Buffer.byteLength(text.slice(0, text.lastIndexOf("\n") + 1));
     ftruncateSync(file, bytes);
-    flushFolder(dirname(path));
+    flushDirectory(dirname(path));
     return {
         entries,
         append(entry) {
@@ -38,8 +42,8 @@ export function openJournalFile(path: string, clock: Clock): JournalFile {
     };
 }
 
-/** A new file's name is on disk only when its folder is. */
-function flushFolder(path: string): void {
+/** A new file's name is durable only after its directory is flushed. */
+function flushDirectory(path: string): void {
     const folder = openSync(path, "r");
     fsyncSync(folder);
     closeSync(folder);

@@ -1,15 +1,15 @@
 import type { Journal, JournalEntry, NewEntry } from "./journal";
 import type { RunMirror } from "../../cluster/runStore";
 
-/** A journal whose last state per host is also told to the cluster. */
+/** A journal that also publishes each host's latest state to a ConfigMap in the cluster. */
 export interface MirroredJournal extends Journal {
-    /** Waits for a write that is under way; with `remove`, nothing is left of the mirror. */
+    /** Waits for a write in flight. With `remove`, it then deletes the ConfigMap. */
     settle(options: { readonly remove: boolean }): Promise<void>;
 }
 
 /**
- * The file is what counts and is written first. The mirror follows when it can: while an API server is away it stays
- * behind, and the next entry brings it up to date.
+ * The file is authoritative, and is written first. The ConfigMap is updated best effort: it lags while the API is down,
+ * and the next entry brings it up to date.
  */
 export function mirroredJournal(
     journal: Journal,
@@ -17,7 +17,7 @@ export function mirroredJournal(
     header: Readonly<Record<string, string>>,
 ): MirroredJournal {
     const hosts = new Map<string, string>();
-    journal.entries.forEach((entry) => note(hosts, entry));
+    journal.entries.forEach((entry) => updateHostState(hosts, entry));
     let isStale = false;
     let writing: Promise<void> | undefined;
 
@@ -32,7 +32,7 @@ export function mirroredJournal(
         entries: journal.entries,
         async append(entry) {
             await journal.append(entry);
-            if (!note(hosts, entry)) return;
+            if (!updateHostState(hosts, entry)) return;
             isStale = true;
             writing ??= write();
         },
@@ -43,8 +43,8 @@ export function mirroredJournal(
     };
 }
 
-/** Whether the entry says where a host stands. */
-function note(hosts: Map<string, string>, entry: JournalEntry | NewEntry): boolean {
+/** Records the host state that an entry contains, and returns whether it has one. */
+function updateHostState(hosts: Map<string, string>, entry: JournalEntry | NewEntry): boolean {
     if (entry.kind === "phase") hosts.set(entry.host, `${entry.phase} ${entry.state}`);
     else if (entry.kind === "host") hosts.set(entry.host, entry.state);
     else return false;

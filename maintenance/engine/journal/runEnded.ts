@@ -2,18 +2,18 @@ import { readFileSync } from "node:fs";
 import { parseJournal, type JournalEntry } from "./journal";
 import { journalPath } from "./runFolder";
 
-/** Whether nothing of the run is left to do. A run that has only stopped can go on. */
+/** Whether the run has finished or was aborted. A run that has only stopped can be resumed. */
 export function isOver(entries: readonly JournalEntry[]): boolean {
     const last = entries.findLast(({ kind }) => kind === "end");
     return last?.kind === "end" && last.outcome !== "stopped";
 }
 
-/** The same of a run by its folder on this machine; false for one that was carried out elsewhere. */
+/** Like {@link isOver}, from the run's directory on this machine; false for a run on another machine. */
 export function hasEnded(runs: string, runId: string): boolean {
     return isOver(readRun(runs, runId));
 }
 
-/** What a run's folder on this machine tells of it, also beside the process that writes it; nothing where there is none. */
+/** Reads a run's journal on this machine, even while another process writes it; empty if there is none. */
 export function readRun(runs: string, runId: string): JournalEntry[] {
     const path = journalPath(runs, runId);
     try {

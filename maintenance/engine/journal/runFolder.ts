@@ -6,8 +6,8 @@ import type { Clock } from "../../base/clock";
 import { operatorHome } from "../../base/operator";
 
 /**
- * Where runs of a cluster are kept: `$XDG_STATE_HOME/quorate/<cluster>/runs`, `~/.local/state/...` without it.
- * @throws ConfigError when the user has no home
+ * The directory of a cluster's runs: `$XDG_STATE_HOME/quorate/<cluster>/runs`, by default under `~/.local/state`.
+ * @throws ConfigError if the user has no home directory
  */
 export function runsFolder(cluster: string, environment: NodeJS.ProcessEnv): string {
     return join(stateFolder(environment), cluster, "runs");
@@ -18,13 +18,13 @@ export function stateFolder(environment: NodeJS.ProcessEnv): string {
     return join(environment.XDG_STATE_HOME || join(operatorHome(), ".local/state"), "quorate");
 }
 
-/** Sorts by time: `20261121-220000-9f3a`. */
+/** A run ID that sorts by time: `20261121-220000-9f3a`. */
 export function newRunId(clock: Clock): string {
     const [date = "", time = ""] = clock.now().toISOString().split(/[T.]/);
     return `${date.replaceAll("-", "")}-${time.replaceAll(":", "")}-${randomBytes(2).toString("hex")}`;
 }
 
-/** Makes the folder of all runs, readable by its owner only. @throws ConfigError when nothing can be kept there */
+/** Creates the directory of all runs, readable only by its owner. @throws ConfigError if it is not writable */
 export function makeRunsFolder(runs: string): void {
     try {
         mkdirSync(runs, { recursive: true, mode: 0o700 });
@@ -39,14 +39,14 @@ export function makeRunsFolder(runs: string): void {
     }
 }
 
-/** Makes the folder of a run, readable by its owner only. */
+/** Creates a run's directory, readable only by its owner. */
 export function makeRunFolder(runs: string, runId: string): string {
     const folder = join(runs, runId);
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     return folder;
 }
 
-/** Where a run's journal is. */
+/** The path of a run's journal. */
 export function journalPath(runs: string, runId: string): string {
     return join(runs, runId, "journal.ndjson");
 }

@@ -2,9 +2,9 @@ import type { JournalEntry } from "./journal";
 
 export type HostStage = Extract<JournalEntry, { kind: "host" }>["state"];
 
-/** What a journal says about one host. */
+/** One host's state in a journal. */
 export interface HostRecord {
-    /** Undefined before its turn. */
+    /** Undefined until the run has started on the host. */
     readonly stage: HostStage | undefined;
     /** A change that had started is being rolled back. */
     readonly isRollingBack?: true;
@@ -12,36 +12,39 @@ export interface HostRecord {
     readonly begun: readonly string[];
     /** Those of `begun` that have finished at least once. */
     readonly finished: readonly string[];
-    /** The phase entry that came last, for people. */
+    /** The last phase entry, for messages. */
     readonly last: string;
     readonly notes: Readonly<Record<string, string>>;
 }
 
 const UNTOUCHED: HostRecord = { stage: undefined, begun: [], finished: [], last: "", notes: {} };
 
-/** Journals only grow, and are asked after every entry: what was read once is not read again. */
-const readBefore = new WeakMap<readonly JournalEntry[], { count: number; hosts: Record<string, HostRecord> }>();
+/** Journals only grow, and are queried after every entry, so each entry is processed only once. */
+const cache = new WeakMap<readonly JournalEntry[], { count: number; hosts: Record<string, HostRecord> }>();
 
-/** Where every host of a run stands, by the journal alone. The answer follows the journal as it grows. */
+/**
+ * The state of every host in a run, from the journal alone. The returned object is updated by later calls as the
+ * journal grows.
+ */
 export function runState(entries: readonly JournalEntry[]): Readonly<Record<string, HostRecord>> {
-    const known = readBefore.get(entries) ?? { count: 0, hosts: {} };
+    const known = cache.get(entries) ?? { count: 0, hosts: {} };
     for (; known.count < entries.length; known.count++) {
         const entry = entries[known.count];
         if (entry === undefined || !("host" in entry)) continue;
-        known.hosts[entry.host] = next(known.hosts[entry.host] ?? UNTOUCHED, entry);
+        known.hosts[entry.host] = applyEntry(known.hosts[entry.host] ?? UNTOUCHED, entry);
     }
-    readBefore.set(entries, known);
+    cache.set(entries, known);
     return known.hosts;
 }
 
-/** Hosts in one of these stages, in the order in which they came first. */
+/** The hosts in one of these stages, in the order of their first entries. */
 export function hostsIn(entries: readonly JournalEntry[], stages: readonly HostStage[]): string[] {
     return Object.entries(runState(entries))
         .filter(([, { stage }]) => stage !== undefined && stages.includes(stage))
         .map(([name]) => name);
 }
 
-/** The phases that have failed for a host, or whose rollback has, since its turn started. */
+/** The phases that have failed for a host, or whose rollback has, since the host was last rolled back. */
 export function failedPhases(entries: readonly JournalEntry[], host: string): string[] {
     const own = entries.filter((entry) => "host" in entry && entry.host === host);
     return own
@@ -49,7 +52,7 @@ export function failedPhases(entries: readonly JournalEntry[], host: string): st
         .flatMap((entry) => (entry.kind === "phase" && entry.state === "failed" ? [entry.phase] : []));
 }
 
-function next(record: HostRecord, entry: Extract<JournalEntry, { host: string }>): HostRecord {
+function applyEntry(record: HostRecord, entry: Extract<JournalEntry, { host: string }>): HostRecord {
     switch (entry.kind) {
         case "note":
             return { ...record, notes: { ...record.notes, [entry.key]: entry.value } };

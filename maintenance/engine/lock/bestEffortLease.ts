@@ -1,12 +1,13 @@
 import type { LeaseRecord, RunLease } from "../../cluster/runStore";
 
-/** Of a record that nobody could write yet. */
+/** The resourceVersion of a record that could not be written yet. */
 const UNWRITTEN = "";
 
 /**
- * The Lease where the API may refuse all writes, because of a webhook or an etcd alarm ("database space exceeded"). Nobody else can take it
- * then either, so it counts as acquired, and a renewal writes it as soon as that is possible. Only for commands that also check the host locks.
- * @param warn called with the first refusal
+ * The Lease for an API that may reject all writes, because of a webhook or an etcd alarm ("database space exceeded").
+ * No other process can take it then either, so it counts as acquired, and a renewal writes it as soon as that is
+ * possible. Only for commands that also check the host locks.
+ * @param warn called with the first rejection
  */
 export function bestEffortLease(store: RunLease, warn: (error: unknown) => void): RunLease {
     let state: "untried" | "refused" | "written" = "untried";

@@ -62,7 +62,9 @@ export class ClusterLock {
         private readonly session: Session,
     ) {}
 
-    /** Reads the host locks, and changes nothing. @throws LockHeldError, RefusedError for one that is in the way */
+    /**
+     * Reads the host locks, and changes nothing. @throws LockHeldError or RefusedError for a lock that blocks this run
+     */
     async inspect(): Promise<LockState> {
         const { request } = this;
         if (request.kind === "hosts")
@@ -121,7 +123,9 @@ export class ClusterLock {
         this.hostLock = await HostLock.acquire(this.request.ports, wanted, this.holder.runId, this.found);
     }
 
-    /** Runs a change, and checks before each of its commands that the lock is still ours. @throws LockLostError */
+    /**
+     * Runs a change, and checks before each of its commands that this run still holds the lock. @throws LockLostError
+     */
     guard<T>(change: () => Promise<T>): Promise<T> {
         // A restore replaces the Lease together with all other data.
         return (this.request.kind === "hosts" ? this.hostLock : this.lease)?.guard(change) ?? change();

@@ -10,7 +10,10 @@ import { hostLocks, type RecoveryPorts, type Survey } from "../../cluster/recove
 import { lockedCommand, type RestoreClaim, storedCommand } from "../../cluster/restore";
 import { isAliveHere, ownHolder } from "./lease";
 
-/** A command that takes the host lock, and what it does about other commands that were interrupted. Its own it always takes over. */
+/**
+ * A command that takes the host lock, and how it treats the locks of other interrupted commands. It always takes over
+ * its own.
+ */
 export interface Operation {
     /** As the lock names it, with the arguments that `quorate resume` needs. */
     readonly command: string;
@@ -18,7 +21,7 @@ export interface Operation {
     readonly takesOver?: RegExp;
     /** Commands that may need this one before they can continue. They keep their lock. */
     readonly unblocks?: RegExp;
-    /** It is no recovery, so a stopped run or an unreadable Lease refuses it. */
+    /** It is not a recovery, so it is refused if a run has stopped or the Lease cannot be read. */
     readonly isRoutine?: true;
 }
 
@@ -75,7 +78,10 @@ export function lockState(survey: Survey, { command, takesOver, unblocks }: Oper
     return { ...survey, replaced, interrupted: isOurs ? interrupted : undefined };
 }
 
-/** For what takes no host lock itself. Unreachable hosts are left to the plan. @throws LockHeldError, StoredFormatError */
+/**
+ * For commands that take no host lock themselves. The plan reports unreachable hosts. @throws LockHeldError,
+ * StoredFormatError
+ */
 export async function refuseHostLock<Host>(
     hosts: readonly Host[],
     read: (host: Host) => Promise<RestoreClaim | undefined>,
@@ -105,10 +111,10 @@ export interface HostLockRequest {
 }
 
 /** A command is sent only within this time of a check of the lock. So a holder that is taken over while alive has stopped soon after. */
-const TRUSTED = Duration.seconds(2);
+const CHECK_VALIDITY = Duration.seconds(2);
 
 /** How long a check is retried while no host responds. */
-const PATIENCE = Duration.seconds(30);
+const CONFIRM_TIMEOUT = Duration.seconds(30);
 
 type Store = Pick<RecoveryPorts, "clock"> & {
     readonly restore: Pick<RecoveryPorts["restore"], "traces" | "claim" | "release">;
@@ -148,8 +154,8 @@ export class HostLock {
         try {
             const written: RestoreClaim[] = [];
             await onAllHosts(hosts, async (host) => written.push(await restore.claim(host, lock, before(host))));
-            const faster = written.find(({ holder }) => holder !== lock.holder);
-            if (faster !== undefined) throw heldBy(faster);
+            const winner = written.find(({ holder }) => holder !== lock.holder);
+            if (winner !== undefined) throw heldBy(winner);
             await refuseHostLock(others, async (host) => (await restore.traces(host)).claim);
         } catch (error) {
             await onAllHosts(hosts, (host) => {
@@ -158,7 +164,7 @@ export class HostLock {
             }).catch(() => undefined);
             throw error;
         }
-        if (!found.replaced.every(isGone)) await clock.pause(TRUSTED.times(2).milliseconds);
+        if (!found.replaced.every(isGone)) await clock.pause(CHECK_VALIDITY.times(2).milliseconds);
         return new HostLock(store, hosts, lock);
     }
 
@@ -173,23 +179,23 @@ export class HostLock {
         }
     }
 
-    /** Leaves a lock in place that is no longer ours. */
+    /** Releases the lock, except on hosts where another command has taken it over. */
     release(): Promise<void> {
         return onAllHosts(this.hosts, (host) => this.store.restore.release(host, this.lock));
     }
 
     private async check(): Promise<void> {
         const isTrusted =
-            this.confirmed !== undefined && ageOf(this.confirmed, this.store.clock) < TRUSTED.milliseconds;
+            this.confirmed !== undefined && ageOf(this.confirmed, this.store.clock) < CHECK_VALIDITY.milliseconds;
         if (!isTrusted && !this.lost)
             await (this.confirming ??= this.confirm().finally(() => (this.confirming = undefined)));
         if (this.lost) throw this.lost;
     }
 
     /** Waits only for a majority, so that a host that has died does not slow down every command. */
-    private async confirm(end = this.store.clock.monotonic() + PATIENCE.milliseconds): Promise<void> {
+    private async confirm(end = this.store.clock.monotonic() + CONFIRM_TIMEOUT.milliseconds): Promise<void> {
         const { clock } = this.store;
-        const asked = readClock(clock);
+        const checkedAt = readClock(clock);
         let confirmations = 0;
         await new Promise<void>((resolve) => {
             const reads = this.hosts.map(async (host) => {
@@ -200,7 +206,7 @@ export class HostLock {
             });
             void Promise.allSettled(reads).then(() => resolve());
         });
-        if (confirmations > 0 || this.hosts.length === 0) this.confirmed = asked;
+        if (confirmations > 0 || this.hosts.length === 0) this.confirmed = checkedAt;
         else if (!this.lost && clock.monotonic() < end) await clock.pause(1000).then(() => this.confirm(end));
         else this.lost ??= new LockLostError(`none of ${this.hosts.join(", ")} confirms it`);
     }

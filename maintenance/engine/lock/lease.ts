@@ -12,18 +12,18 @@ import { hasEnded } from "../journal/runEnded";
 import type { LockOptions } from "./lockClaim";
 import { RunLock } from "./runLock";
 
-/** What a process wants to do under the lock. */
+/** The run for which a process takes the lock. */
 export interface Purpose extends Pick<LockOptions, "isInOutage"> {
     readonly runId: string;
-    /** Folder of all runs on this machine. */
+    /** The directory of all runs on this machine. */
     runs(): string;
     /** Whether the run is new: it has changed nothing yet. */
     readonly isNew: boolean;
     /** Whether it never leaves anything to resume. */
     readonly isTransient?: boolean;
-    /** Whether it may go on beside what a run has left that stopped half-way. */
+    /** Whether it may borrow the lock from a run that has stopped half-way. */
     readonly borrows?: boolean;
-    /** Ends the wait for another holder. */
+    /** Aborts the wait for another holder. */
     readonly stop: StopRequest;
 }
 
@@ -50,7 +50,7 @@ export function takeLock(
     });
 }
 
-/** This process. */
+/** This process as a lock holder. */
 export function ownHolder(runId: string): LockHolder {
     return { user: operatorName(process.env), machine: machineName(), pid: process.pid, runId };
 }
@@ -81,30 +81,31 @@ function isAlive(pid: number): boolean {
     }
 }
 
-/** Between two looks whether another part is over. */
-const TURN_MILLISECONDS = 1000;
-/** Longer than the API is down while another part takes a control plane away. */
+/** The interval between attempts while another step of `pulumi up` holds the lock. */
+const POLL_MILLISECONDS = 1000;
+/** Longer than the API is down while another step removes a control plane. */
 const NO_API_MILLISECONDS = 60_000;
 
 /**
- * Takes the lock of all maintenance for a part of `pulumi up`. Waits for other parts, such as hosts that leave, and for nobody else. A
- * run that stopped half-way lends it: a host that leaves may be the very reason, and `quorate resume` passes over it when it has left.
- * @throws LockHeldError naming a run of other maintenance
- * @throws InterruptedError when it is stopped while it waits
+ * Takes the cluster lock for a step of `pulumi up`. It waits for other steps, such as host removals, but not for any
+ * other run. It borrows the lock from a run that has stopped half-way: the host being removed may be why that run
+ * stopped, and `quorate resume` then skips it.
+ * @throws LockHeldError naming another maintenance run
+ * @throws InterruptedError if it is stopped while it waits
  */
 export async function takeTurn(store: RunLease, purpose: Purpose, io: Io): Promise<RunLock> {
     const clock = interruptibleClock(systemClock, purpose.stop, () => true);
-    let silentSince: number | undefined;
+    let apiDownSince: number | undefined;
     for (;;) {
         try {
             return await takeLock(store, { ...purpose, borrows: true }, io);
         } catch (error) {
-            // The part that has the lock may be taking a control plane away.
-            if (error instanceof NoAnswerError) silentSince ??= clock.monotonic();
-            else if (error instanceof LockHeldError && isPartOfUp(error)) silentSince = undefined;
+            // The step that holds the lock may be removing a control plane.
+            if (error instanceof NoAnswerError) apiDownSince ??= clock.monotonic();
+            else if (error instanceof LockHeldError && isPartOfUp(error)) apiDownSince = undefined;
             else throw error;
-            if (silentSince !== undefined && clock.monotonic() - silentSince > NO_API_MILLISECONDS) throw error;
-            await clock.pause(TURN_MILLISECONDS);
+            if (apiDownSince !== undefined && clock.monotonic() - apiDownSince > NO_API_MILLISECONDS) throw error;
+            await clock.pause(POLL_MILLISECONDS);
         }
     }
 }
@@ -116,15 +117,15 @@ function isPartOfUp({ holder }: LockHeldError): boolean {
 const INTERVAL_MILLISECONDS = 5000;
 
 /**
- * Renews a lock in the background until the returned function is called. Failures are left to the next attempt, and in
- * the end to `guard`, which asks again itself.
+ * Renews a lock in the background until the returned function is called. A failed renewal is retried at the next
+ * interval; `guard` verifies the lock itself before any change.
  */
 export function keepRenewing(lock: RunLock): () => void {
     let timer: NodeJS.Timeout | undefined;
     const schedule = () => {
-        timer = setTimeout(() => void lock.renew().then(schedule, again), INTERVAL_MILLISECONDS).unref();
+        timer = setTimeout(() => void lock.renew().then(schedule, onError), INTERVAL_MILLISECONDS).unref();
     };
-    const again = (error: unknown) => {
+    const onError = (error: unknown) => {
         if (!(error instanceof LockLostError)) schedule();
     };
     schedule();

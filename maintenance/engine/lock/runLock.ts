@@ -7,26 +7,29 @@ import { holderText, type LockHolder, planningText } from "../../cluster/lockHol
 import type { LeaseRecord } from "../../cluster/runStore";
 import { held, isFree, lenderOf, type LockOptions } from "./lockClaim";
 
-/** Longer than a control plane's reboot keeps the API away; the lock outlives its renewer by no more than this (F46). */
+/**
+ * The Lease's duration. It is longer than the API outage of a control plane's reboot, and bounds how long the lock
+ * outlives its holder.
+ */
 const LIFETIME = Duration.seconds(60);
-/** A renewal this old is no longer proof that the lock is ours. */
-const TRUSTED = LIFETIME.times(0.5);
+/** After this time, a renewal no longer shows that this run holds the lock. */
+const RENEWAL_VALIDITY = LIFETIME.times(0.5);
 /** The API may only be unreachable from this machine, so an outage is checked again before each command. */
-const OUTAGE_TRUSTED = Duration.seconds(1);
-/** How long a mutation waits for an API server that can say whose the lock is. */
-const PATIENCE = LIFETIME.times(3);
-/** How long a release is tried. A lock that stays is free once its run has ended and it was silent for as long again. */
-const RELEASE_PATIENCE = LIFETIME;
+const OUTAGE_CHECK_VALIDITY = Duration.seconds(1);
+/** How long a change waits for an API server to confirm the lock. */
+const CONFIRM_TIMEOUT = LIFETIME.times(3);
+/** How long a release is retried. An unreleased lock becomes free once its run has ended and its Lease has expired. */
+const RELEASE_TIMEOUT = LIFETIME;
 const RETRY_MILLISECONDS = 1000;
 
 /**
- * The one run that may change the cluster: a Lease with our name, renewed. It fails closed: a holder that has gone silent
- * keeps the lock until its own run is resumed, aborted or unlocked (TRAPS 47), unless the Lease itself says that nothing was
- * changed yet.
+ * The Lease that lets only one run change the cluster. It fails closed: a holder that stops renewing keeps the lock
+ * until its run is resumed, aborted or unlocked (TRAPS 47), unless the Lease records that the run has changed nothing
+ * yet.
  */
 export class RunLock {
     private lost: LockLostError | undefined;
-    private isGivenUp = false;
+    private isReleased = false;
     private confirming: Promise<void> | undefined;
     private confirmed: ClockReading;
     /** When the run's own outage was last seen; undefined once it is over. */
@@ -34,7 +37,7 @@ export class RunLock {
 
     private constructor(
         private readonly options: LockOptions,
-        /** As the Lease has to name it. */
+        /** The holder identity that the Lease must have. */
         private holder: string,
         /** Undefined for a run that was resumed during its outage, until the API is back. */
         private record: LeaseRecord | undefined,
@@ -44,8 +47,9 @@ export class RunLock {
     }
 
     /**
-     * Takes the lock when nobody has it, or when a dead process has it: of the run of the same id, of one that has ended, or
-     * of one that had changed nothing yet. Whether a process of another machine is dead is watched for up to the lock's lifetime.
+     * Takes the lock if it is free, or if its holder is dead and belongs to the same run, to a run that has ended, or
+     * to a run that had changed nothing yet. A holder on another machine counts as dead only after one Lease duration
+     * without a renewal.
      * @throws LockHeldError naming the holder
      */
     static async acquire(options: LockOptions): Promise<RunLock> {
@@ -62,38 +66,39 @@ export class RunLock {
     }
 
     /**
-     * Runs one change, provided that the lock is ours now. A long one goes on for as long only: before each of its commands
-     * the lock is looked at again, also before those that would put something back.
+     * Runs one change while this run holds the lock. The lock is verified again before each of the change's commands,
+     * including those of a rollback.
      * @throws LockLostError before anything more is changed
      */
     async guard<T>(change: () => Promise<T>): Promise<T> {
-        // Other hosts have their turn between the end of a look and this line.
-        do await this.look();
+        // Other hosts' work can run between the check and this line, so the check may already be stale.
+        do await this.verifyHeld();
         while (!this.isTrusted());
         try {
-            return await fenced(() => this.look(), change);
+            return await fenced(() => this.verifyHeld(), change);
         } catch (error) {
-            // Whatever the change has made of a command that was refused.
+            // Report the lost lock, whatever error the change has made of the refused command.
             throw this.lost ?? error;
         }
     }
 
-    /** Renews. @throws LockLostError when it is not ours any more; any other error leaves open whose it is */
+    /** Renews the Lease. @throws LockLostError if this run has lost it; after any other error, the holder is unknown */
     renew(): Promise<void> {
         this.confirming ??= this.confirm().finally(() => (this.confirming = undefined));
         return this.confirming;
     }
 
     /**
-     * Gives it up, or back to the run that has lent it; from the call on nothing more is changed under it. It is tried until it is
-     * known to be done: a renewal in the background may be faster, and requests or their answers may be lost.
-     * @param patience how long it is tried while no API server answers
-     * @throws LockLostError when it was not ours any more
+     * Releases the lock, or returns it to the run that lent it. No change is allowed after the call. It retries until
+     * the release is confirmed, because a background renewal may conflict with it, and a request or its response may be
+     * lost.
+     * @param timeout how long it is retried while no API server responds
+     * @throws LockLostError if this run had already lost the lock
      */
-    async release(patience = RELEASE_PATIENCE): Promise<void> {
+    async release(timeout = RELEASE_TIMEOUT): Promise<void> {
         const { store, clock } = this.options;
-        const end = clock.monotonic() + patience.milliseconds;
-        this.isGivenUp = true;
+        const end = clock.monotonic() + timeout.milliseconds;
+        this.isReleased = true;
         for (let isSent = false; ;) {
             const isLast = clock.monotonic() >= end;
             try {
@@ -102,54 +107,57 @@ export class RunLock {
                 const { record } = this;
                 if (record && (await store.replace({ ...record, holder: record.lender, lender: "" }))) return;
             } catch (error) {
-                // Only the answer was lost: whoever has it now could take it because it was free.
+                // Only the release's response was lost: the new holder could take the lock because it was free.
                 if (error instanceof LockLostError && isSent) return;
                 if (error instanceof LockLostError) throw error;
-                if (isLast) throw unreleased(this.options.holder, patience, error);
+                if (isLast) throw unreleased(this.options.holder, timeout, error);
                 await clock.pause(RETRY_MILLISECONDS);
             }
         }
     }
 
-    /** @throws LockLostError when nothing may be changed */
-    private async look(): Promise<void> {
-        this.refuseWhenGone();
+    /** @throws LockLostError if nothing may be changed */
+    private async verifyHeld(): Promise<void> {
+        this.throwIfNotHeld();
         if (this.options.isTransient !== true) this.holder = holderText(this.options.holder);
-        // The answer to a renewal may be old when it is read: the driver has stood still since it asked.
-        while (!this.isTrusted() || !this.isNamed()) await this.confirmPatiently();
-        this.refuseWhenGone();
+        // A renewal's response may already be stale, if this process was suspended after sending the request.
+        while (!this.isTrusted() || !this.hasCurrentIdentity()) await this.confirmWithRetries();
+        this.throwIfNotHeld();
     }
 
-    /** Until the Lease says that the run has changed something, others may take it. */
-    private isNamed(): boolean {
+    /** Until the Lease records that the run has changed something, other runs may take it over. */
+    private hasCurrentIdentity(): boolean {
         return this.record === undefined || this.record.holder === this.holder;
     }
 
     private isTrusted(): boolean {
         const { clock } = this.options;
-        if (this.outageSeen && ageOf(this.outageSeen, clock) < OUTAGE_TRUSTED.milliseconds) return true;
-        return this.record !== undefined && ageOf(this.confirmed, clock) < TRUSTED.milliseconds;
+        if (this.outageSeen && ageOf(this.outageSeen, clock) < OUTAGE_CHECK_VALIDITY.milliseconds) return true;
+        return this.record !== undefined && ageOf(this.confirmed, clock) < RENEWAL_VALIDITY.milliseconds;
     }
 
-    /** Whether the run's own outage keeps everybody from the Lease. A result is stale if this process was suspended meanwhile. */
+    /**
+     * Whether the run's own outage keeps every process from the Lease. A result is stale if this process was suspended
+     * meanwhile.
+     */
     private async seesOutage(): Promise<boolean> {
         const { clock } = this.options;
         const asked = readClock(clock);
-        const isDown = this.isNamed() && (await this.options.isInOutage?.()) === true;
-        this.outageSeen = isDown && ageOf(asked, clock) < TRUSTED.milliseconds ? readClock(clock) : undefined;
+        const isDown = this.hasCurrentIdentity() && (await this.options.isInOutage?.()) === true;
+        this.outageSeen = isDown && ageOf(asked, clock) < RENEWAL_VALIDITY.milliseconds ? readClock(clock) : undefined;
         return isDown;
     }
 
-    private refuseWhenGone(): void {
+    private throwIfNotHeld(): void {
         if (this.lost) throw this.lost;
-        if (this.isGivenUp) throw new LockLostError("this run has released it");
+        if (this.isReleased) throw new LockLostError("this run has released it");
     }
 
-    private async confirmPatiently(): Promise<void> {
+    private async confirmWithRetries(): Promise<void> {
         // A renewal would first have to time out.
         if (this.outageSeen && (await this.seesOutage())) return;
         const { clock } = this.options;
-        const end = clock.monotonic() + PATIENCE.milliseconds;
+        const end = clock.monotonic() + CONFIRM_TIMEOUT.milliseconds;
         for (;;) {
             const isLast = clock.monotonic() > end;
             try {
@@ -158,7 +166,7 @@ export class RunLock {
                 if (error instanceof LockLostError) throw error;
                 if (await this.seesOutage()) return;
                 if (isLast) {
-                    throw this.lose(`no API server confirms it for ${PATIENCE} (${errorLine(error)})`);
+                    throw this.lose(`no API server confirms it for ${CONFIRM_TIMEOUT} (${errorLine(error)})`);
                 }
                 await clock.pause(RETRY_MILLISECONDS);
             }
@@ -180,15 +188,16 @@ export class RunLock {
             [this.record, this.confirmed] = [renewed, asked];
             return;
         }
-        // The answer to an earlier renewal of ours may have been lost on its way.
+        // The conflict may come from an earlier renewal by this process, whose response was lost.
         const found = await store.read();
         if (found === undefined) throw this.lose("it was deleted");
         if (![holderText(holder), planningText(holder)].includes(found.holder))
             throw this.lose(`${found.holder || "nobody"} has it now`);
-        // A renewal keeps the time of the claim. Who was silent, and gets it back, knows nothing of what was done meanwhile.
+        // A renewal keeps `acquiredAt`. If that differs, another run has borrowed the lock, and may have changed the
+        // cluster meanwhile.
         if (found.acquiredAt.getTime() !== this.record.acquiredAt.getTime())
             throw this.lose("another run has had it meanwhile");
-        // Whoever watches the Lease has seen it silent since then: only a write is a renewal.
+        // Reading is not enough: to other processes, only a write counts as a renewal.
         this.record = found;
         return this.confirm();
     }
@@ -217,8 +226,8 @@ function recordOf(options: LockOptions, lender: string): Omit<LeaseRecord, "reso
     return { holder, lender, acquiredAt: now, renewedAt: now, durationSeconds: LIFETIME.wholeSeconds };
 }
 
-function unreleased({ runId }: LockHolder, patience: Duration, error: unknown): Error {
+function unreleased({ runId }: LockHolder, timeout: Duration, error: unknown): Error {
     return new Error(
-        `the lock could not be released within ${patience}: ${errorLine(error)}; expected an API server to respond; run \`quorate unlock --run ${runId}\` when one does`,
+        `the lock could not be released within ${timeout}: ${errorLine(error)}; expected an API server to respond; run \`quorate unlock --run ${runId}\` when one does`,
     );
 }

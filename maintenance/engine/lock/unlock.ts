@@ -7,18 +7,19 @@ import { staysSilent } from "./silence";
 export interface UnlockOptions {
     readonly store: RunLease;
     readonly clock: Clock;
-    /** The run that is meant: naming it is the confirmation. */
+    /** The run to unlock. Naming it serves as the confirmation. */
     readonly runId: string;
-    /** Whether a holder's process on this machine is dead; false for those of other machines. */
+    /** Whether a holder's process on this machine is dead; false for other machines. */
     isDead(holder: { readonly machine: string; readonly pid: number }): boolean;
-    /** Told what is waited for. */
+    /** Receives progress. */
     report(line: string): void;
 }
 
 /**
- * Takes the lock from a run that has gone silent, and says who had it; undefined when nobody has. Unless its process is known
- * to be dead, it is watched for the lock's lifetime. What a run has borrowed goes back to the one that lent it.
- * @throws RefusedError when another run has it, or this one or who has borrowed it from this one is alive
+ * Takes the lock from a run that no longer renews it, and returns that holder; undefined if the lock is free. Unless
+ * the process is known to be dead, the Lease is first watched for its whole duration. A borrowed lock returns to the
+ * run that lent it.
+ * @throws RefusedError if another run holds the lock, or this run or its borrower is alive
  */
 export async function unlock({ store, clock, runId, isDead, report }: UnlockOptions): Promise<string | undefined> {
     const record = await store.read();
@@ -32,8 +33,9 @@ export async function unlock({ store, clock, runId, isDead, report }: UnlockOpti
             `check whether it is still running, then run \`quorate unlock --run ${holder.runId}\``,
         );
     }
-    const isSilent = (holder !== undefined && isDead(holder)) || (await staysSilent(record, { store, clock, report }));
-    if (!isSilent) {
+    const hasStoppedRenewing =
+        (holder !== undefined && isDead(holder)) || (await staysSilent(record, { store, clock, report }));
+    if (!hasStoppedRenewing) {
         throw refused(
             `${record.holder} has just renewed or released the lock`,
             "stop that run first: interrupt it and let it roll back",

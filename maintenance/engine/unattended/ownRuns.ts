@@ -5,7 +5,10 @@ import type { RunFault } from "../../cluster/unattended";
 import { readRun } from "../journal/runEnded";
 import { runIds } from "../journal/runFolder";
 
-/** Files in a run's directory: it is unattended; it has a fault that the cluster does not know yet; the cluster knows it. */
+/**
+ * Marker files in a run's directory: the run is unattended; it has a fault that is not published to the cluster yet;
+ * that fault is published.
+ */
 const [MARKER, PENDING_FAULT, FAULT] = ["unattended", "fault.pending", "fault"];
 
 /** Runs that stay on disk, and how many of them keep the prober's samples, which are by far their largest file. */

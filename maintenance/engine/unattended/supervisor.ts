@@ -30,7 +30,7 @@ interface SupervisedRun {
     readonly journal: Journal;
 }
 
-/** Decides for one unattended invocation what an operator who watched it would: whether the next host may start. */
+/** Decides whether an unattended run may start its next host, as a watching operator would. */
 export class Supervisor {
     /** Shared by the rollback of the previous run and the new run, so that a signal stops both. */
     readonly stop = new StopRequest();

@@ -6,7 +6,10 @@ import { RefusedError } from "../../base/refusedError";
 import type { HostScope } from "../hostScope";
 import { isKubeletRenewed } from "./renewedNotes";
 
-/** Whatever can refuse a new certificate does so while everything still runs with the old ones; the host is then left alone. */
+/**
+ * Stages the new certificates. Anything that can refuse a renewal does so here, while the host still runs unchanged on
+ * the old ones.
+ */
 export const prepareCertificates: Phase<HostScope> = {
     name: "prepare-certificates",
     purpose: "check",
@@ -14,7 +17,7 @@ export const prepareCertificates: Phase<HostScope> = {
         isNode(host)
             ? `request a new kubelet certificate for ${host.name}`
             : `check that the certificates of ${host.name} can be renewed`,
-    // A second key would stay on the host, signed and never used.
+    // Otherwise a second signed key would stay on the host, and never be used.
     shouldRun: (scope) => !isKubeletRenewed(scope),
 
     async run({ host, action, ports }) {

@@ -3,7 +3,7 @@ import { awaitNothingLeft } from "../awaitNothingLeft";
 import type { HostScope } from "../hostScope";
 import { unrenewed } from "./renewedNotes";
 
-/** Every certificate is another one than before. Kubelet makes its own in moments. */
+/** Verifies that every certificate has a new serial number. kubelet regenerates its own within moments. */
 export const proveCertificates: Phase<HostScope> = {
     name: "certificates-proof",
     purpose: "proof",

@@ -3,7 +3,7 @@ import type { Phase } from "../../base/phase";
 import type { HostScope } from "../hostScope";
 import { isRenewed, renewOnce } from "./renewedNotes";
 
-/** Gives a load balancer that ends TLS its new certificates. Another one has the virtual address meanwhile. */
+/** Activates the new certificates of a load balancer that terminates TLS. Another host holds the VIP meanwhile. */
 export const renewBalancer: Phase<HostScope> = {
     name: "renew-balancer",
     purpose: "change",

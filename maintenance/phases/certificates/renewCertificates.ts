@@ -6,8 +6,9 @@ import type { HostScope } from "../hostScope";
 import { isRenewed, renewKubeletOnce, renewOnce } from "./renewedNotes";
 
 /**
- * Makes every certificate of the host anew that the cluster's CAs sign. On a control plane its API server and kubelet are stopped, and
- * begin with the new ones; kubelet of a worker is restarted here, as is an etcd member that has a host of its own.
+ * Renews every certificate of the host that the cluster's CAs sign. On a control plane, the API server and kubelet are
+ * already stopped, and start with the new certificates. A worker's kubelet and an external etcd member are restarted
+ * here.
  */
 export const renewCertificates: Phase<HostScope> = {
     name: "renew-certificates",
@@ -20,7 +21,7 @@ export const renewCertificates: Phase<HostScope> = {
             const { host, ports } = scope;
             if (isNode(host)) await renewKubeletOnce(scope, report);
             if (host.role === "worker") return;
-            // It may have come back while the API server stopped.
+            // Leadership may have returned to this host while its API server stopped.
             await seeLeaderElsewhere(scope);
             await scope.confirmOut();
             await ports.certificates.renewServers(host.name, report);

@@ -3,7 +3,10 @@ import type { Phase } from "../../base/phase";
 import type { HostScope } from "../hostScope";
 import { isRenewed, renewOnce } from "./renewedNotes";
 
-/** Makes every certificate of the only control plane anew. The lock cannot be looked at meanwhile, so the host does all of it in one go. */
+/**
+ * Renews every certificate of the only control plane. The lock cannot be verified while its API is down, so the host
+ * does it all in one step.
+ */
 export const renewInPlace: Phase<HostScope> = {
     name: "renew-in-place",
     purpose: "change",

@@ -6,15 +6,18 @@ const BEFORE = "certificates-before";
 const RENEWED = "certificates-renewed";
 const KUBELET = "kubelet-renewed";
 
-/** Notes which certificates the host has, unless an earlier driver has: its change may have been made since. */
-async function noteBefore({ host, ports, notes }: HostScope): Promise<void> {
+/**
+ * Records the serial numbers before the renewal. A resumed run keeps the earlier record, because the renewal may have
+ * happened since.
+ */
+async function recordSerials({ host, ports, notes }: HostScope): Promise<void> {
     if (notes.read(BEFORE) !== undefined) return;
     const found = await ports.certificates.onHost(host.name);
     const serials = found.filter(isRenewable).map(({ path, serial }) => [path, serial]);
     await notes.write(BEFORE, JSON.stringify(Object.fromEntries(serials)));
 }
 
-/** What is not new of them, in words. */
+/** Describes the certificates that are missing, or still have their recorded serial number. */
 export function unrenewed({ notes }: HostScope, now: readonly CertificateFacts[]): string[] {
     const before = JSON.parse(notes.read(BEFORE) ?? "{}") as Readonly<Record<string, string>>;
     return Object.entries(before).flatMap(([path, serial]) => {
@@ -24,27 +27,30 @@ export function unrenewed({ notes }: HostScope, now: readonly CertificateFacts[]
     });
 }
 
-/** Whether every file of the host was made anew, by this driver or an earlier one. */
+/** Whether the journal records that the host's certificates were renewed, by this process or an earlier one. */
 export function isRenewed({ notes }: HostScope): boolean {
     return notes.read(RENEWED) !== undefined;
 }
 
-/** Whether kubelet has the certificate that was prepared for it. */
+/** Whether the journal records that kubelet has its new certificate. */
 export function isKubeletRenewed({ notes }: HostScope): boolean {
     return notes.read(KUBELET) !== undefined;
 }
 
-/** Gives it that one, unless it has it. */
+/** Activates kubelet's staged certificate, unless that is already done. */
 export async function renewKubeletOnce(scope: HostScope, report: Report): Promise<void> {
     if (isKubeletRenewed(scope)) return;
     await scope.ports.certificates.renewKubelet(scope.host.name, report);
     await scope.notes.write(KUBELET, "yes");
 }
 
-/** Makes them anew behind a fresh gate, unless that is done; notes before what there was, and after that it is done. */
+/**
+ * Runs `renew` after a recent gate, unless it is already done. The journal gets the serial numbers before, and the
+ * completion after.
+ */
 export async function renewOnce(scope: HostScope, renew: (report: Report) => Promise<void>): Promise<void> {
     if (isRenewed(scope)) return;
-    await noteBefore(scope);
+    await recordSerials(scope);
     await scope.confirmOut();
     await renew((line) => scope.progress.report(line));
     await scope.notes.write(RENEWED, "yes");

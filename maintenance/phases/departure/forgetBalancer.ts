@@ -1,7 +1,10 @@
 import type { Phase } from "../../base/phase";
 import type { HostScope } from "../hostScope";
 
-/** Until it was reset, the other balancers told it who has the virtual address: it would have taken that otherwise. */
+/**
+ * Removes a load balancer from the others' VRRP peers. This waits until it is reset: without their advertisements, it
+ * would have claimed the VIP.
+ */
 export const forgetBalancer: Phase<HostScope> = {
     name: "forget-balancer",
     purpose: "traffic",

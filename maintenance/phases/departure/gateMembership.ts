@@ -8,12 +8,13 @@ import { RefusedError } from "../../base/refusedError";
 import { DeadlineError, until } from "../../base/until";
 import type { HostScope } from "../hostScope";
 
-/** Members that have just changed need a moment to settle; what stays wrong longer is a reason to refuse. */
+/** How long etcd may take to settle after a membership change. A problem that lasts longer is a refusal. */
 const SETTLE = Duration.seconds(20);
 
 /**
- * Lets a member go for good only when all others are started, healthy voters without alarm and keep quorum (TRAPS 1, 2, 4). One
- * that is dead may go beside other dead ones, as long as those that live are a quorum with it, and so without it (TRAPS 74).
+ * Allows a member's removal only if all others are started, healthy voting members without alarms, and keep quorum
+ * (TRAPS 1, 2, 4). A dead member may be removed while others are dead too, as long as the live ones form a quorum
+ * before its removal, and so also after it (TRAPS 74).
  */
 export function gateMembership(name: string): Phase<HostScope> {
     return {

@@ -18,12 +18,13 @@ import { settledFaults } from "../../facts/disruption/gatherDisruptionFacts";
 import { recordWorkloads } from "../workloadRecord";
 import { untilTaken } from "../untilTaken";
 
-/** Each question reads all nodes with their pods, and nothing is away meanwhile. */
+/** Each poll reads all nodes with their pods, and no host is down meanwhile, so it need not be frequent. */
 const INTERVAL = Duration.seconds(5);
 
 /**
- * The pods of a host that leaves can be evicted, and have another place. Asked before any is touched: one without a place would be
- * away until the drain gives up, and again at the next attempt. Nothing is asked that a drain does not wait for: other hosts may be down.
+ * Checks that the pods of a host that is being removed can be evicted, and fit on other nodes. It runs before any
+ * eviction: a pod that fits nowhere would be down until the drain times out, and again at the next attempt. It checks
+ * only what a drain waits for, so other hosts may be down.
  */
 export const gatePods: Phase<HostScope> = {
     name: "gate-pods",
@@ -34,26 +35,26 @@ export const gatePods: Phase<HostScope> = {
         const { host, action, settings } = scope;
         const observe = (): Promise<readonly PodFault[]> => scope.ports.pods.faults([host.name]).catch(() => []);
         const baseline = baselineOf(await settledFaults(observe, scope.ports, (line) => scope.progress.report(line)));
-        let against: Against = { place: [], all: [] };
-        const ask = async (kind: "place" | "all") => (against = await look(scope, baseline))[kind];
+        let findings: PodFindings = { place: [], all: [] };
+        const poll = async (kind: "place" | "all") => (findings = await findPodProblems(scope, baseline))[kind];
         try {
             await awaitNothingLeft(scope, {
                 what: `the pods of ${host.name} to fit on other nodes`,
                 deadline: SETTLE,
                 interval: INTERVAL,
-                missing: () => ask("place"),
+                missing: () => poll("place"),
             });
-            if (against.all.length > 0)
+            if (findings.all.length > 0)
                 await awaitNothingLeft(scope, {
                     what: `the pods of ${host.name} to be safe to evict`,
-                    // A budget may allow more in a while, and the drain would ask for as long.
+                    // A PDB may allow more disruptions later, and the drain would retry for as long.
                     deadline: settings.deadlines.drain,
                     interval: INTERVAL,
-                    missing: () => ask("all"),
+                    missing: () => poll("all"),
                 });
             const wait = { what: `the workloads of ${host.name} to be listed`, deadline: SETTLE };
-            // What an interrupted drain has broken is no excuse.
-            if (!against.isResumed) await untilTaken(scope, wait, () => recordWorkloads(scope, baseline));
+            // Faults that an interrupted drain has caused must not become the baseline.
+            if (!findings.isResumed) await untilTaken(scope, wait, () => recordWorkloads(scope, baseline));
         } catch (error) {
             if (!(error instanceof DeadlineError)) throw error;
             const next =
@@ -64,38 +65,46 @@ export const gatePods: Phase<HostScope> = {
     },
 };
 
-/** What speaks against moving the pods, in words. */
-interface Against {
-    /** Without evictions that are refused. */
+/** The reasons not to evict the pods. */
+interface PodFindings {
+    /** Only the reasons why pods fit nowhere else, without blocked evictions. */
     readonly place: readonly string[];
     readonly all: readonly string[];
     readonly isResumed?: true;
 }
 
-async function look({ inventory, host, ports, settings, runId }: HostScope, baseline: RunBaseline): Promise<Against> {
-    const asked = await gatherPodFacts(ports, host.name);
-    // An earlier attempt has asked, and was killed while the pods moved: the drain goes on, or puts the node back.
-    if (asked.nodes.some(({ name, cordonedByRun }) => name === host.name && cordonedByRun === runId))
+async function findPodProblems(
+    { inventory, host, ports, settings, runId }: HostScope,
+    baseline: RunBaseline,
+): Promise<PodFindings> {
+    const gathered = await gatherPodFacts(ports, host.name);
+    // An earlier attempt passed this gate, and was killed during the drain. The drain now resumes, or rolls the node
+    // back.
+    if (gathered.nodes.some(({ name, cordonedByRun }) => name === host.name && cordonedByRun === runId))
         return { place: [], all: [], isResumed: true };
-    const facts = settings.surge ? withoutSurging(asked) : asked;
-    // Pods that may run on control planes have room there; whether they may is asked by itself.
+    const facts = settings.surge ? withoutSurging(gathered) : gathered;
+    // Control planes count as capacity here. A separate check covers whether a pod tolerates their taint.
     const nodes = facts.nodes
         .filter(({ name }) => name === host.name || !inventory.outOfService?.includes(name))
         .map((node) => ({ ...node, reserved: false }));
     const view = {
         ...facts,
         nodes,
-        pods: facts.pods.filter(needsPlace),
+        pods: facts.pods.filter(needsReplacement),
         baseline,
         runId,
         going: [host.name],
         forGood: true,
     };
-    const found = (judged: typeof view) => [...new Set(evaluate(MOVES, judged).map((finding) => finding.found))];
+    const found = (candidate: typeof view) => [...new Set(evaluate(MOVES, candidate).map((finding) => finding.found))];
     // An operator who has drained the node has accepted what that does to its storage.
-    const isDrained = asked.pods.length === 0 && nodes.some(({ name, cordoned }) => name === host.name && cordoned);
+    const isDrained = gathered.pods.length === 0 && nodes.some(({ name, cordoned }) => name === host.name && cordoned);
     const unhealthy = isDrained ? [] : healthFailures(await ports.health.results());
-    const degraded = degradedData.findings({ ...view, pods: asked.pods, faults: await ports.pods.faults([host.name]) });
+    const degraded = degradedData.findings({
+        ...view,
+        pods: gathered.pods,
+        faults: await ports.pods.faults([host.name]),
+    });
     return {
         place: found({ ...view, blocked: [] }),
         all: [...found(view), ...degraded.map((finding) => finding.found), ...unhealthy],
@@ -103,6 +112,6 @@ async function look({ inventory, host, ports, settings, runId }: HostScope, base
 }
 
 /** Whether the drain waits until the pod's replacement is ready elsewhere. */
-function needsPlace({ owner, ending, toleratesCordon }: EvictablePod): boolean {
+function needsReplacement({ owner, ending, toleratesCordon }: EvictablePod): boolean {
     return kindToAwait(owner) !== undefined && !ending && !toleratesCordon;
 }

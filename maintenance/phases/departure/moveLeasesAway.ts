@@ -6,13 +6,13 @@ import type { Phase } from "../../base/phase";
 import { until } from "../../base/until";
 import type { HostScope } from "../hostScope";
 
-/** For the others to notice that a lease is free, which they ask every few seconds, on machines that are busy. */
+/** Time for the other candidates, which poll every few seconds, to notice a free Lease on busy machines. */
 const MARGIN = Duration.seconds(30);
 
 /**
- * Waits until scheduling and controllers are led from another host. The scheduler gives its lease up when it is stopped
- * (kubernetes PR 100305), the controller-manager does not (kubernetes issue 132599), a dead host neither: then the lease
- * has to run out before somebody else can take it.
+ * Waits until the scheduler and the controller manager have leaders on other hosts. The scheduler releases its Lease
+ * when it stops (Kubernetes PR 100305). The controller manager does not (Kubernetes issue 132599), nor does a dead
+ * host, so their Leases must expire first.
  */
 export const moveLeasesAway: Phase<HostScope> = {
     name: "move-leases",
@@ -25,7 +25,7 @@ export const moveLeasesAway: Phase<HostScope> = {
             what: `scheduler and controller-manager leadership to move away from ${host.name}`,
             deadline: longest(await leases()).plus(MARGIN),
             clock: ports.clock,
-            observe: () => leases().then((seen) => whyHere(seen, host.name), errorLine),
+            observe: () => leases().then((seen) => leasesNotMoved(seen, host.name), errorLine),
             satisfied: (why) => why === "",
             describe: (why) => why,
             report: (line) => progress.report(line),
@@ -33,14 +33,14 @@ export const moveLeasesAway: Phase<HostScope> = {
     },
 };
 
-function whyHere(leases: readonly LeaseFacts[], host: string): string {
+function leasesNotMoved(leases: readonly LeaseFacts[], host: string): string {
     return leases
         .filter((lease) => lease.holder === "" || holderHost(lease) === host)
         .map(({ name, holder }) => (holder === "" ? `${name} has no holder` : `${holder} holds ${name}`))
         .join("; ");
 }
 
-/** How long the last of the leases lives without renewal; the lease itself says it. */
+/** The longest duration among the Leases. */
 function longest(leases: readonly LeaseFacts[]): Duration {
     return Duration.seconds(Math.max(0, ...leases.map(({ durationSeconds }) => durationSeconds)));
 }

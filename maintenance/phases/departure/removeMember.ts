@@ -2,7 +2,10 @@ import type { Phase } from "../../base/phase";
 import { seeLeaderElsewhere } from "../etcd/moveLeaderAway";
 import type { HostScope } from "../hostScope";
 
-/** Takes the host's member out of etcd for good. An election since the drain may have brought the leadership back to it. */
+/**
+ * Removes the host's etcd member. It first transfers leadership again, because an election since the drain may have
+ * returned it.
+ */
 export const removeMember: Phase<HostScope> = {
     name: "remove-member",
     purpose: "control-plane",

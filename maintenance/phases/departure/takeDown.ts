@@ -20,7 +20,7 @@ export const deleteNode: Phase<HostScope> = {
     run: ({ host, ports }) => ports.nodes.remove(host.name),
 };
 
-/** Takes everything away from the host that was installed there. */
+/** Removes everything that quorate has installed on the host. */
 export const reset: Phase<HostScope> = {
     name: "reset",
     purpose: "change",

@@ -3,7 +3,7 @@ import type { Failures, Phase } from "../../base/phase";
 import { verify } from "../verify";
 import { runsMember } from "./moveLeaderAway";
 
-/** The host's member of etcd answers a linearizable read again, so that the next one may go. */
+/** Waits until the host's etcd member serves a linearizable read again, so that the next member may go down. */
 export const memberBack: Phase<HostScope> = {
     name: "member-back",
     purpose: "proof",

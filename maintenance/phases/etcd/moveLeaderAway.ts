@@ -7,10 +7,13 @@ import { DeadlineError } from "../../base/until";
 import { needsEveryMember } from "../../cluster/outages";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 
-/** One question to etcd, asked through a control plane that has just booted, may have no answer. */
+/**
+ * A single request to etcd may fail if it goes through a control plane that has just booted, so it is retried this
+ * long.
+ */
 const DEADLINE = Duration.seconds(15);
 
-/** Hands etcd's leadership to another voter, so that no write waits for an election (TRAPS 3). */
+/** Transfers etcd's leadership to another voting member, so that no write waits for an election (TRAPS 3). */
 export const moveLeaderAway: Phase<HostScope> = {
     name: "move-leader",
     purpose: "control-plane",
@@ -29,17 +32,22 @@ export const moveLeaderAway: Phase<HostScope> = {
     },
 };
 
-/** Whether the host has a member of etcd that may lead. */
+/** Whether the host runs an etcd member. */
 export function runsMember({ host, inventory }: HostContext): boolean {
     return hasMember(inventory, host.name);
 }
 
-/** No leader survives the restart of such a member. A removal is different: it lowers the quorum. */
+/**
+ * Whether etcd loses quorum while this member restarts, which makes a transfer pointless. A removal lowers the quorum
+ * instead.
+ */
 function losesQuorum({ outages, inventory }: HostScope): boolean {
     return outages !== undefined && needsEveryMember(inventory);
 }
 
-/** Hands the leadership over when the host has it. @throws DeadlineError with what keeps it there, LockLostError */
+/**
+ * Transfers leadership if this host's member is the leader. @throws DeadlineError with the last failure, LockLostError
+ */
 export function seeLeaderElsewhere(scope: HostScope): Promise<void> {
     const { host, ports } = scope;
     if (losesQuorum(scope)) return Promise.resolve();

@@ -28,7 +28,7 @@ export function requireMember(inventory: ClusterInventory, host: string): void {
     throw new ConfigError("command line", [{ path: host, message }]);
 }
 
-/** @throws RefusedError when etcd does not respond through consensus */
+/** @throws RefusedError if etcd serves no linearizable read */
 export async function requireQuorum(subject: string, cluster: Cluster): Promise<EtcdView> {
     try {
         return await cluster.ports.etcd.view();
@@ -39,7 +39,7 @@ export async function requireQuorum(subject: string, cluster: Cluster): Promise<
     }
 }
 
-/** @throws RefusedError when a server that was stopped could not start again */
+/** @throws RefusedError if expired certificates would keep a stopped server from starting again */
 export async function refuseExpired(subject: string, { inventory, ports }: Cluster): Promise<void> {
     const found = await readCertificates(serverHosts(inventory), ports);
     const hosts = expiredHosts(found, NEEDED_TO_SERVE, ports.clock.now());

@@ -24,7 +24,7 @@ export function checkReplacement({ members }: Pick<EtcdView, "members">, wish: R
     const { host, hasNewMember, evenHealthy } = wish;
     const own = members.find((member) => member.host === host);
     const others = members.filter((member) => member !== own && !isHealthyVoter(member));
-    // It stops before it is removed, which the others must be able to agree on.
+    // The member stops before it is removed, so the others need a quorum without it.
     const stopped = members.map((member) => (member === own ? { ...member, unhealthy: "stopped" } : member));
     const lack = hasNewMember ? "" : lackOfQuorum({ members: stopped }, own?.id);
     const isNeedless = own !== undefined && isHealthyVoter(own) && !evenHealthy;

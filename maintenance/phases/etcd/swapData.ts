@@ -8,8 +8,9 @@ import { remediesFor } from "../../distributions/distribution";
 import type { RecoveryContext, Scope } from "../hostScope";
 
 /**
- * The phases that put etcd on other data, for restores and recoveries. No member swaps before all have stopped, and none starts before all have
- * swapped: a member with the old data could serve the old cluster next to the new one. Every phase is idempotent.
+ * The phases that replace etcd's data, for restores and recoveries. No member swaps before all have stopped, and none
+ * starts before all have swapped: a member with the old data could serve the old cluster next to the new one. Every
+ * phase is idempotent.
  */
 export interface SwapSettings {
     /** Names the data that is staged and set aside. */
@@ -106,7 +107,10 @@ export async function restartAsBefore(scope: Scope<RecoveryContext<unknown>>, ho
     });
 }
 
-/** The same for a member's host. Returns false, with a warning, if the member has no data: it must never start empty under its old ID. */
+/**
+ * Like {@link restartAsBefore}, for a member's host. Returns false, with a warning, if the member has no data: it must
+ * never start empty under its old ID.
+ */
 export async function restartMember(scope: Scope<RecoveryContext<unknown>>, host: string): Promise<boolean> {
     const hasData = (await scope.ports.recovery.remains(host)).data !== undefined;
     if (hasData) await restartAsBefore(scope, host);

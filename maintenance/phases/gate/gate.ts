@@ -18,33 +18,34 @@ import { isSingleNode } from "../../cluster/outages";
 import { STILL_TRUE, type HostScope } from "../hostScope";
 import { gateFacts } from "./gateFacts";
 
-/** What has just come back needs a moment to settle; what stays wrong longer is a reason not to go on. */
+/** How long a host that has just returned may take to settle. A problem that lasts longer is a refusal. */
 export const SETTLE = Duration.seconds(60);
-/** Between two looks at the whole cluster. */
+/** The interval between two checks of the whole cluster. */
 export const LOOK_INTERVAL = Duration.milliseconds(500);
 
-interface Found {
-    /** Reasons against it whatever the policy is. */
+interface GateResult {
+    /** Reasons to refuse under every policy. */
     readonly objections: readonly string[];
-    /** Pods that the change would end; it is the policy that decides. */
+    /** Pods that the change would terminate. The policy decides whether they block it. */
     readonly pods: readonly string[];
-    /** To be noted before the change. */
+    /** The node's DaemonSet and static pods, to record before the change. */
     readonly ownWork?: OwnWork | undefined;
 }
 
 interface GateOptions {
-    /** Then the host itself must still be as the drain has left it. */
+    /** Also requires that the host is still cordoned and drained. */
     readonly afterDrain?: boolean;
-    /** The host's own node may be not ready: the change is to cure it. So may workers whose certificates have expired. */
+    /** The change repairs the host's node, so it may be NotReady. So may workers whose certificates have expired. */
     readonly curesNode?: boolean;
-    /** The host is back in moments, and there is nobody to do without it for: the cluster only has to be whole. */
+    /** The host is back within moments and no other takes over its work, so the cluster only has to be healthy. */
     readonly staysInPlace?: boolean;
 }
 
 /**
- * The cluster can do without the host now. Asked before it is touched and again after its drain, which may have lasted
- * minutes (TRAPS 2). A host that pods have come to since is put back, not drained again: by then kubelet of a control plane is
- * stopped and could end no pod, and somebody who has let them in wants the node.
+ * Checks that the cluster tolerates losing the host now. It runs before the host is touched, and again after the drain,
+ * which may take minutes (TRAPS 2). If pods have arrived since the drain, the host is rolled back rather than drained
+ * again: a control plane's kubelet is already stopped and could not terminate them, and the operator who let them in
+ * wants the node.
  */
 export function gate(name: string, options: GateOptions = {}): Phase<HostScope> {
     return {
@@ -54,14 +55,14 @@ export function gate(name: string, options: GateOptions = {}): Phase<HostScope> 
         deadline: () => SETTLE,
         async run(scope) {
             const isForced = scope.settings.policy === "force";
-            let last: Found = { objections: [], pods: [] };
+            let last: GateResult = { objections: [], pods: [] };
             try {
                 const { asked } = await until({
                     what: `the cluster to be healthy without ${scope.host.name}`,
                     deadline: SETTLE,
                     interval: LOOK_INTERVAL,
                     clock: scope.ports.clock,
-                    observe: async () => (last = await freshLook(scope, options)),
+                    observe: async () => (last = await evaluateFresh(scope, options)),
                     satisfied: ({ objections, pods }) => objections.length === 0 && (isForced || pods.length === 0),
                     describe: ({ objections, pods }) => [...objections, ...pods].join("; "),
                     report: (line) => scope.progress.report(line),
@@ -77,7 +78,7 @@ export function gate(name: string, options: GateOptions = {}): Phase<HostScope> 
     };
 }
 
-function refusal({ host, action }: HostScope, { objections, pods }: Found): RefusedError {
+function refusal({ host, action }: HostScope, { objections, pods }: GateResult): RefusedError {
     const Refusal = objections.length > 0 ? RefusedError : BlockedError;
     return new Refusal(
         `${action.noun} of ${host.name}`,
@@ -86,15 +87,21 @@ function refusal({ host, action }: HostScope, { objections, pods }: Found): Refu
     );
 }
 
-/** One that has lasted long may be of before a standstill. Once more only: asking may just be slow. */
-async function freshLook(scope: HostScope, options: GateOptions): Promise<Found & { readonly asked: ClockReading }> {
+/**
+ * A slow evaluation may be stale, because this process may have been suspended. It is repeated only once, because the
+ * queries may just be slow.
+ */
+async function evaluateFresh(
+    scope: HostScope,
+    options: GateOptions,
+): Promise<GateResult & { readonly asked: ClockReading }> {
     const { clock } = scope.ports;
-    const timed = async () => ({ asked: readClock(clock), ...(await look(scope, options)) });
+    const timed = async () => ({ asked: readClock(clock), ...(await evaluateOnce(scope, options)) });
     const seen = await timed();
     return ageOf(seen.asked, clock) > STILL_TRUE.milliseconds ? timed() : seen;
 }
 
-async function look(scope: HostScope, options: GateOptions): Promise<Found> {
+async function evaluateOnce(scope: HostScope, options: GateOptions): Promise<GateResult> {
     const { afterDrain = false } = options;
     try {
         const [objections, pods, ownWork] = await Promise.all([
@@ -124,22 +131,22 @@ async function found(scope: HostScope, options: GateOptions) {
             // The cluster may have shrunk since the plan. Only the plan knows whether an ingress server was in use.
             allowsDowntime: scope.outages?.every(({ part }) => settings.acceptDowntime || part === "ingress") === true,
         }),
-        ...(options.afterDrain ? opened(facts, host.name) : []),
-        ...(options.curesNode ? [] : mistaken(facts, host.name)),
+        ...(options.afterDrain ? uncordonedReasons(facts, host.name) : []),
+        ...(options.curesNode ? [] : wrongMachineReasons(facts, host.name)),
         ...(concurrent === undefined ? [] : [concurrent]),
     ];
 }
 
 /** The checks excuse a cordoned node, but a resumed run must not stop the API server of another machine. */
-function mistaken({ nodes, bootIds }: DisruptionFacts, host: string): string[] {
+function wrongMachineReasons({ nodes, bootIds }: DisruptionFacts, host: string): string[] {
     return nodes
         .filter(({ name, cordoned }) => name === host && cordoned)
         .flatMap((node) => otherBoot(node, nodes, bootIds[host]))
         .map(({ found, next }) => `${host}: ${found}: ${next}`);
 }
 
-/** Whoever has cordoned it, this run or a person before (F55). */
-function opened({ nodes }: DisruptionFacts, host: string): string[] {
+/** Reports a node that is no longer cordoned, whether this run or an operator had cordoned it. */
+function uncordonedReasons({ nodes }: DisruptionFacts, host: string): string[] {
     return nodes
         .filter(({ name, cordoned }) => name === host && !cordoned)
         .map(

@@ -12,8 +12,8 @@ import { uncordon } from "./uncordon";
 const NEXT = "check that these credentials can patch nodes and that admission control allows it, then run again";
 
 /**
- * Keeps new pods away from the node, and remembers that it was this run (TRAPS 36). A node that cannot be cordoned is put back,
- * with policy `force` too: its pods would come back to it.
+ * Cordons the node, and records this run as the cordon's owner (TRAPS 36). If the cordon fails, the host is rolled
+ * back, even with the policy `force`: evicted pods would return to it.
  */
 export const cordon: Phase<HostScope> = {
     name: "cordon",
@@ -25,8 +25,8 @@ export const cordon: Phase<HostScope> = {
 };
 
 /**
- * The same before a drain. It first records the node's workloads, because operators react to the cordon at once, and it
- * excludes the node from the load balancers of Services, unless no other node could serve one of them yet.
+ * The cordon before a drain. It first records the node's workloads, because operators react to the cordon immediately.
+ * It also excludes the node from the load balancers of Services, unless no other node could serve one of them yet.
  */
 export const cordonForDrain: Phase<HostScope> = {
     ...cordon,

@@ -7,9 +7,9 @@ import { failuresOf, hasNewFailure, verify } from "../verify";
 import { notedOwnWork } from "./ownWorkNote";
 
 /**
- * The node's DaemonSet and static pods and their endpoints are those of the host's present boot, and ready, and nothing keeps
- * other pods away; then also its etcd member, and its API server behind every balancer. Ready nodes come before all of that
- * (TRAPS 42, 64).
+ * Waits until the node's DaemonSet pods, static pods and their endpoints are ready in the current boot, and its
+ * not-ready taints are gone. Then it waits for its etcd member, and for its API server on every load balancer. A node
+ * reports Ready before any of that (TRAPS 42, 64).
  */
 export const nodeBack: Phase<HostScope> = {
     name: "node-back",
@@ -32,28 +32,34 @@ export const nodeBack: Phase<HostScope> = {
 };
 
 /**
- * A DaemonSet makes its pod in moments, or when another controller-manager has taken the lead. One that has made none then does
- * not want the node any more, as when the boot has changed a label, or somebody has tainted the node since the pod came.
+ * A DaemonSet creates its pod within moments, or after a new controller manager has become the leader. If it has not by
+ * this time, it no longer selects the node, for example because the boot changed a label or the node was tainted.
  */
-const TO_BE_MADE = Duration.seconds(60);
+const POD_CREATION_TIMEOUT = Duration.seconds(60);
 
-/** Says what ran before and does not now, until it no longer can be about to come; then warns of it once. */
+/**
+ * Returns a poll for pods that ran before the reboot and are missing. After the timeout, it warns once and ignores
+ * them.
+ */
 function watchAbsentWork(scope: HostScope): () => Promise<readonly string[]> {
     const { host, ports, progress, settings } = scope;
     const before = notedOwnWork(scope);
-    const patience = Math.min(TO_BE_MADE.milliseconds, settings.deadlines.ready.milliseconds / 2);
-    const begun = ports.clock.monotonic();
+    const timeoutMs = Math.min(POD_CREATION_TIMEOUT.milliseconds, settings.deadlines.ready.milliseconds / 2);
+    const started = ports.clock.monotonic();
     let hasWarned = false;
     return async () => {
         const absent = before === undefined ? [] : await ports.nodes.absentWork(host.name, before);
-        if (absent.length === 0 || ports.clock.monotonic() - begun < patience) return absent;
+        if (absent.length === 0 || ports.clock.monotonic() - started < timeoutMs) return absent;
         if (!hasWarned) progress.warn(`continuing without pods that ran on ${host.name} before: ${absent.join("; ")}`);
         hasWarned = true;
         return [];
     };
 }
 
-/** At every look: a DaemonSet may have made a pod that the host, still going down, has turned away. */
+/**
+ * Runs at every poll, because a DaemonSet may have created a pod that kubelet rejected while the host was still
+ * shutting down.
+ */
 async function removeEnded({ host, ports, progress }: HostScope): Promise<void> {
     const removed = await ports.nodes.removeEnded(host.name);
     if (removed.length === 0) return;
@@ -71,7 +77,10 @@ async function notReadyTaints({ host, ports }: HostContext): Promise<string[]> {
     return node.notReadyTaints.map((taint) => `${host.name} still has the taint ${taint}`);
 }
 
-/** Asked last, because asking etcd costs a booting host more than anything else. A balancer that does not answer says nothing about the host. */
+/**
+ * Checked last, because querying etcd is the most expensive check on a booting host. An unreachable load balancer is
+ * ignored.
+ */
 async function serverFailures(context: HostContext): Promise<Failures> {
     const { host, ports } = context;
     const [member, balancers] = await Promise.all([

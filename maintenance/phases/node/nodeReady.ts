@@ -2,7 +2,10 @@ import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
 import { awaitNothingLeft } from "../awaitNothingLeft";
 
-/** The node has come up in the host's present boot. Ready alone may be a memory of before (TRAPS 42). */
+/**
+ * Waits until the node is Ready with the host's current boot ID. Ready alone may be stale from before the reboot (TRAPS
+ * 42).
+ */
 export const nodeReady: Phase<HostScope> = {
     name: "node-ready",
     purpose: "proof",

@@ -10,7 +10,9 @@ export const REACHABLE_NOTE = "reachable";
 /** Prefixes the keys of the failures of {@link networkProof}. */
 export const NETWORK_CHECK = "pod network";
 
-/** Pods of other nodes and the cluster's DNS answer the host, several times in a row (TRAPS 63, 64). */
+/**
+ * Verifies that pods on other nodes and the cluster's DNS respond to the host, several times in a row (TRAPS 63, 64).
+ */
 export const proveNetwork: Phase<HostScope> = {
     name: "network-proof",
     purpose: "proof",

@@ -2,7 +2,7 @@ import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
 import { untilTaken } from "../untilTaken";
 
-/** Opens the node to new pods, if it was this run that has closed it (TRAPS 36). */
+/** Uncordons the node, if this run has cordoned it (TRAPS 36). */
 export const uncordon: Phase<HostScope> = {
     name: "uncordon",
     purpose: "pods",

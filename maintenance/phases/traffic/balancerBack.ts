@@ -3,12 +3,12 @@ import type { Failures, Phase } from "../../base/phase";
 import { failuresOf, verify } from "../verify";
 import { withdrawDrained } from "./withdrawDrained";
 
-/** Whether the host runs a load balancer of the cluster, by itself or beside other things. */
+/** Whether the host runs a load balancer of the cluster, whatever its role. */
 export function runsBalancer({ host, inventory }: HostContext): boolean {
     return inventory.loadBalancers.some((balancer) => balancer.host === host.name);
 }
 
-/** The load balancer could serve everything again, should it get the virtual address this moment. */
+/** Waits until the load balancer could serve all traffic again, if it received the VIP now. */
 export const balancerBack: Phase<HostScope> = {
     name: "balancer-back",
     purpose: "proof",

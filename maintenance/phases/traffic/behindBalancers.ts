@@ -3,8 +3,8 @@ import { ingressBackendsOf } from "../../cluster/outages";
 import type { HostContext, HostScope } from "../hostScope";
 
 /**
- * Whether balancers that can be set send ingress requests to the host; one's own (`endpoint.kind: external`) can be where it has a
- * hook.
+ * Whether the host gets ingress traffic from load balancers that quorate can control. An external one needs a hook for
+ * that.
  */
 export function behindBalancers({ host, inventory }: HostContext): boolean {
     return host.ingress && settableBalancers(inventory).length > 0;

@@ -6,7 +6,7 @@ import { behindBalancers } from "./behindBalancers";
 
 const CHECK = "ingress";
 
-/** Real requests through this very host's ingress are answered, many in a row, before users' are sent there (TRAPS 63). */
+/** Verifies this host's ingress with many consecutive real requests, before it gets users' traffic again (TRAPS 63). */
 export const proveIngress: Phase<HostScope> = {
     name: "ingress-proof",
     purpose: "proof",

@@ -2,7 +2,9 @@ import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
 import { apiBehindBalancers } from "./behindBalancers";
 
-/** Lets the balancers send API connections to the host again; they have seen its API server ready before. */
+/**
+ * Returns the host to API rotation. An earlier phase has verified that the load balancers see its API server as ready.
+ */
 export const restoreApi: Phase<HostScope> = {
     name: "restore-api",
     purpose: "traffic",

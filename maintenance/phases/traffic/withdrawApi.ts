@@ -15,8 +15,9 @@ const WITHDRAWAL: Omit<Phase<Scope>, "run"> = {
 };
 
 /**
- * Sends new API connections to other servers and ends the old ones while nothing is under way on them. Balancers cut all of
- * them at once, requests included, when an API server that ends fails their check.
+ * Sends new API connections to other servers, and closes each existing one while it has no request in flight. Otherwise
+ * the load balancers would cut them all at once, with their requests, when the stopping API server fails its health
+ * check.
  */
 export const withdrawApi: Phase<Scope> = {
     ...WITHDRAWAL,

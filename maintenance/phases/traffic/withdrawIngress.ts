@@ -48,10 +48,12 @@ export const ingressRotation: EntryPoint = {
 };
 
 /**
- * Takes the host out of the balancers' ingress backends, on every balancer, and waits for its connections to close. After the
- * deadline, idle ones are closed, and the others end with the reboot (TRAPS 21). Without a reboot users come back when the ingress answers:
- * its pods may have been ended together with the API server, and balancers count a server that leaves maint as up (TRAPS 63).
- * A host that has all pods of the ingress controller stays in rotation until the drain has moved one.
+ * Takes the host out of the ingress backends on every load balancer, and waits for its connections to close. After the
+ * deadline, idle connections are closed, and the others end with the reboot (TRAPS 21). A host that has all pods of the
+ * ingress controller stays in rotation until the drain has moved one.
+ *
+ * The rollback verifies the ingress before it returns the host to rotation: its pods may have been stopped with the API
+ * server, and load balancers count a server that leaves `maint` as up (TRAPS 63).
  */
 export const withdrawIngress: Phase<HostScope> = {
     name: "withdraw-ingress",
