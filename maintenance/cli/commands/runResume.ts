@@ -50,20 +50,21 @@ export async function continueRun(
     const identities = options.key === undefined ? undefined : readAgeKeyFile(options.key);
     const survey = await cluster.recovery.survey();
     const lock = options.run === undefined ? firstLock(survey) : hostsLockedBy(survey, options.run)[0]?.[1];
-    if (lock === undefined && verb === "resume") requireApplication(cluster, options, io);
+    if (lock === undefined && verb === "resume") warnIfUnmeasured(cluster, options, io);
     if (lock === undefined) return workOnRun(cluster, options, io, verb === "abort" ? takeBack : carryOut);
     const job = interruptedJob(whole, lock, { abort: verb === "abort", identities });
     return run(job, sessionOf({ ...options, probe: false }, io));
 }
 
-/** A run that has stopped for its error budget must not lose sight of its application by an oversight. @throws ConfigError */
-function requireApplication({ inventory }: MaintenanceCluster, options: ContinueOptions, io: Io): void {
+/** A run that has stopped for its error budget must not lose sight of its application unnoticed. */
+function warnIfUnmeasured({ inventory }: MaintenanceCluster, options: ContinueOptions, io: Io): void {
     if (!options.probe || options.probeIngress !== undefined) return;
     const runs = runsFolder(inventory.clusterName, io.environment);
     const { runId } = findRun(runs, options.run, ROLLING_ACTIONS);
     if (!hasStoppedForBudget(readRun(runs, runId)) || !hasMeasuredApplication(join(runs, runId))) return;
-    const message = `is missing, but run ${runId} measured an application and stopped for its error budget; pass its --probe-* options again, or --no-probe to continue without measuring`;
-    throw new ConfigError("command line", [{ path: "--probe-ingress", message }]);
+    io.stderr.write(
+        `quorate: warning: run ${runId} stopped for its error budget, and its application is no longer measured; pass its --probe-* options again\n`,
+    );
 }
 
 /** Opens a run of this machine under its lock, and works on it. @throws ConfigError, LockHeldError */

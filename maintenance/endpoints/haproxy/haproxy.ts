@@ -2,6 +2,7 @@ import type { InventoryLoadBalancer } from "../../../model/inventory";
 import { Duration } from "../../../model/duration";
 import type { ServerAdminState, ServerView, BalancerServer } from "../../cluster/balancers";
 import { nodeServers, openHandWrittenServers } from "./handWrittenServers";
+import { portsByUse, runningHaproxy } from "./haproxySetup";
 import { haproxyServers, SOCKET_TIMEOUT } from "./runtimeSocket";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { serverViews } from "../serverViews";
@@ -46,7 +47,14 @@ export function openHaproxy(
         const servers = isHandWritten
             ? found.servers
             : balancer.backends.filter(hasIdleSessions).map(({ name }) => ({ backend: name, name: wanted.host }));
-        const routes = routesTo(wanted, balancer, { ...found, servers }).filter(({ ports }) => ports.length > 0);
+        // A cluster file does not say which mode a port has.
+        const tcpPorts =
+            isHandWritten && wanted.purpose === "ingress"
+                ? portsByUse(await runningHaproxy(remote, on, balancer), balancer).tcpPorts
+                : undefined;
+        const routes = routesTo(wanted, balancer, { ...found, servers }).filter(({ ports }) =>
+            ports.some((port) => tcpPorts?.includes(port) ?? true),
+        );
         const script = endServerConnectionsScript(found.adminSocket, routes, QUIET_SECONDS, wanted.purpose);
         const what = `closing the ${wanted.purpose === "api" ? "API" : "ingress"} connections to ${wanted.host}`;
         const timeout = END_CONNECTIONS_DEADLINE.times(Math.max(1, routes.length));

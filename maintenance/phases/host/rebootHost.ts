@@ -41,20 +41,20 @@ export const rebootHost: Phase<HostScope> = {
         const noted = scope.notes.read(BOOT_ID_NOTE);
         const before = noted ?? (await noteBootId(scope));
         const isDue = (await scope.confirmOut()) && (noted === undefined || (await isStillToReboot(scope)));
-        const isTold = isDue && (await orReconnect(scope, () => orderWhenUninhibited(scope)));
+        const isTold = isDue && (await orReconnect(scope, () => orderWhenUninhibited(scope, noted !== undefined)));
         if (!isTold && noted === undefined) throw new Error(untold(scope.host.name));
         await awaitNewBoot(scope, before);
     },
 };
 
 /** @returns whether an order was sent @throws DeadlineError naming the inhibitors */
-async function orderWhenUninhibited(scope: HostScope): Promise<boolean> {
+async function orderWhenUninhibited(scope: HostScope, isResumed: boolean): Promise<boolean> {
     const result = await until<boolean | RebootInhibitedError>({
         what: `the inhibitor locks on ${scope.host.name} to be released (see systemd-inhibit --list)`,
         deadline: INHIBITORS,
         clock: scope.ports.clock,
         observe: () =>
-            order(scope).catch((error: unknown) => {
+            order(scope, isResumed).catch((error: unknown) => {
                 if (error instanceof RebootInhibitedError) return error;
                 throw error;
             }),
@@ -67,11 +67,16 @@ async function orderWhenUninhibited(scope: HostScope): Promise<boolean> {
 
 /**
  * An order without an answer may have met a connection that was dead already: a host that is still there gets it once more.
+ * @param isResumed an earlier order may be about to take effect
  * @returns whether one was sent
  */
-async function order(scope: HostScope): Promise<boolean> {
-    const { host, ports } = scope;
-    await leaveServices(scope);
+async function order(scope: HostScope, isResumed: boolean): Promise<boolean> {
+    const { host, ports, notes } = scope;
+    let isNewBoot = false;
+    const hasRebooted = async (): Promise<boolean> =>
+        (isNewBoot = (await ports.hosts.bootId(host.name)) !== notes.read(BOOT_ID_NOTE));
+    await leaveServices(scope, isResumed ? { hasRebooted } : {});
+    if (isNewBoot) return false;
     const left = readClock(ports.clock);
     await stayAway(scope);
     if (!(await scope.confirmOut())) return false;

@@ -10,6 +10,12 @@ import { leavesIngressRotation } from "../traffic/behindBalancers";
 const NOTE = "service-endpoints";
 type Progress = "leaving" | "left" | "failed";
 
+interface KubeletState {
+    readonly isKubeletStopped?: boolean;
+    /** Whether an earlier order has rebooted the host meanwhile; its new kubelet is left alone. @throws if it is unreachable */
+    readonly hasRebooted?: () => Promise<boolean>;
+}
+
 const POLL = Duration.milliseconds(250);
 /** The EndpointSlice controller may be electing a leader. With the longest SIGTERM delay, it ends before a kubelet reconnects. */
 const TIMEOUT = Duration.seconds(25);
@@ -27,11 +33,11 @@ export function gainsFromLeaving(pod: ServingPod, isOutOfRotation: boolean): boo
  * set their Ready condition back, so it is disconnected first; its return is also the rollback. Changes nothing if there is no such
  * pod. Idempotent. A failure is a warning, because the host can stop without this.
  */
-export async function leaveServices(scope: HostScope, { isKubeletStopped = false } = {}): Promise<void> {
+export async function leaveServices(scope: HostScope, kubelet: KubeletState = {}): Promise<void> {
     const { host, notes, progress, settings } = scope;
     if (!isNode(host) || !settings.sigtermDelay?.milliseconds) return;
     const hasFailed = progressOf(scope) === "failed";
-    const failure = await leave(scope, settings.sigtermDelay, isKubeletStopped).catch((error: unknown) => {
+    const failure = await leave(scope, settings.sigtermDelay, kubelet).catch((error: unknown) => {
         if (error instanceof DeadlineError) return error.message;
         throw error;
     });
@@ -52,7 +58,11 @@ export async function orReconnect<T>(scope: HostScope, shutDown: () => Promise<T
 }
 
 /** @returns why the API or the host refuses; empty on success @throws DeadlineError */
-async function leave(scope: HostScope, delay: Duration, isKubeletStopped: boolean): Promise<string> {
+async function leave(
+    scope: HostScope,
+    delay: Duration,
+    { isKubeletStopped, hasRebooted }: KubeletState,
+): Promise<string> {
     const { host, ports, notes, progress } = scope;
     const [first] = await retried(scope, "the list of its Services' endpoints", () => gainingPods(scope));
     // Pods that an earlier call has marked stay unready only while kubelet stays disconnected.
@@ -63,8 +73,10 @@ async function leave(scope: HostScope, delay: Duration, isKubeletStopped: boolea
         await notes.write(NOTE, "leaving" satisfies Progress);
     }
     if (!isKubeletStopped) {
-        const refusal = await retried(scope, "kubelet to be disconnected", () => ports.kubelets.disconnect(host.name));
-        if (refusal !== "") return refusal;
+        const refusal = await retried(scope, "kubelet to be disconnected", async () =>
+            (await hasRebooted?.()) ? undefined : ports.kubelets.disconnect(host.name),
+        );
+        if (refusal !== "") return refusal ?? "";
     }
     const refusal = await withdraw(scope);
     if (progressOf(scope) === "left") return refusal;

@@ -40,6 +40,8 @@ export class SigtermDelay {
     private readonly delay: Duration;
     private readonly queue: QueuedEviction[] = [];
     private readonly queries = new Map<string, () => Promise<ReadyEndpoints>>();
+    /** Terminating pods that have had their whole grace period. */
+    private readonly overdue = new Set<string>();
     private pausing: Promise<void> | undefined;
     private readonly failure = new AbortController();
     private restUntil = 0;
@@ -193,7 +195,7 @@ export class SigtermDelay {
         const observe = async (): Promise<readonly EvictablePod[]> => {
             await poll?.();
             const pods = await ports.pods.evictable([host.name]).catch(() => timed);
-            return (timed = pods.filter(({ ending, isTimedByKubelet }) => ending && isTimedByKubelet));
+            return (timed = pods.filter((pod) => pod.ending && pod.isTimedByKubelet && !this.overdue.has(pod.uid)));
         };
         if ((await observe()).length === 0) return;
         const grace = Duration.seconds(Math.max(...timed.map(({ graceSeconds }) => graceSeconds)));
@@ -207,6 +209,7 @@ export class SigtermDelay {
             describe: (pods) => `a pause of kubelet would shorten the grace period of ${podNames(pods)}`,
             report: (line) => progress.report(line),
         });
+        for (const { uid } of timed) this.overdue.add(uid);
     }
 
     private async evictPaused(end: number): Promise<void> {
@@ -248,8 +251,10 @@ export class SigtermDelay {
 
     private async servesUdp({ uid }: EvictablePod): Promise<boolean> {
         const { host, ports } = this.scope;
-        this.udpPods ??= ports.pods.serving([host.name]).then(
-            (pods) => new Set(pods.filter((pod) => pod.servesUdp).map((pod) => pod.uid)),
+        // Only with kube-proxy: some versions of Cilium drop the TCP connections, too, of an endpoint that stops serving.
+        this.udpPods ??= Promise.all([ports.pods.serving([host.name]), ports.proxies.list()]).then(
+            ([pods, proxies]) =>
+                new Set(pods.filter((pod) => pod.servesUdp && proxies.length > 0).map((pod) => pod.uid)),
             () => ((this.udpPods = undefined), new Set()),
         );
         return (await this.udpPods).has(uid);

@@ -309,6 +309,14 @@ describe("a hand-written HAProxy", function () {
         assert.deepEqual([failures, first.sort(), last], [[], ["cp1", "cp2"], ["cp2", "cp2"]]);
     });
 
+    it("closes no session of an ingress port in http mode, where each is a request", async () => {
+        await closeGaps();
+        const scripts = [];
+        const watched = { ...remote, exec: (...call) => (scripts.push(call[1]), remote.exec(...call)) };
+        await openBalancerControl(watched, inventory).endIngressConnections("w1");
+        assert.match(scripts.at(-1), /^sessions=\(\)$/m);
+    });
+
     it("closes HTTP connections with a response after the VIP has moved", async () => {
         await closeGaps();
         const [lb1] = HOSTS;

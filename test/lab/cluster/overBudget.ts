@@ -35,8 +35,6 @@ export function overBudget(lab: ClusterLab): void {
             assert.match(run.said, /so no further host starts; nothing is left half done; not rebooted: w\d, w\d\n/);
             assert.match(run.said, /^Application: [1-9]\d* of \d+ requests failed.*\n.*\nMeasured both .*budget/m);
 
-            const unmeasured = await lab.quorate("resume");
-            assert.equal(unmeasured.status, 2, unmeasured.stderr);
             const [, advice] = /to end the run here, run `quorate ([^`]+)`/.exec(run.said)!;
             const aborted = await lab.quorate(...advice.split(" "));
             assert.equal(aborted.status, 0, aborted.stderr);

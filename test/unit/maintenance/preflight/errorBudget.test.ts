@@ -90,11 +90,9 @@ describe("a run that measures @slow", () => {
             assert.deepEqual(rebooted(), ["w1"]);
         });
 
-        it("is not resumed without its application, except with --no-probe", async () => {
+        it("warns if it is resumed without its application", async () => {
             await exits(4, REBOOT);
-            assert.match(await exits(2, "resume"), /--probe-ingress.*is missing/);
-            assert.deepEqual(rebooted(), ["w1"]);
-            await exits(0, "resume --no-probe");
+            assert.match(await exits(0, "resume"), /warning: .*its application is no longer measured/);
         });
 
         it("keeps a URL that may hold a secret out of its advice", async () => {

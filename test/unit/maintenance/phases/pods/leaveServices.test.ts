@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { stopApiServer } from "../../../../../maintenance/phases/apiServer/stopApiServer";
 import { stopKubelet } from "../../../../../maintenance/phases/departure/takeDown";
-import { rebootHost } from "../../../../../maintenance/phases/host/rebootHost";
+import { BOOT_ID_NOTE, rebootHost } from "../../../../../maintenance/phases/host/rebootHost";
 import { Duration } from "../../../../../model/duration";
 import { RebootingHost } from "../rebootingHost";
 
@@ -57,6 +57,15 @@ describe("a pod that stops with its host", () => {
         const { scope, events } = node({ name: "cp1" });
         await stopApiServer({ withIngress: false }).run(scope);
         assert.deepEqual(events, ["0 stop API server"]);
+    });
+
+    it("is left alone, with its host, if the reboot of a killed run takes effect during the resume", async () => {
+        const { host, scope, ports, reboot } = node();
+        await scope.notes.write(BOOT_ID_NOTE, "b-1");
+        host.bootIds = ["b-1", undefined, "b-2"];
+        const { disconnect } = ports.kubelets;
+        ports.kubelets.disconnect = () => ports.hosts.bootId("w1").then(disconnect);
+        assert.deepEqual(await reboot(), []);
     });
 
     it("leaves before a removed host is reset", async () => {

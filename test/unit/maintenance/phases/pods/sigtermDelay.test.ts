@@ -139,16 +139,31 @@ describe("the SIGTERM of an evicted pod without a preStop sleep", () => {
         assert.deepEqual([await drain(), pauses[0].start], [[5000], 30_000]);
     });
 
-    for (const [title, pod, endpoint, expected] of [
+    it("waits for such a pod only once", async () => {
+        const { drain, host, ports, pauses } = node({ replicas: 2, startup: () => 15_000 });
+        const stuck = { uid: "stuck", ending: true, isTimedByKubelet: true, graceSeconds: 30 };
+        const { evictable } = ports.pods;
+        ports.pods.evictable = async () => [...(await evictable()), ...(host.pods.length > 0 ? [stuck] : [])];
+        await drain();
+        assert.ok(pauses[1].start - pauses[0].start < 30_000, JSON.stringify(pauses));
+    });
+
+    for (const [title, pod, endpoint, expected, proxies = [{ node: "w2" }]] of [
         ["a UDP pod has stopped serving, so that kube-proxy deletes its flows", {}, {}, [500]],
         ["the same for a UDP pod with a preStop sleep", { sleepSeconds: 10 }, {}, [500]],
         ["no change to a TCP pod's status", {}, { servesUdp: false }, []],
+        ["no change to a UDP pod's status without kube-proxy", {}, {}, [], []],
     ])
         it(`comes after ${title}`, async () => {
-            const { drain, ports, now } = node({ pod });
+            const { drain, ports, now, pauses } = node({ pod });
             const marked = [];
             ports.pods.serving = async () => [{ uid: "0-0", servesUdp: true, ...endpoint }];
-            ports.pods.markUnready = async () => (marked.push(now()), "");
+            ports.proxies = {
+                list: async () => proxies,
+                sendChange: async () => undefined,
+                lastSyncs: async () => new Map(),
+            };
+            ports.pods.markUnready = async () => (marked.push(now() - pauses[0].start), "");
             assert.deepEqual([await drain(), marked], [[5000], expected]);
         });
 
