@@ -1,6 +1,7 @@
 import { type IncomingMessage, request as requestHttp } from "node:http";
 import { request as requestHttps } from "node:https";
 import { unescape } from "node:querystring";
+import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import { HttpProxyAgent } from "http-proxy-agent";
 import { HttpsProxyAgent } from "https-proxy-agent";
 import { Duration } from "../../../model/duration";
@@ -58,9 +59,12 @@ function post(url: URL, body: object, proxy: URL | undefined, signal: AbortSigna
     };
     // The request's own signal does not reach a connection that the proxy has not yet opened.
     const agent = proxy ? new (isSecure ? HttpsProxyAgent : HttpProxyAgent)(proxy, { signal }) : false;
+    // For an IP address, HttpsProxyAgent would check the certificate against another name.
+    const host = url.hostname.replace(/[[\]]/g, "");
+    const tls = { checkServerIdentity: (_: string, peer: PeerCertificate) => checkServerIdentity(host, peer) };
     const request: typeof requestHttps = isSecure ? requestHttps : requestHttp;
     return new Promise((resolve, reject) => {
-        request(url.origin + url.pathname + url.search, { method: "POST", headers, agent, signal })
+        request(url.origin + url.pathname + url.search, { method: "POST", headers, agent, signal, ...tls })
             .on("proxyConnect", ({ statusCode }: { statusCode: number }) => {
                 if (statusCode !== 200) reject(new Error(`the proxy responded with ${statusCode} (check https_proxy)`));
             })

@@ -1,14 +1,18 @@
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
 import { once } from "node:events";
+import { writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import { connect } from "node:net";
 import { text as textOf } from "node:stream/consumers";
+import { promisify } from "node:util";
 import { z } from "zod";
 import { run } from "../../../../maintenance/cli/main";
 import { notify } from "../../../../maintenance/engine/notify";
 import { fakeIo } from "../../../fakes/fakeIo";
 import { testAuthority } from "../../../fakes/testCertificates";
+import { temporaryLab } from "../../lab/support";
 
 const QUOTED = 'pod "<!channel> @everyone [a](http://b) ``` *x* &lt;" failed';
 const NOTICE = {
@@ -66,6 +70,7 @@ const SERVICES = {
 };
 
 describe("notifications", () => {
+    const [authority, directory] = [testAuthority(), temporaryLab()];
     let received, proxied;
     /** `/STATUS/LOCATION` responds with that status. */
     function respond(request, response) {
@@ -76,7 +81,7 @@ describe("notifications", () => {
         });
     }
     const [webhook, other] = [createServer(respond), createServer(respond)];
-    const secure = createTlsServer(testAuthority().issue("127.0.0.2", new Date(Date.now() + 3_600_000)), respond);
+    const secure = createTlsServer(authority.issue("127.0.0.2", new Date(Date.now() + 3_600_000)), respond);
     const proxy = createServer(({ url, headers }, response) => {
         proxied.push([url, headers["proxy-authorization"]]);
         response.end();
@@ -156,6 +161,17 @@ describe("notifications", () => {
             [at("/hook"), login],
             [hostOf(secure), login],
         ]);
+    });
+
+    it("arrive through a proxy only if the certificate is for the webhook's address @slow", async () => {
+        writeFileSync(directory.path("ca"), authority.pem);
+        const env = { https_proxy: `ann:s3cret@${hostOf(proxy)}`, NODE_EXTRA_CA_CERTS: directory.path("ca") };
+        const cli = ["--require", "./test/runner/loader.cjs", "maintenance/cli/main.ts", "notify", "--url"];
+        const test = (host) => promisify(execFile)(process.execPath, [...cli, `https://${host}/`], { env });
+        // The proxy connects every request to the same server.
+        await assert.rejects(test("127.0.0.3"), /ERR_TLS_CERT_ALTNAME_INVALID/);
+        await test(hostOf(secure));
+        assert.deepEqual([proxied.length, received.length], [2, 1]);
     });
 
     it("bypass the proxy for this machine and for no_proxy", async () => {
