@@ -25,11 +25,21 @@ jobs:
           check-latest: true
       - name: Remove its symbol table, which takes 18 MB
         run: sudo strip "$(command -v node)"
+      # It builds nfpm, which builds the .deb and the .rpm.
+      - uses: actions/setup-go@v5
+        with:
+          go-version: stable
+          cache: false
       - run: npm ci
       - run: node_modules/.bin/mocha --exit test/integration/singleFile.test.ts
-      - run: npm run build:cli -- --executable
+      - run: npm run build:cli -- --packages
       - name: Check that the tag is the version
         run: test "v$(out/quorate.cjs version)" = "$GITHUB_REF_NAME"
+      - name: Check that the .deb installs
+        run: sudo apt-get install --yes ./out/quorate_*.deb && /usr/bin/quorate version
+      - name: Keep only this architecture's files
+        if: runner.arch != 'X64'
+        run: rm out/quorate.cjs
       - name: Add the package and the license of Node.js
         if: runner.arch == 'X64'
         run: |
@@ -38,7 +48,7 @@ jobs:
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.runner }}
-          path: ${{ runner.arch == 'X64' && 'out/*' || 'out/quorate-linux-*' }}
+          path: out/*
           if-no-files-found: error
 
   # Separate, so that no dependency's code runs with permission to write.

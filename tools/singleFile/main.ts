@@ -4,10 +4,12 @@ import path from "node:path";
 import { Command } from "commander";
 import { shellQuote } from "../../steps/shellQuote";
 import { buildExecutable } from "./executable";
+import { buildPackage, PACKAGE_FORMATS } from "./linuxPackages";
 import { buildScript } from "./script";
 
 interface Options {
     readonly executable?: boolean;
+    readonly packages?: boolean;
 }
 
 /** By renaming, so that a running quorate keeps its file, and a symbolic link's target is left alone. */
@@ -23,11 +25,12 @@ function writeProgram(file: string, content: string | Buffer): void {
     console.log(`Wrote ${file} (${(Buffer.byteLength(content) / 1e6).toFixed(1)} MB)`);
 }
 
-async function build(directory: string, { executable }: Options): Promise<void> {
+async function build(directory: string, { executable, packages }: Options): Promise<void> {
     const script = await buildScript();
     writeProgram(path.join(directory, "quorate.cjs"), script);
     const name = `quorate-linux-${process.arch === "x64" ? "amd64" : process.arch}`;
-    if (executable) writeProgram(path.join(directory, name), buildExecutable(script));
+    if (executable || packages) writeProgram(path.join(directory, name), buildExecutable(script));
+    if (packages) for (const format of PACKAGE_FORMATS) buildPackage(format, path.resolve(directory, name), directory);
 }
 
 async function install(given: string, { executable }: Options): Promise<void> {
@@ -46,6 +49,7 @@ program
     .description("Builds the CLI as one script for Node.js.")
     .argument("[directory]", "where to write it", "out")
     .option("--executable", "also build the executable, which includes Node.js")
+    .option("--packages", "also build the executable, and a .deb and an .rpm of it; needs Go")
     .action(build);
 program
     .command("install")

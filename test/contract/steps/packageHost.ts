@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { REPOSITORY_FUNCTIONS } from "../../../lab/image/signedRepository";
@@ -110,5 +110,7 @@ export function packageHost(format: Format, setup = "") {
         execFileSync("umount", [directory]);
         rmSync(directory, { recursive: true });
     });
-    return { attempt, run, save };
+    /** Copies a file of this machine into the host's /tmp, /opt or /var. */
+    const put = (from: string, to: string) => copyFileSync(from, at(`host${to}`));
+    return { attempt, run, save, put };
 }
