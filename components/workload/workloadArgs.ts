@@ -3,26 +3,10 @@ import { httpPathSchema, servedNameSchema } from "../../model/fields";
 import { parseConfig } from "../../model/parseConfig";
 import { spreadSchema } from "../../model/spread";
 import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
-import {
-    annotationsSchema,
-    neededBecause,
-    objectName,
-    otherObject,
-    portName,
-    wholeNumber,
-    type WithoutName,
-} from "./fields";
+import { type AutoscalingArgs, autoscalingSchema, metricsHaveSources, needsRequests } from "./autoscaling";
+import { annotationsSchema, neededBecause, objectName, otherObject, portName, type WithoutName } from "./fields";
 import { REPLICATED_RULES, replicatedFields } from "./replicated";
 import { type Rule, problemIf, withRules } from "./rules";
-
-const autoscalingSchema = z.strictObject({
-    /** Minimum number of replicas, at least 2. The PodDisruptionBudget is validated against it. */
-    min: wholeNumber(1),
-    /** Maximum number of replicas; at least `min`. */
-    max: wholeNumber(1),
-    /** Target average CPU utilization, as a percentage of the CPU request. */
-    cpuPercent: wholeNumber(1).default(70),
-});
 
 const ingressSchema = z.strictObject({
     /** Host name, or a wildcard: `*.` and a domain. */
@@ -66,6 +50,7 @@ const RULES: readonly Rule<Workload>[] = [
     ...REPLICATED_RULES,
     replicasAreSaidOnce,
     autoscalerCanWork,
+    metricsHaveSources,
     ingressPortExists,
 ];
 
@@ -81,7 +66,9 @@ export interface PlainWorkloadArgs extends WithoutName<z.input<typeof fields>> {
 const PLAIN = ["autoscaling", "ingress", "priorityClass"] as const;
 
 /** The arguments of {@link HaWorkload}. Each may be an Output, unless it decides which resources are created. */
-export type HaWorkloadArgs = ArgsWithInputs<PlainWorkloadArgs, (typeof PLAIN)[number]>;
+export type HaWorkloadArgs = ArgsWithInputs<Omit<PlainWorkloadArgs, "autoscaling">, (typeof PLAIN)[number]> & {
+    autoscaling?: AutoscalingArgs | undefined;
+};
 
 /** How {@link HaWorkload} reads its arguments. */
 export const WORKLOAD_READER: ArgsReader<PlainWorkloadArgs, Workload> = {
@@ -114,9 +101,9 @@ function autoscalerCanWork({ autoscaling, resources }: Workload) {
     return [
         ...problemIf(max < min, "autoscaling.max", `${max} is less than the minimum ${min}; write at least ${min}`),
         ...problemIf(
-            resources.qos === "bestEffort",
+            resources.qos === "bestEffort" && needsRequests(autoscaling),
             "resources.qos",
-            "bestEffort has no CPU request, which the autoscaler needs for its target percentage; use " +
+            "bestEffort has no CPU request or memory request, which the autoscaler needs for its target percentage; use " +
                 "burstable or guaranteed",
         ),
     ];

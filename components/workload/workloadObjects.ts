@@ -1,4 +1,5 @@
 import type { types } from "@pulumi/kubernetes";
+import { metricsOf } from "./autoscaling";
 import { DEFAULT_REPLICAS, disruptionBudget } from "./disruptionBudget";
 import { metadataOf, selectorOf } from "./labels";
 import { serviceAccount } from "./podTemplate";
@@ -39,21 +40,22 @@ function deployment(args: Workload) {
 
 function autoscaler(args: Workload) {
     if (args.autoscaling === undefined) return undefined;
-    const { min, max, cpuPercent } = args.autoscaling;
+    const { min, max, behavior } = args.autoscaling;
     return {
         metadata: metadataOf(args),
         spec: {
             scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: args.name },
             minReplicas: min,
             maxReplicas: max,
-            metrics: [
-                {
-                    type: "Resource",
-                    resource: { name: "cpu", target: { type: "Utilization", averageUtilization: cpuPercent } },
-                },
-            ],
+            metrics: withoutUndefined(metricsOf(args.autoscaling)),
+            ...(behavior !== undefined && { behavior: withoutUndefined(behavior) }),
         },
     } satisfies types.input.autoscaling.v2.HorizontalPodAutoscaler;
+}
+
+/** A preview would show a key without a value as unknown, although the update leaves it out. */
+function withoutUndefined<T extends object>(value: T): T {
+    return JSON.parse(JSON.stringify(value)) as T;
 }
 
 function ingress(args: Workload) {

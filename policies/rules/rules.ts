@@ -1,4 +1,5 @@
 import { apiReadiness } from "./apiReadiness";
+import { autoscalerConflict } from "./autoscalerConflict";
 import { autoscalerMinimum } from "./autoscalerMinimum";
 import { budgetAllowsEviction } from "./budgetAllowsEviction";
 import { budgetOverlap } from "./budgetOverlap";
@@ -44,6 +45,7 @@ export const RULES: readonly Rule[] = [
     replicas,
     ingressReplicas,
     autoscalerMinimum,
+    autoscalerConflict,
     spreadOverNodes,
     budgetPresent,
     budgetAllowsEviction,

@@ -88,6 +88,10 @@ export class Source {
                     const types = found.map((symbol) =>
                         symbol ? checker.getTypeOfSymbol(symbol) : checker.getUndefinedType(),
                     );
+                    // A type of an unread package is `any`, which absorbs the `undefined` of an optional field.
+                    const isOptional = found.some((symbol) => symbol && symbol.flags & ts.SymbolFlags.Optional);
+                    if (isOptional && types.some(({ flags }) => flags & ts.TypeFlags.Any))
+                        types.push(checker.getUndefinedType());
                     visit(`${name}${variant}.${field}`, types, inner);
                 }
                 const values = members.flatMap((member) => member.getStringIndexType() ?? []);

@@ -4,6 +4,7 @@ import { HaStatefulWorkload } from "../../../../components/workload/haStatefulWo
 import { HaWorkload } from "../../../../components/workload/haWorkload";
 import { VeleroBackups } from "../../../../components/workload/veleroBackups";
 import type { Changeable } from "../../../unit/components/workload/sampleArgs";
+import { BEHAVIOR, METRICS } from "../../../unit/components/workload/sampleAutoscaling";
 
 const env = {
     PASSWORD: "hunter2hunter2",
@@ -49,7 +50,13 @@ export const RICH: readonly { Component: Changeable; args: Changeable; plain: re
         args: {
             ...replicated,
             priorityClass: { value: 5000, preempts: false },
-            autoscaling: { min: 4, max: 9, cpuPercent: 55 },
+            autoscaling: {
+                min: 4,
+                max: 9,
+                cpuPercent: 55,
+                metrics: METRICS.slice(-1),
+                behavior: { scaleUp: BEHAVIOR.scaleUp },
+            },
             ingress: {
                 host: "store.example.org",
                 path: "/basket",

@@ -127,6 +127,12 @@ new k8s.autoscaling.v2.HorizontalPodAutoscaler("queue", {
     metadata: { ...namespace, name: "queue" },
     spec: { scaleTargetRef: { apiVersion: "apps/v1", kind: "StatefulSet", name: "queue" }, maxReplicas: 3 },
 });
+new k8s.apiextensions.CustomResource("queue", {
+    apiVersion: "autoscaling.k8s.io/v1",
+    kind: "VerticalPodAutoscaler",
+    metadata: { ...namespace, name: "queue" },
+    spec: { targetRef: { apiVersion: "apps/v1", kind: "StatefulSet", name: "queue" } },
+});
 const worker = { app: "worker" };
 new k8s.apps.v1.Deployment("worker", {
     metadata: { ...namespace, name: "worker" },

@@ -109,6 +109,15 @@ new k8s.autoscaling.v2.HorizontalPodAutoscaler("web", {
         maxReplicas: 6,
     },
 });
+new k8s.apiextensions.CustomResource("web", {
+    apiVersion: "autoscaling.k8s.io/v1",
+    kind: "VerticalPodAutoscaler",
+    metadata,
+    spec: {
+        targetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "web" },
+        resourcePolicy: { containerPolicies: [{ containerName: "*", controlledResources: ["memory"] }] },
+    },
+});
 new k8s.policy.v1.PodDisruptionBudget("web", {
     metadata,
     spec: { maxUnavailable: 1, unhealthyPodEvictionPolicy: "AlwaysAllow", selector: { matchLabels: labels } },

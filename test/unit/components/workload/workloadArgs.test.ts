@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { type PlainWorkloadArgs, parseWorkload } from "../../../../components/workload/workloadArgs";
 import { Duration } from "../../../../model/duration";
 import { type Changeable, accepts, problemsOf, refuses, workloadArgs } from "./sampleArgs";
+import { METRICS } from "./sampleAutoscaling";
 import { REPLICATED_REFUSALS } from "./sharedRefusals";
 
 const parse = (args: PlainWorkloadArgs) => parseWorkload("shop", args);
@@ -32,6 +33,29 @@ describe("a workload refuses", () => {
             (a) => Object.assign(a, { autoscaling: { min: 2, max: 9 }, replicas: 4 }),
             "replicas",
             /4 conflicts with autoscaling/,
+        ],
+        [
+            "a metric without the key that its type names",
+            (a) => (a.autoscaling = { min: 2, max: 3, metrics: [{ ...METRICS[0], type: "Pods" }] }),
+            "autoscaling.metrics[0].pods",
+            /is missing; the type Pods needs it/,
+        ],
+        ["no metric", (a) => (a.autoscaling = { min: 2, max: 3, metrics: [] }), "autoscaling.metrics", /is empty/],
+        [
+            "a misspelled key of behavior",
+            (a) => (a.autoscaling = { min: 2, max: 3, behavior: { scaledown: {} } }),
+            "autoscaling.behavior",
+            /scaleDown/,
+        ],
+        [
+            "a memory utilization without requests",
+            (a) =>
+                Object.assign(a, {
+                    autoscaling: { min: 2, max: 9, metrics: [METRICS[0]] },
+                    resources: { qos: "bestEffort" },
+                }),
+            "resources.qos",
+            /memory request/,
         ],
         [
             "an autoscaler without CPU requests",
@@ -97,6 +121,11 @@ describe("a workload accepts", () => {
             }),
         "a host with a wildcard": (a) => (a.ingress = { host: "*.shop.example" }),
         "best effort": (a) => (a.resources = { qos: "bestEffort" }),
+        "custom metrics without requests": (a) =>
+            Object.assign(a, {
+                autoscaling: { min: 2, max: 9, metrics: METRICS.slice(2) },
+                resources: { qos: "bestEffort" },
+            }),
         "an autoscaler that keeps its number": (a) => (a.autoscaling = { min: 2, max: 2 }),
         "a liveness path and port of its own": (a) => (a.probes.liveness = { path: "/alive", port: "http" }),
     });

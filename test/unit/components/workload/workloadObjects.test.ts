@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { objects, pod } from "./renderedWorkload";
+import { BEHAVIOR, METRICS } from "./sampleAutoscaling";
 
 describe("a workload's Deployment", () => {
     it("has three replicas and never fewer during a rollout", () => {
@@ -27,6 +28,13 @@ describe("a workload's Deployment", () => {
             ],
         });
         assert.equal(budget.spec.maxUnavailable, 1);
+    });
+
+    it("passes metrics and behavior to the autoscaler, and adds CPU only if cpuPercent is set", () => {
+        const spec = (more) => objects((args) => (args.autoscaling = { min: 2, max: 9, ...more })).autoscaler.spec;
+        assert.deepEqual(spec({ metrics: METRICS }).metrics, METRICS);
+        assert.deepEqual(spec({ metrics: METRICS, cpuPercent: 70 }).metrics, [...spec({}).metrics, ...METRICS]);
+        assert.deepEqual(spec({ behavior: BEHAVIOR }), { ...spec({}), behavior: BEHAVIOR });
     });
 
     it("finds its pods by a label that arguments cannot change", () => {
