@@ -3,7 +3,7 @@ import { existsSync, statSync } from "node:fs";
 import path from "node:path";
 import { DOCUMENTS, read, root, sources } from "./manualText";
 
-const README_LIMIT = 10 * 1024;
+const README_LIMIT = 12 * 1024;
 
 /** Text without blocks of code, in which nothing is a link or a heading. */
 function prose(document: string): string {
@@ -40,7 +40,7 @@ function isBroken({ file, anchor }: ReturnType<typeof links>[number]): boolean {
 }
 
 describe("the manual", () => {
-    it("begins with a README of at most 10 KB", () => {
+    it("begins with a README of at most 12 KB", () => {
         assert.ok(statSync(path.join(root, "README.md")).size <= README_LIMIT);
     });
 

@@ -34,6 +34,9 @@ describe("the guides show the real output", () => {
             wants,
             finding?.message.replace("shop/shop", "default/shop"),
         ]);
+        const [command, , line] = fenced("README.md", "violation").split("\n");
+        assert.ok(read("docs/guide/policies.md").includes(command.replace("$ pulumi preview", "")), command);
+        assert.ok(shown("policies", "violation").endsWith(`\n${line}`), line);
     });
 
     it("of a workload with one replica", () => {

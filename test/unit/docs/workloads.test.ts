@@ -48,28 +48,29 @@ describe("the guide to workloads", () => {
         );
     });
 
-    it("shows a program whose arguments are accepted and whose imports are there", () => {
-        const made: string[] = [];
-        const modules = {
-            HaWorkload: function (name: string, args: PlainWorkloadArgs) {
-                made.push(parseWorkload(name, args).name);
-            },
-            Provider: Object,
-            StackReference: function () {
-                return { requireOutput: () => ({ apply: () => "" }) };
-            },
-        };
-        const load = (name: string) => {
-            const [, inside] = /^\.\.\/quorate\/(.+)$/.exec(name) ?? [];
-            assert.ok(inside === undefined || existsSync(path.join(root, `${inside}.ts`)), name);
-            return modules;
-        };
-        const { outputText } = ts.transpileModule(fenced(PAGE, "workload"), {
-            compilerOptions: { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2023 },
+    for (const page of [PAGE, "README.md"])
+        it(`shows a program whose arguments are accepted and whose imports are there, in ${page}`, () => {
+            const made: string[] = [];
+            const modules = {
+                HaWorkload: function (name: string, args: PlainWorkloadArgs) {
+                    made.push(parseWorkload(name, args).name);
+                },
+                Provider: Object,
+                StackReference: function () {
+                    return { requireOutput: () => ({ apply: () => "" }) };
+                },
+            };
+            const load = (name: string) => {
+                const [, inside] = /^\.\.\/quorate\/(.+)$/.exec(name) ?? [];
+                assert.ok(inside === undefined || existsSync(path.join(root, `${inside}.ts`)), name);
+                return modules;
+            };
+            const { outputText } = ts.transpileModule(fenced(page, "workload"), {
+                compilerOptions: { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2023 },
+            });
+            new Function("require", "exports", outputText)(load, {});
+            assert.deepEqual(made, ["shop"]);
         });
-        new Function("require", "exports", outputText)(load, {});
-        assert.deepEqual(made, ["shop"]);
-    });
 });
 
 describe("the guide to backups", () => {
