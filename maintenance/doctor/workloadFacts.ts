@@ -3,7 +3,7 @@ import { INVENTORY_RECORD } from "../../model/inventory";
 import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { readBody, readJson } from "../adapters/kubernetes/apiRead";
 import { budgetRefusals } from "../adapters/kubernetes/budgetRefusals";
-import { freshReads, METADATA_ONLY, readEach, type Resources } from "../adapters/kubernetes/clusterReads";
+import { freshReads, METADATA_ONLY, type Resources } from "../adapters/kubernetes/clusterReads";
 import { openNodeControl } from "../adapters/kubernetes/nodeControl";
 import { nodeManagerOf } from "../adapters/kubernetes/nodeManagers";
 import { isForbidden, partialReads } from "../adapters/kubernetes/partialReads";
@@ -11,6 +11,7 @@ import { openPodControl } from "../adapters/kubernetes/podControl";
 import { openRolloutControl } from "../adapters/kubernetes/rolloutControl";
 import { sharedReads } from "../adapters/kubernetes/sharedReads";
 import { systemClock } from "../base/clock";
+import type { ServingPod } from "../cluster/pods";
 import { baselineOf } from "../cluster/runBaseline";
 import type { PodFacts } from "../facts/disruption/disruptionFacts";
 import type { ImpactFacts } from "../facts/disruption/gatherImpactFacts";
@@ -29,8 +30,7 @@ export interface WorkloadFacts extends PodFacts, ImpactFacts {
     readonly manager: string | undefined;
     /** Whether quorate is known to have created the cluster. */
     readonly isOwnCluster: boolean;
-    /** UIDs of the pods that are ready endpoints of a Service. */
-    readonly endpoints: ReadonlySet<string>;
+    readonly serving: readonly ServingPod[];
     readonly warnings: readonly Diagnosis[];
 }
 
@@ -54,23 +54,21 @@ export async function gatherWorkloadFacts(api: ApiCaller, namespace?: string): P
     const [allPods, allNodes] = await Promise.all([reads.list("v1/pods"), reads.list("v1/nodes")]);
     const names = [...new Set(allPods.flatMap(({ spec }) => spec?.nodeName ?? []))];
     const pods = await control.evictable(names);
-    const namespaces = [...new Set(pods.map((pod) => pod.namespace))];
-    const [nodes, obstacles, budgets, risks, singles, endpoints] = await Promise.all([
+    const [nodes, obstacles, budgets, risks, singles, serving] = await Promise.all([
         openNodeControl(api, reads).list(),
         control.obstacles(names),
         control.budgets(),
         control.risks(pods),
         openRolloutControl(api, reads).singles(pods),
-        readEach(namespaces, (each) => control.readyEndpoints(each)),
+        control.serving(names),
     ]);
     const blocked = await budgetRefusals(reads, pods, budgets);
     return {
-        ...{ namespace, nodes, pods, obstacles, budgets, blocked, risks, singles },
+        ...{ namespace, nodes, pods, obstacles, budgets, blocked, risks, singles, serving },
         baseline: baselineOf([]),
         failures: partial.failures,
         manager: await managerOf(api, allNodes),
         isOwnCluster: await readBody(api, { path: INVENTORY_PATH }).then(Boolean, () => false),
-        endpoints: new Set(endpoints.flat().flatMap((uids) => [...uids])),
         warnings: cpuRequestWarnings(allPods as readonly V1Pod[]),
     };
 }

@@ -21,6 +21,7 @@ export const HEADINGS: ReadonlyMap<string, string> = new Map([
     ["capacity", "Blocks a drain"],
     ...IMPACT_RULES.map(({ name, heading }) => [name, heading] as const),
     ["early-sigterm", "Can fail requests when it is evicted"],
+    ["node-pods", "Fails requests when its host shuts down"],
     ["no-cpu-request", "Can fail requests during a drain"],
 ]);
 
@@ -34,6 +35,7 @@ export function workloadFindings(gathered: WorkloadFacts): WorkloadFinding[] {
         ...lackOfCapacity(facts),
         ...impactOf(facts, nodes),
         ...earlySigterm(facts),
+        ...servingNodePods(facts),
         ...missingCpuRequests(facts),
     ];
 }
@@ -108,20 +110,30 @@ function lackOfCapacity(facts: WorkloadFacts): WorkloadFinding[] {
 }
 
 /** Endpoints that get SIGTERM while proxies still route to them, because no drain of quorate can delay it. */
-function earlySigterm({ pods, risks, endpoints, manager }: WorkloadFacts): WorkloadFinding[] {
+function earlySigterm({ pods, risks, serving, manager }: WorkloadFacts): WorkloadFinding[] {
     const fix = "add a preStop hook with `sleep: {seconds: 5}`; an exec hook can fail or return at once";
+    const endpoints = new Set(serving.map(({ uid }) => uid));
     const found = pods.flatMap((pod) => {
         if (!pod.serves || sleepsFor(pod, SIGTERM_DELAY) || !endpoints.has(pod.uid)) return [];
-        if (manager !== undefined) return { pod, detail: "gets SIGTERM while requests still arrive", fix };
+        if (manager !== undefined) return { pod, detail: "can get SIGTERM while requests still arrive", fix };
         const blockers = risks?.[pod.uid]?.pauseBlockers;
         if (blockers === undefined) return [];
-        return {
-            pod,
-            detail: `livenessProbe.failureThreshold: 1 in ${shortList(blockers)} prevents the SIGTERM delay`,
-            fix,
-        };
+        const detail = `livenessProbe.failureThreshold: 1 in ${shortList(blockers)} prevents the SIGTERM delay`;
+        return { pod, detail, fix };
     });
     return byWorkload("early-sigterm", "fails-requests", found);
+}
+
+/** DaemonSet and static pods behind a Service. quorate takes them out of it before a shutdown, if it can fail over. */
+function servingNodePods({ serving, manager }: WorkloadFacts): WorkloadFinding[] {
+    const found = serving.flatMap(({ nodeWorkload, isReplaceable, ...rest }) => {
+        if (nodeWorkload === undefined || (isReplaceable && manager === undefined)) return [];
+        const pod = { ...rest, owner: nodeWorkload.slice(rest.namespace.length + 1) };
+        if (isReplaceable) return { pod, detail: "a drain leaves it in its Service", fix: "run it as a Deployment" };
+        const fix = "let the Service use a ready pod on another node";
+        return { pod, detail: "its Service does not fail over", fix };
+    });
+    return byWorkload("node-pods", "fails-requests", found);
 }
 
 function missingCpuRequests({ warnings }: WorkloadFacts): WorkloadFinding[] {

@@ -42,10 +42,10 @@ const NEEDED_FOR: Partial<Record<keyof Resources, string>> = {
     "v1/persistentvolumes": "volumes that tie a pod to its node",
     "v1/persistentvolumeclaims": "volumes that rule out --surge",
     "v1/resourcequotas": "quotas that would reject new pods",
-    "v1/services": "readiness probes of pods that declare no port",
+    "v1/services": "traffic policies, and readiness probes of pods that declare no port",
     "v1/namespaces": "pods of namespaces that are being deleted",
     "batch/v1/jobs": "Jobs that fail at an eviction",
-    "discovery.k8s.io/v1/endpointslices": "preStop hooks",
+    "discovery.k8s.io/v1/endpointslices": "preStop hooks, and DaemonSets behind a Service",
     "policy/v1/poddisruptionbudgets": "PodDisruptionBudgets",
 };
 /** The other resources are owners of pods. */

@@ -3,8 +3,10 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as http from "node:http";
 import * as https from "node:https";
+import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { pipeline } from "node:stream";
 import { ensureArtifact } from "../../lab/artifacts/artifact";
 import { clusterArtifacts } from "../../lab/artifacts/catalogue";
 import { Progress } from "../../lab/progress";
@@ -110,7 +112,8 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
         assert.deepEqual([found.code, found.complete, names(found)], [4, true, PLANTED]);
         const { out } = await doctor();
         assert.equal(out, fenced("docs/operations/doctor.md", "workloads"));
-        for (const line of fenced("README.md", "doctor").split("\n").slice(1, -2)) assert.ok(out.includes(`${line}\n`), line);
+        for (const line of fenced("README.md", "doctor").split("\n").slice(1, -2))
+            assert.ok(out.includes(`${line}\n`), line);
     });
 
     it("exits with 0 for a namespace without a risk", async () => {
@@ -135,7 +138,7 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
         );
     });
 
-    it("works through a proxy with a path prefix, whose CA is the system's", async () => {
+    it("works through a proxy with a path prefix, whose CA is the system's, also behind HTTPS_PROXY", async () => {
         const prefix = "/k8s/clusters/c-m-1";
         const ca = Buffer.from(cluster["certificate-authority-data"], "base64");
         const forward = ({ url, method, headers: { host, ...headers } }, response) => {
@@ -145,13 +148,20 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
             https.request(cluster.server + url.slice(prefix.length), options, relay).end();
         };
         const authority = testAuthority();
-        const identity = authority.issue("127.0.0.1", new Date(Date.now() + 86_400_000));
+        const identity = authority.issue("127.0.0.1,DNS:api.invalid", new Date(Date.now() + 86_400_000));
         proxies.push(https.createServer(identity, forward), http.createServer(forward));
         await Promise.all(proxies.map((proxy) => once(proxy.listen(0, "127.0.0.1"), "listening")));
         const [secure, plain] = proxies.map((proxy) => `127.0.0.1:${proxy.address().port}${prefix}`);
         const through = (settings) => ["--kubeconfig", write("proxied", config({ token: "proxy" }, {}, settings))];
         const trusted = { SSL_CERT_FILE: write("system.pem", authority.pem) };
         assert.deepEqual(names(await report(through({ server: `https://${secure}/` }), trusted)), PLANTED);
+        proxies[1].on("connect", (_, client) => {
+            const target = connect(proxies[0].address().port, "127.0.0.1");
+            client.write("HTTP/1.1 200 OK\r\n\r\n");
+            pipeline(client, target, client, () => undefined);
+        });
+        const proxied = { ...trusted, HTTPS_PROXY: `127.0.0.1:${proxies[1].address().port}` };
+        assert.deepEqual(names(await report(through({ server: `https://api.invalid${prefix}` }), proxied)), PLANTED);
         const untrusted = await doctor(through({ server: `https://${secure}` }));
         assert.deepEqual([untrusted.code, untrusted.out], [1, ""]);
         assert.match(untrusted.err, /certificate/);
@@ -250,11 +260,22 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
         );
     });
 
+    it("finds a DaemonSet whose Service cannot fail over", async () => {
+        await plant.namespace("agents");
+        await plant.endpoints(await plant.workload("DaemonSet", "agents/alone", ["w3"]));
+        await plant.endpoints(await plant.workload("DaemonSet", "agents/spread", ["w2", "w3"]));
+        assert.deepEqual(names(await report(["-n", "agents"])), ["fails-requests agents/DaemonSet/alone"]);
+    });
+
     it("gives no advice about quorate's own drain on k3s", async () => {
         await plant.patch("/api/v1/nodes/w1/status", { status: { nodeInfo: { kubeletVersion: "v1.36.3+k3s1" } } });
         const { out } = await doctor(["-n", "shop"]);
-        assert.match(out, /preStop hook.*\n +Deployment shop\/web on w1, w2: gets SIGTERM.*does not reboot k3s nodes/s);
+        assert.match(
+            out,
+            /preStop hook.*\n +Deployment shop\/web on w1, w2: can get SIGTERM.*does not reboot k3s nodes/s,
+        );
         assert.doesNotMatch(out, /--surge|discover/);
+        assert.match((await doctor(["-n", "agents"])).out, /DaemonSet agents\/spread on w2, w3: a drain leaves it/);
     });
 
     it("has sent nothing but get and list, according to the audit log", () => {

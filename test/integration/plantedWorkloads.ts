@@ -60,7 +60,9 @@ export function planter(api) {
         return create(`/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices`, {
             metadata: { name: labels.app, labels: { "kubernetes.io/service-name": labels.app } },
             addressType: "IPv4",
-            endpoints: pods.map(({ metadata: { name, uid } }, index) => ({
+            ports: [{ name: "http", port: 80 }],
+            endpoints: pods.map(({ metadata: { name, uid }, spec: { nodeName } }, index) => ({
+                nodeName,
                 addresses: [`10.244.0.${index + 1}`],
                 targetRef: { kind: "Pod", namespace, name, uid },
             })),

@@ -1,7 +1,9 @@
 import { shellQuote } from "../../../steps/shellQuote";
 import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
-import { readKubeconfig } from "../../adapters/kubernetes/kubeconfig";
+import { dialDirectly, proxyDial } from "../../adapters/kubernetes/dial";
+import { type ClusterAccess, readKubeconfig } from "../../adapters/kubernetes/kubeconfig";
 import { systemAuthorities } from "../../adapters/kubernetes/systemAuthorities";
+import { proxyFor } from "../../adapters/webhook/proxyFor";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { gatherWorkloadFacts, mayListAllPods } from "../../doctor/workloadFacts";
@@ -17,7 +19,7 @@ import type { DoctorOptions } from "./doctorCommand";
 export async function runWorkloadDoctor(options: DoctorOptions, io: Io): Promise<number> {
     const source = userKubeconfig(options, io.environment);
     const access = readKubeconfig({ ...source, defaultAuthorities: systemAuthorities(io.environment) });
-    const api = openApiCaller(access, [access.server], options.timeout);
+    const api = openApiCaller(withProxyVariable(access, io.environment), [access.server], options.timeout);
     const isConfined = !(await mayListAllPods(api)) && options.namespace === undefined;
     const facts = await gatherWorkloadFacts(api, isConfined ? (access.namespace ?? "default") : options.namespace);
     const report = workloadReport(facts, { context: source.context ?? "", isConfined, options: selection(options) });
@@ -26,6 +28,13 @@ export async function runWorkloadDoctor(options: DoctorOptions, io: Io): Promise
         format ? dataText(report, format) : `${workloadText(report, paintFor(io.stdout, io.environment))}\n`,
     );
     return report.complete && report.impact.length === 0 ? EXIT.ok : EXIT.unhealthy;
+}
+
+/** As in kubectl, `https_proxy` applies unless the kubeconfig has a `proxy-url`. */
+function withProxyVariable(access: ClusterAccess, environment: NodeJS.ProcessEnv): ClusterAccess {
+    const isDirect = access.dial === dialDirectly && URL.canParse(access.server);
+    const proxy = isDirect ? proxyFor(new URL(access.server), environment) : undefined;
+    return proxy === undefined ? access : { ...access, dial: proxyDial(proxy) };
 }
 
 function selection({ kubeconfig, context }: DoctorOptions): string {
