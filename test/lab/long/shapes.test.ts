@@ -18,6 +18,7 @@ import { jumpHostCase } from "../existing/jumpHost";
 import { Operator } from "../existing/operator";
 import { withQuorumWatch } from "../existing/quorum";
 import { killWhen, nothingLeft, rebootsAll, withoutFailedRequest } from "../existing/runs";
+import { movesVip } from "../existing/vipMoves";
 import { APPLICATION, whileProbing } from "../probing";
 
 /** Clients outside the cluster name one control plane. */
@@ -31,6 +32,14 @@ for (const profile of ["keepalived", "kube-vip"] as const) {
             await closeGaps(operator);
             await rebootsAll(operator, () => withoutFailedRequest(operator, "reboot"));
         });
+
+        if (profile === "keepalived")
+            it("VIP: ten moves in a row between backups of equal priority fail no request", async () => {
+                await closeGaps(operator);
+                const priorities = await onEach(operator.lab, controlPlanes(), "grep -w priority /etc/keepalived/*.conf");
+                assert.equal(new Set(Object.values(priorities).map((line) => /\d+/.exec(line)![0])).size, 1);
+                await movesVip(operator, 10);
+            });
 
         it("certs: with the printed lines, a renewal fails no request", async () => {
             await closeGaps(operator);
