@@ -115,6 +115,8 @@ export interface HostReadings {
 export interface StopOptions {
     /** Whether the ingress pods of the host end as well: nobody is sent to them any more, and the host goes. */
     readonly withIngress: boolean;
+    /** Whether kube-vip stops as well, so that it cannot win the API's VIP for this host. */
+    readonly withKubeVip?: boolean;
     /** Whether the server stays stopped if the endpoint does not fail over. */
     readonly acceptDowntime?: boolean | undefined;
     /** Whether the server keeps running if that failover cannot be verified. */

@@ -53,6 +53,11 @@ export function describeEndpoint({ endpoint, loadBalancers }: ClusterInventory):
     return `${programs.join(" with ")} on ${loadBalancers.length} host${loadBalancers.length === 1 ? "" : "s"}`;
 }
 
+/** Whether kube-vip elects the owner of the API's VIP, which it does without checking the host's API server. */
+export function electsApiAddress({ endpoint }: ClusterInventory): boolean {
+    return endpoint.kind === "kube-vip";
+}
+
 /** Whether nodes hold the addresses of Services by a Lease, which they must release before they stop. */
 export function electsServiceAddresses({ kubeVip }: ClusterInventory): boolean {
     return kubeVip?.services === true;

@@ -1,4 +1,4 @@
-import { KUBELET_RETURN } from "../apiServer/apiServerScripts";
+import { KUBELET_RETURN, STOP_KUBELET } from "../apiServer/apiServerScripts";
 import { PROCESS } from "../handWritten/handWrittenScripts";
 import { loadScript } from "../hostScript";
 import { maintenanceScript, RETRY } from "../maintenanceScript";
@@ -50,6 +50,18 @@ export function stopKubeVipScript(pid: number, electionSeconds: number, address 
     const times = { address_seconds: ADDRESS_SECONDS, seconds: electionSeconds + STOP_SECONDS };
     const settings = { pid, address, kubelet_return: KUBELET_RETURN, ...times };
     return maintenanceScript("stop-kube-vip", settings, RETRY, load("stop.sh"));
+}
+
+/**
+ * Stops kube-vip together with the API server. As a DaemonSet, it would stay in the election through the other API servers, and
+ * could win the VIP for a host without one.
+ * @param stop the script that stops the API server
+ */
+export function withoutKubeVipScript(stop: string): string {
+    // The second call finds a container that kubelet was just starting.
+    const steps = `(\n${STOP_KUBELET}) && end_kube_vip && (\n${stop}) && end_kube_vip`;
+    const settings = { control_plane: KUBE_VIP_SETTINGS.controlPlane.join("|") };
+    return maintenanceScript("stop-api-server", settings, RETRY, load("end.sh"), steps);
 }
 
 /** Extends the lifetime of the VIP on a host whose kube-vip is stopped. */

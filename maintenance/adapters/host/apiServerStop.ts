@@ -7,6 +7,7 @@ import {
     stopApiServerScript,
 } from "../../../steps/apiServer/apiServerScripts";
 import { endpointWatch, watchedStopScript } from "../../../steps/apiServer/watchedStopScript";
+import { withoutKubeVipScript } from "../../../steps/kubeVip/kubeVipScripts";
 import { rollBackScript } from "../../../steps/release/releaseScripts";
 import { keepingNodeReady, LEASE_NOT_RENEWED } from "../../../steps/kubelet/nodeLeaseScripts";
 import { EndpointDownError, type StopOptions, EndpointUnwatchedError } from "../../cluster/hosts";
@@ -27,10 +28,12 @@ export async function stopApiServer(
     inventory: ClusterInventory,
     host: InventoryHost,
     ingressPods: readonly string[],
-    { report, warn, preparedBy, acceptDowntime, keepsServing, keepsNodeReady, strict }: StopOptions,
+    { report, warn, preparedBy, acceptDowntime, keepsServing, keepsNodeReady, strict, withKubeVip }: StopOptions,
 ): Promise<void> {
     const watch = endpointWatch(inventory, distributionOf(inventory).endpointNames(inventory.endpoint)[0]);
-    const plainStop = keepsServing ? STOP_KUBELET : stopApiServerScript(ingressPods, false, host);
+    const stopServer = stopApiServerScript(ingressPods, false, host);
+    const fullStop = withKubeVip ? withoutKubeVipScript(stopServer) : stopServer;
+    const plainStop = keepsServing ? STOP_KUBELET : fullStop;
     const stop = keepsNodeReady ? keepingNodeReady(inventory, host.name, plainStop) : plainStop;
     const restore = preparedBy === undefined ? undefined : rollBackScript(preparedBy, []);
     const isWatched = !acceptDowntime && (await mustFailOver(remote, inventory, host));

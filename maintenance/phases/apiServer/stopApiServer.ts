@@ -2,6 +2,7 @@ import { API_SERVER_START_DEADLINE, API_SERVER_STOP_DEADLINE } from "../../../st
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { EndpointDownError, EndpointUnwatchedError } from "../../cluster/hosts";
+import { electsApiAddress } from "../../endpoints/design";
 import type { HostScope } from "../hostScope";
 import { leaveServices } from "../pods/leaveServices";
 
@@ -33,6 +34,7 @@ export function stopApiServer<S extends HostScope = HostScope>({
                 await ports.hosts.stopApiServer(host.name, {
                     withIngress,
                     keepsNodeReady,
+                    withKubeVip: electsApiAddress(scope.inventory),
                     ...(keepsServing(scope) && { keepsServing: true }),
                     acceptDowntime: settings.acceptDowntime,
                     strict: settings.strict,

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
+import { stopApiServer } from "../../../maintenance/adapters/host/apiServerStop";
 import { systemClock } from "../../../maintenance/base/clock";
 import { endpointPorts } from "../../../maintenance/endpoints/endpoint";
 import { readKubeVip } from "../../../maintenance/endpoints/kubeVip/processes";
+import { startApiServerScript } from "../../../steps/apiServer/apiServerScripts";
 import { restartKubeVipScript, SHOW_KUBE_VIP, stopKubeVipScript } from "../../../steps/kubeVip/kubeVipScripts";
 import { keepServingScript } from "../../../steps/virtualAddress/addressScripts";
 import { DetachedHost } from "../../fakes/detachedHost";
@@ -101,6 +103,20 @@ describe("kube-vip's VIP on a real network", function () {
         await hosts.run("cp1", "for timer in cp1.*.timer; do bash $timer; rm -f $timer; done");
         assert.notEqual(hosts.holder(), "cp1");
         await assertOnlyOwner(hosts.holder());
+    });
+
+    it("cannot be won by a host whose API server is stopped, until that is started again", async () => {
+        const [cp1, cp2] = inventory.hosts;
+        await hosts.run("cp2", "touch cp3.stuck; mkdir services; cp /bin/sleep services/kube-vip");
+        await hosts.run("cp2", "cp_enable=false svc_enable=true services/kube-vip 100 &>/dev/null &");
+        const roles = async (host) => (await readKubeVip(hosts, host)).map(({ addresses }) => addresses.join()).sort();
+        await stopApiServer(new DetachedHost(hosts), inventory, cp2, [], { acceptDowntime: true, withKubeVip: true });
+        assert.deepEqual([await roles(cp1), await roles(cp2)], [[VIP], [""]]);
+
+        await hosts.run("cp1", stopKubeVipScript((await readKubeVip(hosts, cp1))[0].pid, 8));
+        assert.equal(hosts.holder(), "");
+        await hosts.run("cp2", startApiServerScript(cp2));
+        await until("cp2", `${ADDRESSES} | grep -q eth0`);
     });
 
     it("is read without passwords, and left alone where quorate has stopped nothing", async () => {

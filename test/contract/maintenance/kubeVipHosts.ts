@@ -37,7 +37,7 @@ const PROGRAMS = {
     "systemd-run": `while [[ $1 == --* ]]; do [[ $1 != --unit=* ]] || unit=\${1#*=}; shift; done; printf '%q ' "$@" >$HOST.$unit.timer`,
     systemctl: `case $1 in
 is-active) [ -e $HOST.$3 ] ;;
-stop) rm $HOST.$2 ;;
+stop) rm -f $HOST.$2 ;;
 start) : >$HOST.$2
     address=${VIP} vip_arp=true vip_arpRate=6000 cp_enable=true vip_nodename=$HOST bgp_peerpass=hunter2 \\
         kube-vip manager --peerPass hunter2 --leaseDuration 8 --services </dev/null &>>$HOST.log & ;;

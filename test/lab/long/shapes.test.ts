@@ -36,7 +36,11 @@ for (const profile of ["keepalived", "kube-vip"] as const) {
         if (profile === "keepalived")
             it("VIP: ten moves in a row between backups of equal priority fail no request", async () => {
                 await closeGaps(operator);
-                const priorities = await onEach(operator.lab, controlPlanes(), "grep -w priority /etc/keepalived/*.conf");
+                const priorities = await onEach(
+                    operator.lab,
+                    controlPlanes(),
+                    "grep -w priority /etc/keepalived/*.conf",
+                );
                 assert.equal(new Set(Object.values(priorities).map((line) => /\d+/.exec(line)![0])).size, 1);
                 await movesVip(operator, 10);
             });

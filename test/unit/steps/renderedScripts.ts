@@ -370,6 +370,7 @@ export const SENT: readonly string[] = [
     address.CHECK_FORWARDING,
     kubeVip.SHOW_KUBE_VIP,
     kubeVip.stopKubeVipScript(7, 30, moving.address),
+    kubeVip.withoutKubeVipScript(stopApiServerScript([])),
     kubeVip.extendAddressScript(moving.address),
     kubeVip.restartKubeVipScript(moving.address),
     address.keepServingScript(moving, "10.89.0.11", true),

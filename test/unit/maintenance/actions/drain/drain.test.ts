@@ -203,6 +203,11 @@ describe("quorate drain and undrain", function () {
             tamper = ({ virtualAddress, hosts, drains }) => {
                 virtualAddress.handOver = async () => void (world.addressOwner = "cp2");
                 virtualAddress.moveServices = async () => undefined;
+                const { stopApiServer } = hosts;
+                hosts.stopApiServer = (name, options) => {
+                    assert.equal(options.withKubeVip, design === "kube-vip");
+                    return stopApiServer(name, options);
+                };
                 for (const [port, method] of [
                     [virtualAddress, "handOver"],
                     [virtualAddress, "release"],
