@@ -144,7 +144,12 @@ export function endConnectionsScript(moving: MovingAddress, apiSeconds: number, 
     );
 }
 
-/** The same where another program than HAProxy has the connections, such as the API server itself. */
-export function closeSocketsScript(address: string, seconds: number): string {
-    return maintenanceScript("close-sockets", { address, seconds }, RETRY, END_QUIETLY, load("closeSockets.sh"));
+/**
+ * The same where another program than HAProxy has the connections, such as the API server itself.
+ * @param seconds for the API's connections to be idle, and for those at other ports to end by themselves
+ * @param ingressSeconds after that, for those at other ports to be idle
+ */
+export function closeSocketsScript({ address, port }: Address & { readonly port: number }, seconds: number, ingressSeconds: number): string {
+    const settings = { address, api_port: port, seconds, ingress_seconds: ingressSeconds };
+    return maintenanceScript("close-sockets", settings, RETRY, END_QUIETLY, load("closeSockets.sh"));
 }

@@ -6,7 +6,7 @@ import { RefusedError } from "../../base/refusedError";
 import { DeadlineError, untilOrLast } from "../../base/until";
 import type { Report } from "../../cluster/report";
 import { type EndpointContext, runOn } from "../context";
-import { LAST_REQUESTS_SECONDS } from "../forwarding";
+import { API_SECONDS, LAST_REQUESTS_SECONDS } from "../forwarding";
 import { addressesOf, possibleOwners } from "../owners";
 import type { Vip } from "../vip";
 import { moveObstacles, readCandidates } from "./candidates";
@@ -37,7 +37,7 @@ export function openKubeVip(context: EndpointContext): Vip {
         },
         resign: (host, _successors, report) => resign(context, host, report),
         rejoin: (host) => restartKubeVip(context, host, address),
-        closingScript: () => Promise.resolve(closeSocketsScript(address, LAST_REQUESTS_SECONDS)),
+        closingScript: () => Promise.resolve(closeSocketsScript(inventory.endpoint, LAST_REQUESTS_SECONDS, API_SECONDS)),
     };
 }
 

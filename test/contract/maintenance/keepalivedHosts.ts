@@ -31,7 +31,9 @@ const FILES = {
     "nginx.conf": `pid /run/nginx.pid; events {} http { access_log off;
         ${["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path /run/${name};`).join(" ")}
         server { listen 8443 ssl; ssl_certificate /etc/server.pem; ssl_certificate_key /etc/server.pem;
-            location / { proxy_pass https://127.0.0.1:6443; } } }`,
+            location / { proxy_pass https://127.0.0.1:6443; } }
+        server { listen 443 ssl; ssl_certificate /etc/server.pem; ssl_certificate_key /etc/server.pem;
+            keepalive_time 15s; location / { proxy_pass https://127.0.0.1:6443; } } }`,
     // In place of systemd. A timer is a file, and never fires.
     "bin/systemd-run": '#!/bin/sh\ntouch "/run/${3#--unit=}.timer"\n',
     "bin/systemctl": `#!/bin/bash

@@ -17,8 +17,9 @@ const CLIENTS = `const https = require("https"), fs = require("fs");
 const post = (agent) => new Promise((done) => https
     .request({ host: "${VIP}", port: process.argv[1], method: "POST", agent, rejectUnauthorized: false }, (response) => response.on("data", (name) => done(String(name))))
     .on("error", ({ code }) => done(code)).end());
-async function client({ keepAlive, interval }) {
+async function client({ keepAlive, interval, countsResets }) {
     const agent = new https.Agent({ keepAlive }), seen = [];
+    if (countsResets) agent.once("free", (socket) => socket.on("error", ({ code }) => seen.push(code)));
     for (let isLast = false; !isLast; await new Promise((done) => setTimeout(done, interval))) {
         isLast = fs.existsSync("/run/stop");
         if (seen.push(await post(agent)) === 2 && keepAlive) fs.writeFileSync("/run/started", "");
@@ -139,6 +140,11 @@ describe("real keepalived without HAProxy", function () {
         } finally {
             for (const name of backups) await hosts.on(name, "nft delete table inet late");
         }
+    });
+
+    it("leaves busy connections at another port than the API's to the proxy, which limits their age", async () => {
+        const { vip, owner } = await open(8443, "nginx");
+        await assertMoves(vip, owner, 443, Array(4).fill({ keepAlive: true, interval: 70, countsResets: true }));
     });
 
     it("resets an idle connection at once where nft is missing, and warns", async () => {

@@ -364,7 +364,7 @@ export const SENT: readonly string[] = [
     address.passOnScript(moving, "10.89.0.12", "10.89.0.11"),
     address.standByScript(51),
     address.reconnectScript(moving),
-    address.closeSocketsScript(moving.address, 30),
+    address.closeSocketsScript({ address: moving.address, port: 6443 }, 30, 15),
     address.STOP_PASSING_ON,
     address.resetConnectionsScript(moving),
     address.CHECK_FORWARDING,
