@@ -149,7 +149,11 @@ export function endConnectionsScript(moving: MovingAddress, apiSeconds: number, 
  * @param seconds for the API's connections to be idle, and for those at other ports to end by themselves
  * @param ingressSeconds after that, for those at other ports to be idle
  */
-export function closeSocketsScript({ address, port }: Address & { readonly port: number }, seconds: number, ingressSeconds: number): string {
+export function closeSocketsScript(
+    { address, port }: Address & { readonly port: number },
+    seconds: number,
+    ingressSeconds: number,
+): string {
     const settings = { address, api_port: port, seconds, ingress_seconds: ingressSeconds };
     return maintenanceScript("close-sockets", settings, RETRY, END_QUIETLY, load("closeSockets.sh"));
 }

@@ -81,7 +81,8 @@ export function openExistingKeepalived(context: EndpointContext): Vip {
         },
         async closingScript(host) {
             const haproxy = await haproxyOn(host);
-            if (haproxy === undefined) return closeSocketsScript(inventory.endpoint, LAST_REQUESTS_SECONDS, API_SECONDS);
+            if (haproxy === undefined)
+                return closeSocketsScript(inventory.endpoint, LAST_REQUESTS_SECONDS, API_SECONDS);
             const closing = { ...haproxy, address, ...portsByUse(haproxy, declared(host)) };
             return closeConnectionsScript(closing, API_SECONDS, LAST_REQUESTS_SECONDS);
         },

@@ -37,7 +37,8 @@ export function openKubeVip(context: EndpointContext): Vip {
         },
         resign: (host, _successors, report) => resign(context, host, report),
         rejoin: (host) => restartKubeVip(context, host, address),
-        closingScript: () => Promise.resolve(closeSocketsScript(inventory.endpoint, LAST_REQUESTS_SECONDS, API_SECONDS)),
+        closingScript: () =>
+            Promise.resolve(closeSocketsScript(inventory.endpoint, LAST_REQUESTS_SECONDS, API_SECONDS)),
     };
 }
 
