@@ -33,6 +33,7 @@ describe("the endpoint while an API server stops @slow", function () {
         const warnings = [];
         await stopApiServer({ withIngress: false }).run({
             host: { name: "cp1" },
+            inventory,
             settings,
             action: { noun: "reboot", command: "quorate reboot" },
             ports: { hosts: openHostControl(new DetachedHost({ ...bash, exec }), { inventory }) },
