@@ -29,7 +29,8 @@ export interface Blocker {
 /** The cluster's health checks. */
 export interface HealthReadings {
     /**
-     * Evaluates the checks on objects. A check whose objects cannot be read fails. @throws if no API server responds
+     * Evaluates the checks on objects. A check whose objects cannot be read fails.
+     * @throws if no API server responds
      */
     results(): Promise<readonly HealthResult[]>;
     /** Evaluates one gate. @throws Error, without credentials, if that is not possible */

@@ -6,14 +6,14 @@ import type { Report } from "./report";
 import type { RestoreClaim } from "./restore";
 import type { SnapshotLook } from "./snapshots";
 
-/** Answers in a row to real requests through a host. */
+/** The result of a verification that sends several consecutive real requests through a host. */
 export interface Proof {
     readonly passed: boolean;
-    /** What was seen last, for the person who waits. */
+    /** The last observation, for the progress display. */
     readonly seen: string;
     /** Each part that has failed, such as a port, with its description. By default the check has only one part. */
     readonly failures?: Readonly<Record<string, string>>;
-    /** Why it passed without having proven much; missing when there is no such reason. */
+    /** Why a pass is inconclusive; missing if it is conclusive. */
     readonly doubt?: string;
 }
 
@@ -27,7 +27,7 @@ export interface Reachable {
     readonly dns: boolean;
 }
 
-/** A route that `ingressProof` asks for. */
+/** A route that `ingressProof` requests. */
 export interface IngressRoute {
     readonly hostHeader?: string | undefined;
     /** Starts with a slash. */
@@ -66,7 +66,7 @@ export interface PackageState {
     readonly automaticReboots: readonly AutomaticReboot[];
 }
 
-/** What hosts tell of themselves. */
+/** Reads the state of hosts. */
 export interface HostReadings {
     services(host: string): Promise<HostServices>;
     etcdDisk(host: string): Promise<MemberDisk>;
@@ -80,12 +80,14 @@ export interface HostReadings {
     dnsFailure(host: string): Promise<string>;
     releaseState(host: string): Promise<Pick<HostReleases, "active" | "stagedKubeletFields">>;
     /**
-     * @throws UnreachableError while the host does not answer
+     * @throws UnreachableError while the host is unreachable
      * @throws RemoteError for a host that is not a node, if the machine that SSH reaches does not have its address
      * @param timeout by default `--timeout`
      */
     bootId(host: string, timeout?: Duration): Promise<string>;
-    /** Whether the host's packages, a new kernel or a deleted library require a reboot; undefined when the host cannot tell. */
+    /**
+     * Whether the host's packages, a new kernel or a deleted library require a reboot; undefined if that is unknown.
+     */
     rebootRequired(host: string): Promise<boolean | undefined>;
     packageState(host: string): Promise<PackageState>;
     /** That part of `packageState` alone, which is much cheaper to read. */
@@ -95,25 +97,27 @@ export interface HostReadings {
      * @param boots false if at most its services restart
      */
     rebootObstacles(host: string, boots: boolean): Promise<RestartFindings>;
-    /** The step of `pulumi up` that is at work on the host now; empty when none is. */
+    /** The `pulumi up` step that is running on the host; empty if there is none. */
     stepUnderWay(host: string): Promise<string>;
     /** The lock of a restore or another change to etcd. @throws StoredFormatError for one that cannot be read */
     hostLock(host: string): Promise<RestoreClaim | undefined>;
-    /** Why a control plane's own API server is not ready, asked on the host itself; empty when it is. */
+    /** Why a control plane's API server is not ready, checked on the host itself; empty if it is ready. */
     unreadyApiServer(host: string): Promise<string>;
     /** Which of the targets of `podNetworkProof` respond now. */
     reachable(host: string): Promise<Reachable>;
-    /** A known route answers through this very host's ingress, several times in a row (TRAPS 63). */
+    /**
+     * Verifies that a known route responds through this host's ingress controller, several times in a row (TRAPS 63).
+     */
     ingressProof(host: string, down?: readonly ServerName[]): Promise<Proof>;
     /** The servers that `ingressProof` would verify, and that accept no connection. */
     closedIngress(): Promise<readonly ServerName[]>;
-    /** Why a host's `ingressProof` would pass with a doubt; empty when it would not. */
+    /** Why `ingressProof` would be inconclusive; empty if it would not. */
     ingressDoubt(): Promise<string>;
 }
 
 /** How an API server is stopped. */
 export interface StopOptions {
-    /** Whether the ingress pods of the host end as well: nobody is sent to them any more, and the host goes. */
+    /** Also stops the host's ingress pods. Set it if they are out of rotation and the host is about to go down. */
     readonly withIngress: boolean;
     /** Whether kube-vip stops as well, so that it cannot win the API's VIP for this host. */
     readonly withKubeVip?: boolean;
@@ -131,7 +135,7 @@ export interface StopOptions {
     readonly warn?: Report;
 }
 
-/** What is done on them. */
+/** Changes hosts. */
 export interface HostChanges {
     /**
      * Pods of other nodes and the cluster's DNS respond to the host and to a pod on it, several times in a row (TRAPS 63, 64).
@@ -141,24 +145,25 @@ export interface HostChanges {
      */
     podNetworkProof(host: string, before?: Reachable, isTrial?: boolean): Promise<Proof>;
     /**
-     * Ends the API server through its shutdown delay (TRAPS 66), and kubelet before it. After a boot both run again, whatever became
-     * of us, and without one after 10 min.
+     * Stops kubelet, then stops the API server gracefully, with its shutdown delay (TRAPS 66). Both start again at the
+     * next boot, or after 10 minutes without one, even if quorate has died.
      * @throws EndpointDownError
      */
     stopApiServer(host: string, options: StopOptions): Promise<void>;
-    /** Undoes `stopApiServer` where there was no boot in between. */
+    /** Undoes `stopApiServer` if the host has not rebooted since. */
     startApiServer(host: string, report?: Report): Promise<void>;
     /**
-     * Orders a detached reboot and returns; the host may be gone before the answer.
-     * @returns whether it has answered
+     * Requests a detached reboot and returns. The host may go down before it responds.
+     * @returns whether it responded
      * @throws RebootInhibitedError
      */
     reboot(host: string): Promise<boolean>;
-    /** Ends kubelet for good, so that a node that was removed does not register itself again. */
+    /** Stops kubelet permanently, so that a removed node does not register again. */
     stopKubelet(host: string): Promise<void>;
     /**
-     * Takes everything away that was installed, the mark of ownership last; a host without this cluster's mark stays as it is.
-     * @throws RemoteError when anything is left, naming it
+     * Removes everything that quorate installed, the ownership marker last. A host without this cluster's marker is not
+     * changed.
+     * @throws RemoteError naming anything that is left
      */
     reset(host: string): Promise<void>;
 }
@@ -195,7 +200,7 @@ export class EndpointUnwatchedError extends Error {
     override readonly name = "EndpointUnwatchedError";
 }
 
-/** State of systemd units by name, in systemd's words: `active`, `inactive`, `failed`, `unknown`... */
+/** The systemd state of each unit: `active`, `inactive`, `failed`, `unknown`... */
 export type UnitStates = Readonly<Record<string, string>>;
 
 /** What affects a control plane's static pods. */

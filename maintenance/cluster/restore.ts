@@ -106,8 +106,8 @@ export interface AdoptionChanges {
 /** The steps of a restore on one control plane. Each can be repeated after an interruption at any point. */
 export interface RestoreChanges extends AdoptionChanges {
     /**
-     * Tries to take the host lock, and returns the lock that the host then has. @param instead a lock that may be taken
-     * over
+     * Tries to take the host lock, and returns the lock that the host then has.
+     * @param instead a lock that may be taken over
      */
     claim(host: string, claim: RestoreClaim, instead?: RestoreClaim): Promise<RestoreClaim>;
     release(host: string, claim: RestoreClaim): Promise<void>;

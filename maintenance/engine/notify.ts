@@ -15,7 +15,7 @@ export interface Notice {
     readonly verdict?: "within budget" | "over budget" | "inconclusive" | "not measured";
 }
 
-/** Sends a notice, and returns whether it was accepted. Failures are warnings: a run must not depend on who listens. */
+/** Sends a notice, and returns whether it was accepted. Failures are warnings: a run must not depend on delivery. */
 export async function notify(
     url: string,
     notice: Notice,

@@ -34,8 +34,8 @@ export interface Session {
     /** Why there is no prober, unless the operator has turned it off. */
     readonly whyUnmeasured?: string;
     /**
-     * Returns once the prober sends requests; undefined if it can measure nothing from here. @param folder the run's
-     * directory
+     * Returns once the prober sends requests; undefined if it can measure nothing from here.
+     * @param folder the run's directory
      */
     readonly startProber?:
         ((folder: string, write: (text: string) => unknown) => Promise<Prober | undefined>) | undefined;

@@ -104,8 +104,9 @@ export function parseAlarms(text: string): EtcdAlarm[] {
 }
 
 /**
- * Parses and validates etcdctl's JSON. @param what the subcommand, for the error @throws Error quoting unexpected
- * output
+ * Parses and validates etcdctl's JSON.
+ * @param what the subcommand, for the error
+ * @throws Error quoting unexpected output
  */
 export function read<T extends z.ZodType>(schema: T, text: string, what: string): z.output<T> {
     const quoted = text.replace(ID_FIELDS, '"$1":"$2"');

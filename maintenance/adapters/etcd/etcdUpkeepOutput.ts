@@ -25,8 +25,8 @@ export function parseHash(text: string, revision: number): MemberHash {
 }
 
 /**
- * The first value that `etcdctl get -w json` prints; undefined if there is none. @throws Error quoting unexpected
- * output
+ * The first value that `etcdctl get -w json` prints; undefined if there is none.
+ * @throws Error quoting unexpected output
  */
 export function parseFirstValue(text: string): StoredValue | undefined {
     const [first] = read(getSchema, text, "get").kvs;

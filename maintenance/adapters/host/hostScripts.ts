@@ -10,8 +10,8 @@ export interface HostScripts {
     /** Runs a short script, and returns its output. @throws RemoteError if it fails */
     readonly run: (host: string, script: string, what: string, timeout?: Duration) => Promise<string>;
     /**
-     * Runs a script as a systemd unit, which survives a lost connection, and returns its output. @throws RemoteError if
-     * it fails
+     * Runs a script as a systemd unit, which survives a lost connection, and returns its output.
+     * @throws RemoteError if it fails
      */
     readonly change: (host: string, step: DetachedStep, report?: Report) => Promise<string>;
 }

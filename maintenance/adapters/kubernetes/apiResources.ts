@@ -79,7 +79,8 @@ export function collectionPath({ apiVersion, name }: ApiResource, namespace?: st
 }
 
 /**
- * The result of a read, or the error response that it got. @throws NoAnswerError if no API server is reachable at all
+ * The result of a read, or the error response that it got.
+ * @throws NoAnswerError if no API server is reachable at all
  */
 export async function orSilent<T extends object>(what: string, read: () => Promise<T>): Promise<T | Silent> {
     try {

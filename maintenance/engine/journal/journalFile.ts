@@ -15,8 +15,8 @@ export interface JournalFile extends Journal {
 }
 
 /**
- * Opens a journal for its only writer, and truncates an incomplete last line. @throws Error if the file is not a
- * journal
+ * Opens a journal for its only writer, and truncates an incomplete last line.
+ * @throws Error if the file is not a journal
  */
 export function openJournalFile(path: string, clock: Clock): JournalFile {
     const file = openSync(path, "a+", 0o600);

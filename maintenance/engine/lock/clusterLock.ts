@@ -63,7 +63,8 @@ export class ClusterLock {
     ) {}
 
     /**
-     * Reads the host locks, and changes nothing. @throws LockHeldError or RefusedError for a lock that blocks this run
+     * Reads the host locks, and changes nothing.
+     * @throws LockHeldError or RefusedError for a lock that blocks this run
      */
     async inspect(): Promise<LockState> {
         const { request } = this;
@@ -124,7 +125,8 @@ export class ClusterLock {
     }
 
     /**
-     * Runs a change, and checks before each of its commands that this run still holds the lock. @throws LockLostError
+     * Runs a change, and checks before each of its commands that this run still holds the lock.
+     * @throws LockLostError
      */
     guard<T>(change: () => Promise<T>): Promise<T> {
         // A restore replaces the Lease together with all other data.

@@ -79,8 +79,8 @@ export function lockState(survey: Survey, { command, takesOver, unblocks }: Oper
 }
 
 /**
- * For commands that take no host lock themselves. The plan reports unreachable hosts. @throws LockHeldError,
- * StoredFormatError
+ * For commands that take no host lock themselves. The plan reports unreachable hosts.
+ * @throws LockHeldError, StoredFormatError
  */
 export async function refuseHostLock<Host>(
     hosts: readonly Host[],

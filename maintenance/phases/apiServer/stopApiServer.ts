@@ -67,7 +67,7 @@ function keepsServing({ outages = [] }: HostScope): boolean {
     return outages.some(({ part }) => part === "api-server");
 }
 
-/** Starts it again where the host has not booted. */
+/** Starts the API server again if the host has not rebooted. */
 export const startApiServer: Phase<HostScope> = {
     name: "start-api-server",
     purpose: "control-plane",

@@ -46,7 +46,8 @@ function losesQuorum({ outages, inventory }: HostScope): boolean {
 }
 
 /**
- * Transfers leadership if this host's member is the leader. @throws DeadlineError with the last failure, LockLostError
+ * Transfers leadership if this host's member is the leader.
+ * @throws DeadlineError with the last failure, LockLostError
  */
 export function seeLeaderElsewhere(scope: HostScope): Promise<void> {
     const { host, ports } = scope;

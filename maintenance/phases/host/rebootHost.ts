@@ -13,48 +13,49 @@ import { leaveServices, orReconnect } from "../pods/leaveServices";
 import { apiBehindBalancers, leavesIngressRotation } from "../traffic/behindBalancers";
 import { runsMember, seeLeaderElsewhere } from "../etcd/moveLeaderAway";
 
-/** The boot id before the reboot, in the notes. From then on the reboot may have been ordered. */
+/** The journal note with the boot ID before the reboot. Once it exists, the reboot may have been requested. */
 export const BOOT_ID_NOTE = "boot-id";
 const INTERVAL = Duration.milliseconds(250);
 /** While a host boots, a query that hangs is sent again. */
 const POLL_TIMEOUT = Duration.seconds(2);
-/** One question may go wrong. */
-const ANSWER = Duration.seconds(10);
-/** For an API server to respond, while one that hangs is given up on. */
+/** How long a failed query for the boot ID is retried. */
+const BOOT_ID_TIMEOUT = Duration.seconds(10);
+/** Long enough to give up on an API server that hangs, and get a response from another. */
 const VERIFICATION = Duration.seconds(25);
 /** Short, because the last health gate ages meanwhile. */
 const INHIBITORS = Duration.seconds(60);
 
-/** What a host said of itself; an error when it did not answer. */
-type Seen = { readonly bootId: string } | { readonly silent: string };
+/** A host's boot ID, or the error if it did not respond. */
+type BootIdResult = { readonly bootId: string } | { readonly silent: string };
 
-/** Reboots the host. The proof is a new boot id, not an answer on its SSH port (TRAPS 42, F53). */
+/** Reboots the host. Only a new boot ID verifies the reboot; an open SSH port does not (TRAPS 42). */
 export const rebootHost: Phase<HostScope> = {
     name: "reboot",
     purpose: "change",
     title: ({ host, notes }) =>
         `${notes.read(BOOT_ID_NOTE) === undefined ? "reboot" : "finish the reboot of"} ${host.name}`,
     deadline: ({ settings }) => settings.deadlines.boot,
-    pending: isStillToReboot,
+    pending: hasNotRebootedYet,
 
     async run(scope) {
         const noted = scope.notes.read(BOOT_ID_NOTE);
         const before = noted ?? (await noteBootId(scope));
-        const isDue = (await scope.confirmOut()) && (noted === undefined || (await isStillToReboot(scope)));
-        const isTold = isDue && (await orReconnect(scope, () => orderWhenUninhibited(scope, noted !== undefined)));
-        if (!isTold && noted === undefined) throw new Error(untold(scope.host.name));
+        const isDue = (await scope.confirmOut()) && (noted === undefined || (await hasNotRebootedYet(scope)));
+        const isRequested =
+            isDue && (await orReconnect(scope, () => requestWhenUninhibited(scope, noted !== undefined)));
+        if (!isRequested && noted === undefined) throw new Error(notRequestedMessage(scope.host.name));
         await awaitNewBoot(scope, before);
     },
 };
 
-/** @returns whether an order was sent @throws DeadlineError naming the inhibitors */
-async function orderWhenUninhibited(scope: HostScope, isResumed: boolean): Promise<boolean> {
+/** @returns whether the reboot was requested @throws DeadlineError naming the inhibitors */
+async function requestWhenUninhibited(scope: HostScope, isResumed: boolean): Promise<boolean> {
     const result = await until<boolean | RebootInhibitedError>({
         what: `the inhibitor locks on ${scope.host.name} to be released (see systemd-inhibit --list)`,
         deadline: INHIBITORS,
         clock: scope.ports.clock,
         observe: () =>
-            order(scope, isResumed).catch((error: unknown) => {
+            requestReboot(scope, isResumed).catch((error: unknown) => {
                 if (error instanceof RebootInhibitedError) return error;
                 throw error;
             }),
@@ -66,11 +67,12 @@ async function orderWhenUninhibited(scope: HostScope, isResumed: boolean): Promi
 }
 
 /**
- * An order without an answer may have met a connection that was dead already: a host that is still there gets it once more.
- * @param isResumed an earlier order may be about to take effect
- * @returns whether one was sent
+ * Requests the reboot. An unacknowledged request may have used a dead connection, so it is repeated once if the host is
+ * still up.
+ * @param isResumed an earlier request may be about to take effect
+ * @returns whether it was requested
  */
-async function order(scope: HostScope, isResumed: boolean): Promise<boolean> {
+async function requestReboot(scope: HostScope, isResumed: boolean): Promise<boolean> {
     const { host, ports, notes } = scope;
     let isNewBoot = false;
     const hasRebooted = async (): Promise<boolean> =>
@@ -82,8 +84,8 @@ async function order(scope: HostScope, isResumed: boolean): Promise<boolean> {
     if (!(await scope.confirmOut())) return false;
     // After a suspension, the host has reconnected kubelet.
     if (ageOf(left, ports.clock) > STILL_TRUE.milliseconds) await leaveServices(scope);
-    const isAnswered = await ports.hosts.reboot(host.name);
-    if (!isAnswered && (await isStillToReboot(scope)) && (await scope.confirmOut())) {
+    const isAcknowledged = await ports.hosts.reboot(host.name);
+    if (!isAcknowledged && (await hasNotRebootedYet(scope)) && (await scope.confirmOut())) {
         await ports.hosts.reboot(host.name).catch((error: unknown) => {
             // It may be going down by now.
             if (!(error instanceof RemoteError)) throw error;
@@ -92,17 +94,22 @@ async function order(scope: HostScope, isResumed: boolean): Promise<boolean> {
     return true;
 }
 
-/** Whether the host is still in the boot of before its reboot, so that it may have to be told; false when nobody can say. */
-async function isStillToReboot(scope: HostScope): Promise<boolean> {
+/**
+ * Whether the host still has its boot ID from before the reboot, and so may need the request; false if it is
+ * unreachable.
+ */
+async function hasNotRebootedYet(scope: HostScope): Promise<boolean> {
     const before = scope.notes.read(BOOT_ID_NOTE);
     if (before === undefined) return true;
-    const seen = await answer(scope).catch((error: unknown): Seen => ({ silent: errorLine(error) }));
+    const seen = await readBootIdWithRetries(scope).catch((error: unknown): BootIdResult => ({
+        silent: errorLine(error),
+    }));
     return "bootId" in seen && seen.bootId === before;
 }
 
 async function noteBootId(scope: HostScope): Promise<string> {
-    const seen = await answer(scope);
-    if ("silent" in seen) throw new Error(unasked(scope.host.name, seen.silent));
+    const seen = await readBootIdWithRetries(scope);
+    if ("silent" in seen) throw new Error(noBootIdMessage(scope.host.name, seen.silent));
     // Plans leave it out, but a resumed plan may come from an older version or another machine.
     if (isOwnMachine(seen.bootId))
         throw new Error(
@@ -130,8 +137,8 @@ function verifyNode(scope: HostScope, bootId: string): Promise<void> {
 }
 
 /**
- * A balancer that was reloaded since has forgotten that it must not send anything to the host (TRAPS 20), and etcd's leadership
- * may have come back while the API server stopped (TRAPS 3).
+ * Takes the host out of rotation and moves etcd's leadership again. A load balancer that was reloaded has lost the
+ * server's state (TRAPS 20), and leadership may have returned while the API server stopped (TRAPS 3).
  */
 export async function stayAway(scope: HostScope): Promise<void> {
     const { host, ports } = scope;
@@ -142,37 +149,37 @@ export async function stayAway(scope: HostScope): Promise<void> {
 
 async function awaitNewBoot(scope: HostScope, before: string): Promise<void> {
     const { host, ports, settings, progress } = scope;
-    let last: Seen = { bootId: before };
+    let last: BootIdResult = { bootId: before };
     try {
         await until({
             what: `${host.name} to respond with a new boot ID`,
             deadline: settings.deadlines.boot,
             interval: INTERVAL,
             clock: ports.clock,
-            observe: async () => (last = await look(scope, POLL_TIMEOUT)),
+            observe: async () => (last = await readBootId(scope, POLL_TIMEOUT)),
             satisfied: (seen) => "bootId" in seen && seen.bootId !== before,
             describe: (seen) => ("bootId" in seen ? "it responds, but has not rebooted yet" : seen.silent),
             report: (line) => progress.report(line),
         });
     } catch (error) {
         if (!(error instanceof DeadlineError)) throw error;
-        throw new Error(explain(host.name, last, before, settings.deadlines.boot));
+        throw new Error(timeoutMessage(host.name, last, before, settings.deadlines.boot));
     }
 }
 
-/** Asks until it answers or a short time is over. @throws HostKeyError as `look` */
-async function answer(scope: HostScope): Promise<Seen> {
+/** Retries until the host responds or BOOT_ID_TIMEOUT has passed. @throws HostKeyError */
+async function readBootIdWithRetries(scope: HostScope): Promise<BootIdResult> {
     const { clock } = scope.ports;
-    const end = clock.monotonic() + ANSWER.milliseconds;
+    const end = clock.monotonic() + BOOT_ID_TIMEOUT.milliseconds;
     for (;;) {
-        const seen = await look(scope);
+        const seen = await readBootId(scope);
         if ("bootId" in seen || clock.monotonic() + INTERVAL.milliseconds > end) return seen;
         await clock.pause(INTERVAL.milliseconds);
     }
 }
 
-/** @throws HostKeyError when another host answers, which no waiting mends */
-async function look({ host, ports }: HostScope, timeout?: Duration): Promise<Seen> {
+/** @throws HostKeyError if another machine responds, which waiting cannot fix */
+async function readBootId({ host, ports }: HostScope, timeout?: Duration): Promise<BootIdResult> {
     try {
         return { bootId: await ports.hosts.bootId(host.name, timeout) };
     } catch (error) {
@@ -181,21 +188,21 @@ async function look({ host, ports }: HostScope, timeout?: Duration): Promise<See
     }
 }
 
-function unasked(host: string, why: string): string {
+function noBootIdMessage(host: string, why: string): string {
     return (
-        `${host} did not report its boot ID within ${ANSWER} (${why}), so no reboot was requested; fix this, ` +
+        `${host} did not report its boot ID within ${BOOT_ID_TIMEOUT} (${why}), so no reboot was requested; fix this, ` +
         "then run `quorate resume`"
     );
 }
 
-function untold(host: string): string {
+function notRequestedMessage(host: string): string {
     return (
         `no reboot of ${host} was requested: this run was suspended, and the host has not confirmed its boot ID ` +
         "since; run `quorate resume`"
     );
 }
 
-function explain(host: string, last: Seen, before: string, deadline: Duration): string {
+function timeoutMessage(host: string, last: BootIdResult, before: string, deadline: Duration): string {
     if ("bootId" in last) {
         return (
             `${host} still has boot ID ${before}, ${deadline} after the reboot was requested; expected a new ` +
