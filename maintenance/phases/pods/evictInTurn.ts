@@ -10,6 +10,8 @@ import { DeadlineError } from "../../base/until";
 import { askForEviction, evictOnce } from "./askForEviction";
 import { awaitSwitchover } from "./awaitSwitchover";
 import { awaitNothingLeft } from "../awaitNothingLeft";
+import { isDeferred } from "../traffic/entryPoint";
+import { ingressRotation } from "../traffic/withdrawIngress";
 import { SigtermDelay } from "./sigtermDelay";
 import { timeToEnd } from "./timeToEnd";
 import { workloadOf } from "../workloadRecord";
@@ -56,7 +58,7 @@ class Evictions {
     private readonly delay: SigtermDelay;
 
     constructor(private readonly scope: HostScope) {
-        this.delay = new SigtermDelay(scope);
+        this.delay = new SigtermDelay(scope, { isInRotation: isDeferred(scope, ingressRotation) });
     }
 
     /** @throws the first failure */

@@ -80,7 +80,7 @@ async function leave(
     }
     const refusal = await withdraw(scope);
     if (progressOf(scope) === "left") return refusal;
-    progress.report(`waiting ${delay} while proxies stop routing to the pods on ${host.name}`);
+    progress.report(`proxies get ${delay} to stop routing to the pods on ${host.name}`);
     await ports.clock.pause(delay.milliseconds);
     await notes.write(NOTE, "left" satisfies Progress);
     return refusal;

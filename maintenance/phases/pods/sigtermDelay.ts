@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import { coalesced } from "../../base/coalesced";
 import { unlessLockLost } from "../../base/lockErrors";
 import { untilOrLast } from "../../base/until";
-import { LONGEST_PAUSE, type PauseResult } from "../../cluster/kubelets";
+import { LONGEST_PAUSE, LONGEST_SIGTERM_DELAY, type PauseResult } from "../../cluster/kubelets";
 import { type EvictablePod, type EvictionResult, podNames, type ReadyEndpoints, sleepsFor } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
 import { workloadOf } from "../workloadRecord";
@@ -37,7 +37,8 @@ interface QueuedEviction {
  * termination, because that pod would lose the rest of the pause from its grace period.
  */
 export class SigtermDelay {
-    private readonly delay: Duration;
+    private readonly usualDelay: Duration;
+    private delay: Duration;
     private readonly queue: QueuedEviction[] = [];
     private readonly queries = new Map<string, () => Promise<ReadyEndpoints>>();
     /** Terminating pods that have had their whole grace period. */
@@ -48,8 +49,13 @@ export class SigtermDelay {
     private canPause = true;
     private udpPods: Promise<ReadonlySet<string>> | undefined;
 
-    constructor(private readonly scope: HostScope) {
-        this.delay = scope.settings.sigtermDelay ?? Duration.seconds(0);
+    /** @param isInRotation the node still gets ingress traffic, so its ingress pods must outlast their connections' age limit */
+    constructor(
+        private readonly scope: HostScope,
+        { isInRotation = false } = {},
+    ) {
+        this.usualDelay = scope.settings.sigtermDelay ?? Duration.seconds(0);
+        this.delay = isInRotation && this.usualDelay.milliseconds > 0 ? LONGEST_SIGTERM_DELAY : this.usualDelay;
     }
 
     /** Whether the pod gets requests that another could take, may stop too early for them, and is not an operator's primary. */
@@ -183,6 +189,11 @@ export class SigtermDelay {
             report: (line) => progress.report(line),
         });
         if (result.kind === "paused") return start + result.milliseconds;
+        if (this.delay.isLongerThan(this.usualDelay)) {
+            progress.warn(`HTTPS requests may fail, because SIGTERM is not delayed by ${this.delay}: ${result.reason}`);
+            this.delay = this.usualDelay;
+            return this.pause(slack, poll);
+        }
         this.canPause = false;
         progress.warn(`SIGTERM is not delayed, so evicted pods may fail requests: ${result.reason}`);
         return undefined;
@@ -213,9 +224,9 @@ export class SigtermDelay {
     }
 
     private async evictPaused(end: number): Promise<void> {
-        const { ports, progress, settings } = this.scope;
+        const { ports, progress } = this.scope;
         const { clock } = ports;
-        progress.report(`delaying SIGTERM by ${settings.sigtermDelay} while proxies stop routing to the evicted pods`);
+        progress.report(`delaying SIGTERM by ${this.delay} while proxies stop routing to the evicted pods`);
         let routed = await this.evictQueued();
         let last = routed;
         let resumeAt = 0;

@@ -139,6 +139,23 @@ describe("the SIGTERM of an evicted pod without a preStop sleep", () => {
         assert.deepEqual([await drain(), pauses[0].start], [[5000], 30_000]);
     });
 
+    for (const [title, longest, expected, warnings] of [
+        ["15 s, longer than a connection's age limit", 20_000, 15_000, 0],
+        ["5 s and a warning, if kubelet cannot be paused for longer", 12_000, 5000, 1],
+    ])
+        it(`comes to an ingress pod on a node that is still in rotation after ${title}`, async () => {
+            const { drain, host, ports } = node();
+            await host.scope.notes.write("ingress-deferred", "true");
+            const server = { purpose: "ingress", backend: "tls", host: "w1", administrative: "ready" };
+            ports.balancers.observe = async () => [{ servers: [server] }];
+            const pods = () => host.pods.map(({ uid }) => ({ uid, ready: true }));
+            ports.services.movableIngress = async () => (pods().length > 0 ? [{ backend: "tls", pods: pods() }] : []);
+            const { pause } = ports.kubelets;
+            ports.kubelets.pause = async (name, limits) =>
+                limits.shortest > longest ? { kind: "unsafe", reason: "a short grace period" } : pause(name, limits);
+            assert.deepEqual([await drain(), host.warnings.length], [[expected], warnings]);
+        });
+
     it("waits for such a pod only once", async () => {
         const { drain, host, ports, pauses } = node({ replicas: 2, startup: () => 15_000 });
         const stuck = { uid: "stuck", ending: true, isTimedByKubelet: true, graceSeconds: 30 };
