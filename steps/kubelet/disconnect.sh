@@ -4,7 +4,7 @@ unsafe() { echo "unsafe $1"; exit 0; }
 
 # A shutdown lasts as long as the pods take, and kubelet must not report them as ready meanwhile.
 is_shutting_down='busctl get-property org.freedesktop.login1 /org/freedesktop/login1 org.freedesktop.login1.Manager PreparingForShutdown | grep -q true'
-reconnect="while $is_shutting_down; do sleep 1; done; nft delete table inet $table; systemctl start kubelet"
+reconnect="while $is_shutting_down; do sleep 1; done; timeout 10 nft delete table inet $table; timeout 120 systemctl start kubelet"
 timeout 10 systemctl stop "$unit.timer" "$unit.service" 2>/dev/null
 systemd-run --quiet --collect --unit="$unit" --on-active="$seconds" --timer-property=AccuracySec=1s sh -c "$reconnect" ||
     { sh -c "$reconnect"; exit 1; }
@@ -38,7 +38,7 @@ addresses=$(timeout 5 getent ahosts "${name//[][]/}" | awk '{ print $1 }' | sort
             echo "add rule inet $table output $family daddr $address tcp dport $port $match reject with tcp reset"
         done
     done
-} | nft -f - || exit 1
+} | timeout 10 nft -f - || exit 1
 # Listed only now that kubelet can open no other connection.
 ports=$(ss -Htnp "dport = :$port" | awk -v owner="pid=$pid," 'index($0, owner) { sub(/.*:/, "", $4); print $4 }' | paste -sd,)
-[ -z "$ports" ] || nft add element inet "$table" ports "{ $ports }"
+[ -z "$ports" ] || timeout 10 nft add element inet "$table" ports "{ $ports }"

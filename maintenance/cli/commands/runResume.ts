@@ -1,5 +1,4 @@
 import { join } from "node:path";
-import { ConfigError } from "../../../model/configError";
 import { interruptedJob, ROLLING_ACTIONS } from "../../actions/actions";
 import { AVOIDED_TAINT } from "../../adapters/kubernetes/nodeControl";
 import { systemClock } from "../../base/clock";

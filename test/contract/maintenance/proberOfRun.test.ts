@@ -161,8 +161,7 @@ describe("the prober beside a run", function () {
         while (counts.requests < 20) await pause(20);
         assert.equal(counts.failed, 0);
         let failures = 0;
-        cluster.web.manner = (exchange) =>
-            failures++ < 30 ? badGateway(exchange) : void exchange.response.end();
+        cluster.web.manner = (exchange) => (failures++ < 30 ? badGateway(exchange) : void exchange.response.end());
         while (failures <= 30 || counts.failed === 0) await pause(20);
         await untilMeasured();
         await prober.exceededSoFar();

@@ -116,7 +116,7 @@ describe("TLS connections through HAProxy in tcp mode to nginx", function () {
     });
     after(async () => {
         agents.forEach((agent) => agent.destroy());
-        await Promise.all(running.map((child) => child.kill("SIGKILL") && once(child, "exit")));
+        await Promise.all(running.filter((child) => child.kill("SIGKILL")).map((child) => once(child, "exit")));
         application?.close().closeAllConnections();
         if (folder) rmSync(folder, { recursive: true });
     });

@@ -36,7 +36,11 @@ export class Operator {
     interrupt = () => undefined;
 
     /** @param shape as for {@link shapedWorld} @param options `probe` needs a `SimProber` */
-    constructor(shape = "lb1 lb2 cp1* cp2* cp3* w1+ w2+ w3+", inventory = {}, private readonly options = { probe: false }) {
+    constructor(
+        shape = "lb1 lb2 cp1* cp2* cp3* w1+ w2+ w3+",
+        inventory = {},
+        private readonly options = { probe: false },
+    ) {
         const world = shapedWorld(shape);
         const healthChecks = [{ name: "alerts", alertmanager: { url: "http://127.0.0.1:9093" } }];
         this.world = { ...world, inventory: { ...world.inventory, release: OLD_RELEASE, healthChecks, ...inventory } };
@@ -52,7 +56,10 @@ export class Operator {
     /** `error` is the message that the command exits with, and `text` all that it has printed. */
     async quorate(line: string) {
         const [verb, ...words] = line.split(" ");
-        const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: this.home }, onInterrupt: (stop) => void (this.interrupt = stop) });
+        const { io, printed } = fakeIo({
+            environment: { XDG_STATE_HOME: this.home },
+            onInterrupt: (stop) => void (this.interrupt = stop),
+        });
         const top = program(io).commands.find((each) => each.name() === verb)!;
         const command = top.commands.find((each) => each.name() === words[0]) ?? top;
         const [host] = command.parseOptions(this.options.probe ? words : [...words, "--no-probe"]).operands;

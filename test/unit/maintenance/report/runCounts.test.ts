@@ -14,7 +14,10 @@ describe("the counts of a run in progress", () => {
         const samples = [sample({ planned: 0 }), sample({ planned: 0, ok: false, target: BACKEND.name })];
         const count = requestCounter({ targets: [INGRESS, BACKEND, other], samples }, 3, () => []);
         assert.deepEqual(count(), { requests: 1, failed: 0, accepted: 0, allowed: 3 });
-        samples.push(sample({ planned: 1, ok: false, target: "other" }), sample({ planned: 1, ok: false, judged: false }));
+        samples.push(
+            sample({ planned: 1, ok: false, target: "other" }),
+            sample({ planned: 1, ok: false, judged: false }),
+        );
         assert.deepEqual(count(), { requests: 2, failed: 1, accepted: 0, allowed: 3 });
     });
 
