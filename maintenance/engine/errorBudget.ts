@@ -16,7 +16,7 @@ const CONSEQUENCE = ", so no further host starts";
  * Why no further host may start: the error budget is exceeded, or the prober cannot say whether it is. An inconclusive measurement stops
  * nothing by itself.
  */
-export async function budgetObjection<C extends Context>(
+export async function stopForBudget<C extends Context>(
     run: PlanRun<C>,
     prober: Prober | undefined,
     { supervisor }: Session,
@@ -42,7 +42,7 @@ function expectsFailures<C extends Context>(run: PlanRun<C>): boolean {
     return downtime?.isAccepted(run) === false && plannedOutages(run).some(({ part }) => part === downtime.implied);
 }
 
-/** Whether {@link budgetObjection} has ended the last attempt of a run. */
+/** Whether {@link stopForBudget} has ended the last attempt of a run. */
 export function hasStoppedForBudget(entries: readonly JournalEntry[]): boolean {
     const last = entries.at(-1);
     return last?.kind === "end" && last.detail?.endsWith(CONSEQUENCE) === true;
@@ -56,7 +56,7 @@ interface Attempt {
     readonly leftAtStart: number;
 }
 
-/** The ways to continue after {@link budgetObjection}, as lines. */
+/** The ways to continue after {@link stopForBudget}, as lines. */
 export function budgetAdvice<C extends Context>(
     run: PlanRun<C>,
     { proberOptions = [] }: Session,

@@ -10,7 +10,7 @@ import type { Context, RollingContext } from "../phases/hostScope";
 import type { RequestCounts } from "../probe/requestCounts";
 import { type Action, type Guard, type PlanRun, RESUME, type RunOutcome } from "./action";
 import { currentOutages } from "./downtime";
-import { budgetAdvice, budgetObjection } from "./errorBudget";
+import { budgetAdvice, stopForBudget } from "./errorBudget";
 import { TurnFailed } from "./hostTurn";
 import type { JournalFile } from "./journal/journalFile";
 import { hostsIn, runState } from "./journal/runState";
@@ -134,7 +134,7 @@ async function execute<C extends Context>(
         prober = await startProber(execution, run);
         prober?.onCounts?.((latest) => display.counts((counts = latest)));
     };
-    const objection = async () => (await budgetObjection(run, prober, session)) ?? supervisor?.objection();
+    const objection = async () => (await stopForBudget(run, prober, session)) ?? supervisor?.objection();
     try {
         await measure();
         const started = `run ${runId} on ${inventory.clusterName}${folder ? `, in ${folder}` : ""}`;

@@ -40,7 +40,7 @@ export const podsCanMove: Check<PodFacts> = {
     ],
 };
 
-/** The obstacles for which a drain of these nodes would wait in vain. */
+/** What would block a drain of these nodes until its timeout. */
 export function decisiveObstacles(view: PodFacts & Going): PodObstacle[] {
     return [
         ...view.obstacles.filter((each) => !stays(view, each.node) && isDecisive(each, view)),

@@ -57,7 +57,7 @@ async function check(scope: HostScope, seen: Observations): Promise<void> {
         clock: ports.clock,
         observe: () => rounds.next(),
         satisfied: () => rounds.pending?.length === 0 || rounds.failures.length >= ATTEMPTS,
-        describe: () => rounds.failures.at(-1) ?? `waiting for kube-proxy to sync on ${nodesOf(rounds.pending ?? [])}`,
+        describe: () => rounds.failures.at(-1) ?? `kube-proxy has not synced yet on ${nodesOf(rounds.pending ?? [])}`,
         report: (line) => progress.report(line),
     });
     const { pending = [], failures, unreachable } = rounds;
