@@ -56,7 +56,7 @@ export function openClusterPorts(
         proxies: openProxyControl(remote, inventory, api),
         health: {
             results: () => healthResults(api, inventory.healthChecks),
-            blockers: gateBlockers(api, clock, timeout),
+            blockers: gateBlockers(api, clock, timeout, warn),
         },
         components: {
             ...openComponents(api, inventory.outOfService),

@@ -210,6 +210,12 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
         assert.match(out, /no workload was checked.*any workload \(no permission to list pods\).*--namespace NAME/s);
     });
 
+    it("refuses a namespace that does not exist", async () => {
+        const { code, err } = await doctor([...(await asReader("typist", VIEW)), "-n", "shpo"]);
+        assert.equal(code, 2);
+        assert.match(err, /--namespace.*"shpo" does not exist/);
+    });
+
     it("predicts exactly the evictions that the API server refuses", async () => {
         const unready = { conditions: [{ type: "Ready", status: "False" }] };
         await plant.namespace("budgets");

@@ -6,9 +6,11 @@ import { errorLine } from "../../base/errorLine";
 import { readTextFile } from "../../base/textFile";
 import { type ApiCaller, NoAnswerError } from "../kubernetes/apiCaller";
 import { readBody } from "../kubernetes/apiRead";
+import { isForbidden } from "../kubernetes/partialReads";
 import { withHint } from "./hints";
-import { replicasOf } from "./replicas";
+import { proxyPath, type Replica, replicasOf } from "./replicas";
 
+const REPLICA_PERMISSIONS = "allow the kubeconfig to get services and pods/proxy, and to list endpointslices";
 const MAX_MIB = 32;
 /** The statuses whose body says what is wrong with a query or a matcher. */
 const INVALID_QUERY = [400, 422];
@@ -16,20 +18,38 @@ const INVALID_QUERY = [400, 422];
 /** Returns the body of a GET request for a path below a server's base. @throws Error without credentials */
 export type Read = (path: string) => Promise<string>;
 
-/** One reader for each replica of Prometheus or Alertmanager; never none. A `url` counts as one replica. */
-export async function serverReaders(api: ApiCaller, server: AlertServer, timeout: Duration): Promise<Read[]> {
+/**
+ * One reader for each replica of Prometheus or Alertmanager; never none. A `url` counts as one replica.
+ * @param warn is told if the kubeconfig may use only the Service, which reaches one replica at random
+ */
+export async function serverReaders(
+    api: ApiCaller,
+    server: AlertServer,
+    timeout: Duration,
+    warn: (line: string) => void = () => undefined,
+): Promise<Read[]> {
     const fail = (error: unknown, pod?: string): never => {
         // OpenSSL's message has a thread ID, so each refusal would be notified as a new one.
         const failure = errorLine(error).replace(/^.*:SSL routines:\w*:([^:]*).*/, "the TLS handshake failed: $1");
         throw new Error(withHint(pod === undefined ? failure : `pod ${pod}: ${failure}`, server));
     };
-    if (server.service !== undefined) {
-        const replicas = await replicasOf(api, server.service).catch(fail);
-        return replicas.map(
-            ({ pod, proxyPath }) =>
-                (path) =>
-                    readProxy(api, proxyPath + path).catch((error: unknown) => fail(error, pod)),
-        );
+    const { service } = server;
+    if (service !== undefined) {
+        const anyReplica = (error: unknown): Replica => {
+            if (!isForbidden(error)) throw error;
+            warn(`a gate queries only one replica of ${service}; ${REPLICA_PERMISSIONS}`);
+            return { proxyPath: proxyPath(service) };
+        };
+        const read = (replica: Replica, path: string): Promise<string> =>
+            readProxy(api, replica.proxyPath + path).catch((error: unknown) =>
+                replica.pod !== undefined && isForbidden(error)
+                    ? read(anyReplica(error), path)
+                    : fail(error, replica.pod),
+            );
+        const replicas = await replicasOf(api, service)
+            .catch((error: unknown) => [anyReplica(error)])
+            .catch(fail);
+        return replicas.map((replica) => (path) => read(replica, path));
     }
     const read: Read = (path) => {
         const signal = AbortSignal.timeout(timeout.milliseconds);

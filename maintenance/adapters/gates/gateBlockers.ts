@@ -11,11 +11,21 @@ import { activeAlerts, querySeries, requireResentAlerts } from "./alerts";
 import { type Read, serverReaders } from "./alertServer";
 
 /** Evaluates gates of every kind. @param timeout of each request */
-export function gateBlockers(api: ApiCaller, clock: Clock, timeout: Duration): HealthReadings["blockers"] {
+export function gateBlockers(
+    api: ApiCaller,
+    clock: Clock,
+    timeout: Duration,
+    warn?: (line: string) => void,
+): HealthReadings["blockers"] {
+    const warned = new Set<string>();
+    const warnOnce = (line: string): void => {
+        if (!warned.has(line)) warn?.(line);
+        warned.add(line);
+    };
     const opened = clock.now();
     // Replicas do not share their alerts, and one that has just restarted has none.
     const onAnyReplica = async (server: AlertServer, query: (read: Read) => Promise<Labels[]>) =>
-        blocking((await Promise.all((await serverReaders(api, server, timeout)).map(query))).flat());
+        blocking((await Promise.all((await serverReaders(api, server, timeout, warnOnce)).map(query))).flat());
     return ({ prometheus, alertmanager, pods = {} }) => {
         if (prometheus) return onAnyReplica(prometheus, (read) => querySeries(read, prometheus.query));
         if (!alertmanager) return unfinishedPods(api, pods);

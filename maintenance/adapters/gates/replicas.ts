@@ -17,10 +17,8 @@ export interface Replica {
  * @param service `NAMESPACE/[https:]NAME:PORT[/PREFIX]`
  */
 export async function replicasOf(api: ApiCaller, service: string): Promise<Replica[]> {
-    const [namespace, target = "", ...prefix] = service.split("/");
+    const [namespace, target = ""] = service.split("/");
     const [port, name, ...scheme] = target.split(":").reverse();
-    const proxy = (kind: string, id: string) =>
-        ["/api/v1/namespaces", namespace, kind, id, "proxy", ...prefix].join("/");
     const [found, slices] = await Promise.all([
         orUndefined(readJson<V1Service>(api, `/api/v1/namespaces/${namespace}/services/${name}`)),
         listPages<V1EndpointSlice>(api, {
@@ -31,8 +29,15 @@ export async function replicasOf(api: ApiCaller, service: string): Promise<Repli
     const servicePort = found?.spec?.ports?.find((each) => each.name === port || String(each.port) === port);
     const pods = servicePort === undefined ? [] : podsOf(slices, servicePort.name ?? "");
     const ready = pods.filter(({ isReady }) => isReady);
-    if (pods.length === 1 || ready.length === 0) return [{ proxyPath: proxy("services", target) }];
-    return ready.map(({ pod, port }) => ({ pod, proxyPath: proxy("pods", [...scheme, pod, port].join(":")) }));
+    if (pods.length === 1 || ready.length === 0) return [{ proxyPath: proxyPath(service) }];
+    return ready.map(({ pod, port }) => ({ pod, proxyPath: proxyPath(service, [...scheme, pod, port].join(":")) }));
+}
+
+/** The base path of a Service on the API server, or of one of its pods. @param pod `[https:]NAME:PORT` */
+export function proxyPath(service: string, pod?: string): string {
+    const [namespace, target, ...prefix] = service.split("/");
+    const object = pod === undefined ? ["services", target] : ["pods", pod];
+    return ["/api/v1/namespaces", namespace, ...object, "proxy", ...prefix].join("/");
 }
 
 interface Endpoint {

@@ -28,12 +28,17 @@ export async function postJson(url: URL, body: object, environment: NodeJS.Proce
     const signal = AbortSignal.timeout(TIMEOUT.milliseconds);
     let target = url;
     for (let redirects = 0; ; redirects++) {
-        const { statusCode = 0, headers } = await post(target, body, proxyFor(target, environment), signal);
+        const named = proxyFor(target, environment);
+        // A SOCKS proxy is usually a tunnel to the cluster, for kubectl.
+        const proxy = named?.protocol.startsWith("http") ? named : undefined;
+        const { statusCode = 0, headers } = await post(target, body, proxy, signal);
         if (statusCode >= 200 && statusCode < 300) return;
         const next = KEEP_BODY.includes(statusCode) ? redirectTarget(target, headers.location) : undefined;
         if (next === undefined || redirects === MAX_REDIRECTS) {
             const hint = hintFor(String(statusCode));
-            throw new Error(`the webhook responded with ${statusCode}${hint ? ` (${hint})` : ""}`);
+            // Without TLS, the response may be the proxy's own.
+            const route = proxy && target.protocol === "http:" ? ` through the proxy ${proxy.host}; see no_proxy` : "";
+            throw new Error(`the webhook responded with ${statusCode}${hint ? ` (${hint})` : ""}${route}`);
         }
         target = next;
     }

@@ -18,7 +18,8 @@ export function proxyFor(target: URL, environment: NodeJS.ProcessEnv): URL | und
     ];
     if (value === "" || direct.some((entry) => matches(entry, target))) return undefined;
     const url = value.includes("://") ? value : `http://${value}`;
-    if (!/^https?:/i.test(url) || !URL.canParse(url)) throw new Error(`${variable} is not an HTTP or HTTPS URL`);
+    if (!/^(https?|socks\w*):/i.test(url) || !URL.canParse(url))
+        throw new Error(`${variable} is not an HTTP, HTTPS or SOCKS URL`);
     return new URL(url);
 }
 

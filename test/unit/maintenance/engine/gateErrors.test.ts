@@ -49,6 +49,26 @@ describe("a gate that cannot be evaluated", () => {
             return assert.rejects(readServer(api, { service: "monitoring/prometheus:9090" }, "/"), hint);
         });
 
+    const pod = (name) => ({ targetRef: { kind: "Pod", name } });
+    const OBJECTS = [
+        [/services\/prometheus:9090\/proxy/, "through the Service"],
+        [/services\/prometheus$/, { spec: { ports: [{ port: 9090 }] } }],
+        [/endpointslices$/, { metadata: {}, items: [{ ports: [{ port: 9090 }], endpoints: [pod("a"), pod("b")] }] }],
+    ];
+    for (const [lacking, allowed] of Object.entries({ "pods/proxy": 3, endpointslices: 2, services: 1 }))
+        it(`is evaluated through the Service, with a warning, without the permission for ${lacking}`, async () => {
+            const read = async ({ path }) => {
+                const found = OBJECTS.slice(0, allowed).find(([pattern]) => pattern.test(path));
+                if (found === undefined) throw new ApiError(403, "forbidden", []);
+                return Buffer.from(JSON.stringify(found[1]));
+            };
+            const [api, warnings] = [{ call: (_, work) => work({ read }) }, []];
+            const server = { service: "monitoring/prometheus:9090" };
+            const [first] = await serverReaders(api, server, TIMEOUT, (line) => warnings.push(line));
+            assert.equal(await first("/"), '"through the Service"');
+            assert.match(warnings.join(), /only one replica of monitoring\/prometheus:9090; allow/);
+        });
+
     it("gets its own line among several", async () => {
         const gates = () =>
             ["a", "b"].map((name) => ({ name, isPerNode: false, blockers: () => read("http", "/500") }));

@@ -84,7 +84,7 @@ describe("notifications", () => {
     const secure = createTlsServer(authority.issue("127.0.0.2", new Date(Date.now() + 3_600_000)), respond);
     const proxy = createServer(({ url, headers }, response) => {
         proxied.push([url, headers["proxy-authorization"]]);
-        response.end();
+        response.writeHead(url.endsWith("/forbidden") ? 403 : 200).end();
     }).on("connect", ({ url, headers }, client) => {
         proxied.push([url, headers["proxy-authorization"]]);
         client.on("error", () => undefined);
@@ -187,7 +187,13 @@ describe("notifications", () => {
         const through = (https_proxy) => send(`https://${hostOf(secure)}/s3cret`, { https_proxy });
         assert.match(await through(at("", proxy)), /the proxy responded with 407/);
         assert.match(await through("http://ann:s3cret@127.0.0.1:1"), /ECONNREFUSED.*proxy/);
-        assert.match(await through("socks5://ann:s3cret@127.0.0.1:1"), /https_proxy is not an HTTP or HTTPS URL/);
+        assert.match(await through("ftp://ann:s3cret@127.0.0.1:1"), /https_proxy is not an HTTP, HTTPS or SOCKS URL/);
+        assert.match(await send(at("/forbidden"), { http_proxy: at("", proxy) }), /403.* through the proxy .*no_proxy/);
+    });
+
+    it("are sent directly if the variable names a SOCKS proxy", async () => {
+        await send(at("/"), { http_proxy: "socks5://127.0.0.1:1" });
+        assert.equal(received.length, 1);
     });
 
     it("give up on a proxy that never responds @slow", async () => {

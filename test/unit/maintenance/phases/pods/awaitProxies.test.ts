@@ -63,7 +63,7 @@ describe("a drain and kube-proxy", () => {
             const { waited, warnings, reports } = await drain("w1", [phase]);
             assert.ok(waited > 70_000 && waited < 74_000, `${waited}`);
             assert.equal(warnings, "");
-            assert.ok(reports.includes("waiting for kube-proxy to sync on n2"), reports.join());
+            assert.ok(reports.includes("kube-proxy has not synced yet on n2"), reports.join());
         });
 
     it("does not take a periodic sync for a working watch", async () => {
