@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { isNode } from "../../../model/hosts";
-import { type HostScope, STILL_TRUE } from "../hostScope";
+import type { HostScope } from "../hostScope";
 import { HostKeyError, RemoteError } from "../../adapters/ssh/remote";
 import { ageOf, readClock } from "../../base/clockReading";
 import { errorLine } from "../../base/errorLine";
@@ -24,6 +24,10 @@ const BOOT_ID_TIMEOUT = Duration.seconds(10);
 const VERIFICATION = Duration.seconds(25);
 /** Short, because the last health gate ages meanwhile. */
 const INHIBITORS = Duration.seconds(60);
+/** A worker reconnects its kubelet after 60 s; the rest is for the shutdown to start. */
+const DISCONNECTED = Duration.seconds(45);
+/** Only a gate or a host that is slow every time reaches these limits. */
+const LEAVE = { attempts: 15, failures: 3 } as const;
 
 /** A host's boot ID, or the error if it did not respond. */
 type BootIdResult = { readonly bootId: string } | { readonly silent: string };
@@ -77,13 +81,15 @@ async function requestReboot(scope: HostScope, isResumed: boolean): Promise<bool
     let isNewBoot = false;
     const hasRebooted = async (): Promise<boolean> =>
         (isNewBoot = (await ports.hosts.bootId(host.name)) !== notes.read(BOOT_ID_NOTE));
-    await leaveServices(scope, isResumed ? { hasRebooted } : {});
-    if (isNewBoot) return false;
-    const left = readClock(ports.clock);
-    await stayAway(scope);
-    if (!(await scope.confirmOut())) return false;
-    // After a suspension, the host has reconnected kubelet.
-    if (ageOf(left, ports.clock) > STILL_TRUE.milliseconds) await leaveServices(scope);
+    // The gate comes last. If it was slow, or this process was suspended, the host has reconnected kubelet by then.
+    for (let attempts = 0, failures = 0; attempts < LEAVE.attempts && failures < LEAVE.failures; attempts++) {
+        const start = readClock(ports.clock);
+        if (!(await leaveServices(scope, isResumed ? { hasRebooted } : {}))) failures++;
+        if (isNewBoot) return false;
+        await stayAway(scope);
+        if (!(await scope.confirmOut())) return false;
+        if (ageOf(start, ports.clock) < DISCONNECTED.milliseconds) break;
+    }
     const isAcknowledged = await ports.hosts.reboot(host.name);
     if (!isAcknowledged && (await hasNotRebootedYet(scope)) && (await scope.confirmOut())) {
         await ports.hosts.reboot(host.name).catch((error: unknown) => {

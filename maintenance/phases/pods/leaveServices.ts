@@ -32,18 +32,20 @@ export function gainsFromLeaving(pod: ServingPod, isOutOfRotation: boolean): boo
  * Takes the pods that will stop with the host out of their Services, and gives proxies the SIGTERM delay to notice. kubelet would
  * set their Ready condition back, so it is disconnected first; its return is also the rollback. Changes nothing if there is no such
  * pod. Idempotent. A failure is a warning, because the host can stop without this.
+ * @returns false after such a failure
  */
-export async function leaveServices(scope: HostScope, kubelet: KubeletState = {}): Promise<void> {
+export async function leaveServices(scope: HostScope, kubelet: KubeletState = {}): Promise<boolean> {
     const { host, notes, progress, settings } = scope;
-    if (!isNode(host) || !settings.sigtermDelay?.milliseconds) return;
+    if (!isNode(host) || !settings.sigtermDelay?.milliseconds) return true;
     const hasFailed = progressOf(scope) === "failed";
     const failure = await leave(scope, settings.sigtermDelay, kubelet).catch((error: unknown) => {
         if (error instanceof DeadlineError) return error.message;
         throw error;
     });
-    if (failure === "") return;
+    if (failure === "") return true;
     if (!hasFailed) progress.warn(`its pods may stop while Services still route requests to them: ${failure}`);
     await notes.write(NOTE, "failed" satisfies Progress);
+    return false;
 }
 
 /** For the work that shuts the host down. If it fails, the pods return to their Services at once, not at the host's timer. */

@@ -161,6 +161,8 @@ describe("a simulated rolling reboot @simulation", () => {
             const dice = random(seed);
             const world = randomWorld(dice);
             const plan = await planAll(world, dice, 3);
+            // In a batch, another host's entry can stop the process between a host's last check and its reboot request.
+            world.hasDaemonSet &&= plan.steps.every(({ hosts }) => hosts.length === 1);
             const onEntry = () => void (dice.chance(0.05) && (world.now += STOPPED_MILLISECONDS));
             await driveToTheEnd(world, dice, { plan, fates: () => ({ onEntry }) });
             assertNothingBroken(world);

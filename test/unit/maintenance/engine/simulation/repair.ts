@@ -11,7 +11,10 @@ export const DAY = 86_400_000;
 
 /** Turns a host off, and notes what that breaks. `repairHosts` turns it on. */
 export async function powerOff(world: World, name: string): Promise<void> {
-    world.hosts.get(name)!.trouble = "never-back";
+    const host = world.hosts.get(name)!;
+    // As the manual advises, the operator has stopped a worker's kubelet a minute earlier.
+    if (host.host.role === "worker") Object.assign(host, { disconnectedUntil: Infinity, markedAt: world.now - 10_000 });
+    host.trouble = "never-back";
     await simPorts(world, random(1), () => undefined).hosts.reboot(name);
 }
 

@@ -68,6 +68,20 @@ describe("a pod that stops with its host", () => {
         assert.deepEqual(await reboot(), []);
     });
 
+    it("leaves again if kubelet has reconnected during a suspension, and the gate still comes last", async () => {
+        const { host, scope, state, events, reboot } = node();
+        scope.confirmOut = async () => (events.push("gate"), true);
+        const { write } = scope.notes;
+        let suspensions = 1;
+        scope.notes.write = async (key, value) => {
+            await write.call(scope.notes, key, value);
+            if (value !== "left" || suspensions-- <= 0) return;
+            await host.clock.pause(120_000);
+            state.isReady = true;
+        };
+        assert.deepEqual((await reboot()).slice(-4), ["125 disconnect", "125 mark", "gate", "130 reboot"]);
+    });
+
     it("leaves before a removed host is reset", async () => {
         const { scope, events } = node();
         await stopKubelet.run(scope);
