@@ -12,6 +12,7 @@ import { run } from "../lab/process";
 import { Progress } from "../lab/progress";
 import { untilSucceeds } from "../lab/wait";
 import { AGE_LIMITS } from "../maintenance/endpoints/connectionAge";
+import { CONNECTION_AGE_SECONDS } from "../model/connectionAge";
 import { table } from "./table";
 
 const [HOST, PORT] = ["127.90.82.1", 18443];
@@ -42,7 +43,11 @@ async function measure(skipper: string, directory: string, flags: readonly strin
     // Without session resumption, which is the worst case.
     const agents = Array.from({ length: CLIENTS }, () => new Agent({ keepAlive: true, maxCachedSessions: 0 }));
     try {
-        for (const agent of agents) await untilSucceeds("Skipper to respond", 30_000, () => send(agent));
+        for (const agent of agents) {
+            await untilSucceeds("Skipper to respond", 30_000, () => send(agent));
+            // So that they do not all reach the limit together.
+            await pause((CONNECTION_AGE_SECONDS * 1000) / CLIENTS);
+        }
         const before = cpuMilliseconds(server.pid);
         const times: number[] = [];
         const client = async (agent: Agent, index: number): Promise<void> => {
