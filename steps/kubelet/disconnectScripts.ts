@@ -3,7 +3,7 @@ import { maintenanceScript } from "../maintenanceScript";
 
 const UNIT = "quorate-reconnect-kubelet";
 /** Longer than the withdrawal of endpoints and the longest SIGTERM delay together. */
-const RECONNECT_SECONDS = 60;
+export const RECONNECT_SECONDS = 60;
 
 /** Keeps a worker's kubelet from the API until the next boot, or for a minute if no shutdown starts. Idempotent. */
 export const DISCONNECT_KUBELET: string = maintenanceScript(

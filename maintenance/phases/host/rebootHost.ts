@@ -2,6 +2,7 @@ import { Duration } from "../../../model/duration";
 import { isNode } from "../../../model/hosts";
 import type { HostScope } from "../hostScope";
 import { HostKeyError, RemoteError } from "../../adapters/ssh/remote";
+import { RECONNECT_SECONDS } from "../../../steps/kubelet/disconnectScripts";
 import { ageOf, readClock } from "../../base/clockReading";
 import { errorLine } from "../../base/errorLine";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
@@ -24,8 +25,8 @@ const BOOT_ID_TIMEOUT = Duration.seconds(10);
 const VERIFICATION = Duration.seconds(25);
 /** Short, because the last health gate ages meanwhile. */
 const INHIBITORS = Duration.seconds(60);
-/** A worker reconnects its kubelet after 60 s; the rest is for the shutdown to start. */
-const DISCONNECTED = Duration.seconds(45);
+/** Until a worker reconnects its kubelet, less the time for the shutdown to start. */
+const DISCONNECTED = Duration.seconds(RECONNECT_SECONDS - 15);
 /** Only a gate or a host that is slow every time reaches these limits. */
 const LEAVE = { attempts: 15, failures: 3 } as const;
 
