@@ -54,7 +54,7 @@ export interface Time {
 }
 
 type Group = "ingress" | "api";
-const groupOf = (target: string): Group => (target.startsWith("ingress/") ? "ingress" : "api");
+const groupOf = (target: string): Group => (target.startsWith("ingress") ? "ingress" : "api");
 
 /** What the prober and the run's events say together. Only requests that users would send are counted. */
 export function figures({ report, ordinary, phases, window, pods, balancers }: Measured): Figures {
