@@ -79,14 +79,14 @@ async function requestWhenUninhibited(scope: HostScope, isResumed: boolean): Pro
  */
 async function requestReboot(scope: HostScope, isResumed: boolean): Promise<boolean> {
     const { host, ports, notes } = scope;
-    let isNewBoot = false;
     const hasRebooted = async (): Promise<boolean> =>
-        (isNewBoot = (await ports.hosts.bootId(host.name)) !== notes.read(BOOT_ID_NOTE));
+        (await ports.hosts.bootId(host.name)) !== notes.read(BOOT_ID_NOTE);
     // The gate comes last. If it was slow, or this process was suspended, the host has reconnected kubelet by then.
     for (let attempts = 0, failures = 0; attempts < LEAVE.attempts && failures < LEAVE.failures; attempts++) {
         const start = readClock(ports.clock);
-        if (!(await leaveServices(scope, isResumed ? { hasRebooted } : {}))) failures++;
-        if (isNewBoot) return false;
+        const outcome = await leaveServices(scope, isResumed ? { hasRebooted } : {});
+        if (outcome === "rebooted") return false;
+        if (outcome === "failed") failures++;
         await stayAway(scope);
         if (!(await scope.confirmOut())) return false;
         if (ageOf(start, ports.clock) < DISCONNECTED.milliseconds) break;

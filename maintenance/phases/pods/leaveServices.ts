@@ -32,20 +32,23 @@ export function gainsFromLeaving(pod: ServingPod, isOutOfRotation: boolean): boo
  * Takes the pods that will stop with the host out of their Services, and gives proxies the SIGTERM delay to notice. kubelet would
  * set their Ready condition back, so it is disconnected first; its return is also the rollback. Changes nothing if there is no such
  * pod. Idempotent. A failure is a warning, because the host can stop without this.
- * @returns false after such a failure
  */
-export async function leaveServices(scope: HostScope, kubelet: KubeletState = {}): Promise<boolean> {
+export async function leaveServices(
+    scope: HostScope,
+    kubelet: KubeletState = {},
+): Promise<"done" | "failed" | "rebooted"> {
     const { host, notes, progress, settings } = scope;
-    if (!isNode(host) || !settings.sigtermDelay?.milliseconds) return true;
+    if (!isNode(host) || !settings.sigtermDelay?.milliseconds) return "done";
     const hasFailed = progressOf(scope) === "failed";
     const failure = await leave(scope, settings.sigtermDelay, kubelet).catch((error: unknown) => {
         if (error instanceof DeadlineError) return error.message;
         throw error;
     });
-    if (failure === "") return true;
+    if (failure === undefined) return "rebooted";
+    if (failure === "") return "done";
     if (!hasFailed) progress.warn(`its pods may stop while Services still route requests to them: ${failure}`);
     await notes.write(NOTE, "failed" satisfies Progress);
-    return false;
+    return "failed";
 }
 
 /** For the work that shuts the host down. If it fails, the pods return to their Services at once, not at the host's timer. */
@@ -59,12 +62,15 @@ export async function orReconnect<T>(scope: HostScope, shutDown: () => Promise<T
     }
 }
 
-/** @returns why the API or the host refuses; empty on success @throws DeadlineError */
+/**
+ * @returns why the API or the host refuses; empty on success, and undefined if the host has rebooted
+ * @throws DeadlineError
+ */
 async function leave(
     scope: HostScope,
     delay: Duration,
     { isKubeletStopped, hasRebooted }: KubeletState,
-): Promise<string> {
+): Promise<string | undefined> {
     const { host, ports, notes, progress } = scope;
     const [first] = await retried(scope, "the list of its Services' endpoints", () => gainingPods(scope));
     // Pods that an earlier call has marked stay unready only while kubelet stays disconnected.
@@ -78,7 +84,7 @@ async function leave(
         const refusal = await retried(scope, "kubelet to be disconnected", async () =>
             (await hasRebooted?.()) ? undefined : ports.kubelets.disconnect(host.name),
         );
-        if (refusal !== "") return refusal ?? "";
+        if (refusal !== "") return refusal;
     }
     const refusal = await withdraw(scope);
     if (progressOf(scope) === "left") return refusal;
