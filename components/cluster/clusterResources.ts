@@ -29,7 +29,7 @@ import { type Replacing, replacement } from "./replacement";
 import { runtimes } from "./runtimes";
 import type { HaClusterArgs } from "./settings/clusterArgs";
 import { Snapshots } from "./snapshots";
-import { turnFor, turnOfUp } from "./turn";
+import { turnFor, upGuard } from "./turn";
 import { WorkerPool } from "./workerPool";
 
 /** The outputs of HaCluster. */
@@ -63,7 +63,7 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
     const formed = formedCluster(recorded);
     const turn = canRender(access) ? turnFor(servingSteps(config, first, kubeconfigEdition), recorded?.turn) : "";
     const cluster = { name: config.name, foundingId };
-    const locked = turnOfUp(`${name}-turn`, { config, cluster, access, turn }, childOptions);
+    const locked = upGuard(`${name}-turn`, { config, cluster, access, turn }, childOptions);
     const accepted = (host: string): pulumi.Resource | undefined => hosts.get(host)?.accepted;
     const replacing = replacement(
         `${name}-replace`,

@@ -11,7 +11,7 @@ export interface ReplacementArgs {
     readonly recorded: ClusterInventory | undefined;
     readonly cluster: ClusterIdentity;
     readonly access: ClusterAccess;
-    /** The step that checks that no maintenance is in progress; from `turnOfUp`. */
+    /** The step that checks that no maintenance is in progress; from `upGuard`. */
     readonly turn: pulumi.Resource;
     /** A host's preflight checks. Called after the caller has returned to the event loop, so hosts may be created later. */
     readonly accepted: (host: string) => pulumi.Resource | undefined;

@@ -18,7 +18,7 @@ export interface TurnArgs {
  * of them changes. If a maintenance run is in progress, it fails and names the run, so that none of those hosts is
  * changed. It also moves the virtual IP (VIP) away from load balancers that are about to be removed.
  */
-export function turnOfUp(
+export function upGuard(
     name: string,
     { config, cluster, access, turn }: TurnArgs,
     options: pulumi.CustomResourceOptions,

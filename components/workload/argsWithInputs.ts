@@ -48,7 +48,7 @@ export function withStandIns(fields: z.ZodType, args: unknown, inputs: readonly 
 }
 
 /** A rule that reports nothing if it reads an unknown input, and no reason if it reads a secret one. */
-export function awareOf<T>(inputs: readonly ResolvedInput[], rule: Rule<T>): Rule<T> {
+export function inputAwareRule<T>(inputs: readonly ResolvedInput[], rule: Rule<T>): Rule<T> {
     return (args) => {
         const paths = new Set([keyPath([])]);
         const problems = rule(recordingReads(args, [], paths));

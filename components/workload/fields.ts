@@ -5,7 +5,7 @@ import { labelKeySchema, labelValueSchema } from "../../model/labels";
 import { RESERVED_LABELS } from "./labels";
 
 /** Words for a value that must be there: says why it is needed instead of only that it is missing. */
-export function neededBecause(reason: string) {
+export function requiredBecause(reason: string) {
     return ({ input }: { readonly input?: unknown }) => (input === undefined ? `is missing; ${reason}` : undefined);
 }
 
@@ -23,7 +23,9 @@ export const objectName = (longest = 63) =>
         });
 
 /** The namespace of all objects. It must exist: workloads share namespaces, so none of them makes one. */
-export const namespaceSchema = z.string({ error: neededBecause("set the namespace of the objects") }).pipe(nameSchema);
+export const namespaceSchema = z
+    .string({ error: requiredBecause("set the namespace of the objects") })
+    .pipe(nameSchema);
 
 /** A whole number between two others, both included. */
 export const wholeNumber = (least: number, most = Number.MAX_SAFE_INTEGER) =>

@@ -6,7 +6,7 @@ import { parseConfig } from "../../model/parseConfig";
 import { repeated } from "../../model/repeated";
 import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
 import {
-    neededBecause,
+    requiredBecause,
     objectName,
     portName,
     portNumber,
@@ -15,9 +15,9 @@ import {
     type WithoutName,
 } from "./fields";
 import { podFields } from "./podTemplate";
-import { burstableHasRoom } from "./resources";
+import { burstableExceedsRequests } from "./resources";
 import { type Rule, problemIf, withRules } from "./rules";
-import { rootIsMeant } from "./security";
+import { rootMatchesUser } from "./security";
 
 /** Left over after the drain for requests accepted at its very end. */
 const LAST_REQUESTS = Duration.seconds(15);
@@ -39,7 +39,7 @@ const fields = z.strictObject({
                 hostPort: portNumber,
             }),
             {
-                error: neededBecause(NO_PORTS),
+                error: requiredBecause(NO_PORTS),
             },
         )
         .min(1, { error: `is empty; ${NO_PORTS}` }),
@@ -51,7 +51,7 @@ const fields = z.strictObject({
             /** HTTP path of the readiness probe. */
             path: httpPathSchema,
         },
-        { error: neededBecause("set { port, path } of the ingress controller's health check") },
+        { error: requiredBecause("set { port, path } of the ingress controller's health check") },
     ),
     /**
      * Port in the pod that serves metrics. It is declared as the port `metrics`, unless another port has the same
@@ -70,7 +70,7 @@ const fields = z.strictObject({
                 verbs: z.array(z.string().min(1)).min(1),
             }),
             {
-                error: neededBecause(
+                error: requiredBecause(
                     "list the controller's RBAC permissions, for example for Ingresses, Services and EndpointSlices",
                 ),
             },
@@ -88,7 +88,7 @@ const fields = z.strictObject({
             /** Whether the controller serves Ingresses that specify no class. */
             default: z.boolean().default(false),
         },
-        { error: neededBecause("write { name, controller } of the IngressClass that it serves") },
+        { error: requiredBecause("write { name, controller } of the IngressClass that it serves") },
     ),
     /**
      * Admission rules for the Ingresses that the controller serves, as CEL over `object` and `variables.annotations`.
@@ -141,8 +141,8 @@ const RULES: readonly Rule<IngressProxy>[] = [
     balancersNoticeInTime,
     graceOutlastsProxyDrain,
     proxyPortsDiffer,
-    burstableHasRoom,
-    rootIsMeant,
+    burstableExceedsRequests,
+    rootMatchesUser,
 ];
 
 /** An ingress proxy with every default filled in and every rule kept. */

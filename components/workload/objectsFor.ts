@@ -12,7 +12,7 @@ import {
     withValues,
 } from "../inputs";
 import { programError } from "../programError";
-import { type ArgsReader, awareOf, problemsIn, withStandIns } from "./argsWithInputs";
+import { type ArgsReader, inputAwareRule, problemsIn, withStandIns } from "./argsWithInputs";
 import { standInsFor } from "./standIns";
 
 /** Kubernetes objects whose properties may be promises. Those that name an object's type are not. */
@@ -50,7 +50,7 @@ export function objectsFor<Args, Parsed, Objects>(
         parse(
             name,
             values as Args,
-            rules.map((rule) => awareOf(inputs, rule)),
+            rules.map((rule) => inputAwareRule(inputs, rule)),
         );
     const unresolved = unresolvedInputs(found);
     const draft = withStandIns(fields, args, unresolved);

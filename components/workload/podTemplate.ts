@@ -3,7 +3,7 @@ import { z } from "zod";
 import { argumentSchema } from "../../model/fields";
 import { imageSchema } from "../../model/image";
 import { environmentSchema, environmentVariables } from "./environment";
-import { annotationsSchema, labelsSchema, neededBecause } from "./fields";
+import { annotationsSchema, labelsSchema, requiredBecause } from "./fields";
 import { type Identity, metadataOf } from "./labels";
 import { type Priority, priorityName } from "./priority";
 import { resourceRequirements, resourcesSchema } from "./resources";
@@ -16,7 +16,7 @@ export const podFields = {
     /** Annotations of the workload's objects and pods. */
     annotations: annotationsSchema,
     /** The container's image, with a digest or a tag other than `latest`. */
-    image: z.string({ error: neededBecause("write the image with a tag or a digest") }).pipe(imageSchema),
+    image: z.string({ error: requiredBecause("write the image with a tag or a digest") }).pipe(imageSchema),
     /** Replaces the image's entrypoint. */
     command: z.array(argumentSchema).default([]),
     /** Arguments to the entrypoint. If both `args` and `command` are omitted, the image's arguments apply. */

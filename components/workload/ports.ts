@@ -1,7 +1,7 @@
 import type { types } from "@pulumi/kubernetes";
 import { z } from "zod";
 import { repeated } from "../../model/repeated";
-import { neededBecause, portName, portNumber } from "./fields";
+import { requiredBecause, portName, portNumber } from "./fields";
 import { type Identity, metadataOf, selectorOf } from "./labels";
 import type { Rule } from "./rules";
 
@@ -18,7 +18,7 @@ const portSchema = z
 
 /** What a workload serves; the first port is the one that probes and the Ingress use if they name none. */
 export const portsSchema = z
-    .array(portSchema, { error: neededBecause("write at least one port that the application serves") })
+    .array(portSchema, { error: requiredBecause("write at least one port that the application serves") })
     .min(1, { error: "is empty; write at least one port that the application serves" });
 export type Ports = z.output<typeof portsSchema>;
 

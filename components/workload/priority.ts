@@ -29,7 +29,7 @@ export const priorityFields = {
 export type Priority = z.output<z.ZodObject<typeof priorityFields>>;
 
 /** One class, and a `system-*` one only for what the cluster itself needs. */
-export const priorityIsEarned: Rule<Priority & { readonly namespace: string }> = (args) => {
+export const priorityClassIsAllowed: Rule<Priority & { readonly namespace: string }> = (args) => {
     const { priorityClassName, priorityClass, criticalAddon } = args;
     // Read only if needed: a rule that reads an Output must wait for it.
     const namespace = criticalAddon ? args.namespace : undefined;

@@ -2,7 +2,7 @@ import type { types } from "@pulumi/kubernetes";
 import { z } from "zod";
 import type { Duration } from "../../model/duration";
 import { httpPathSchema } from "../../model/fields";
-import { neededBecause, portName, secondsWithDefault, wholeNumber } from "./fields";
+import { requiredBecause, portName, secondsWithDefault, wholeNumber } from "./fields";
 import { type Rule, problemIf } from "./rules";
 
 const NO_READINESS =
@@ -11,7 +11,7 @@ const NO_READINESS =
 const readinessSchema = z.strictObject(
     {
         /** HTTP path that returns 2xx while the pod can serve. It may check the pod's dependencies. */
-        path: z.string({ error: neededBecause(NO_READINESS) }).pipe(httpPathSchema),
+        path: z.string({ error: requiredBecause(NO_READINESS) }).pipe(httpPathSchema),
         /** Name of the port; defaults to the first of `ports`. */
         port: portName.optional(),
         /** Interval between probes; defaults to 2 s. */
@@ -21,7 +21,7 @@ const readinessSchema = z.strictObject(
         /** Consecutive failures before the pod is removed from the Service; defaults to 2. */
         failures: wholeNumber(1).default(2),
     },
-    { error: neededBecause(NO_READINESS) },
+    { error: requiredBecause(NO_READINESS) },
 );
 
 const livenessSchema = z
@@ -68,12 +68,12 @@ export const probesSchema = z.strictObject(
         /** Startup probe. It runs the liveness check, and delays the other two probes until it passes. */
         startup: startupSchema,
     },
-    { error: neededBecause(NO_READINESS) },
+    { error: requiredBecause(NO_READINESS) },
 );
 export type Probes = z.output<typeof probesSchema>;
 
 /** A pod that cannot serve leaves the Service first, and is restarted only when that has not helped for long. */
-export const livenessIsPatient: Rule<{ readonly probes: Probes }> = ({ probes: { readiness, liveness } }) => {
+export const livenessOutlastsReadiness: Rule<{ readonly probes: Probes }> = ({ probes: { readiness, liveness } }) => {
     const [patience, limit] = [liveness, readiness].map(({ period, failures }) => period.times(failures)) as [
         Duration,
         Duration,

@@ -7,11 +7,11 @@ import { namespaceSchema, secondsWithDefault, wholeNumber } from "./fields";
 import { type Identity, selectorOf } from "./labels";
 import { container, podBasics, podFields, podMetadata } from "./podTemplate";
 import { containerPorts, portsDiffer, portsSchema } from "./ports";
-import { priorityFields, priorityIsEarned } from "./priority";
-import { containerProbes, livenessIsPatient, probedPortsExist, probesSchema } from "./probes";
-import { burstableHasRoom } from "./resources";
+import { priorityFields, priorityClassIsAllowed } from "./priority";
+import { containerProbes, livenessOutlastsReadiness, probedPortsExist, probesSchema } from "./probes";
+import { burstableExceedsRequests } from "./resources";
 import type { Rule } from "./rules";
-import { rootIsMeant } from "./security";
+import { rootMatchesUser } from "./security";
 
 /** The arguments of workloads whose replicas serve behind a Service. */
 export const replicatedFields = {
@@ -51,12 +51,12 @@ export const REPLICATED_RULES: readonly Rule<Replicated>[] = [
     moreThanOneReplica,
     budgetBelowReplicas,
     graceOutlastsDrain,
-    livenessIsPatient,
+    livenessOutlastsReadiness,
     portsDiffer,
     probedPortsExist,
-    burstableHasRoom,
-    rootIsMeant,
-    priorityIsEarned,
+    burstableExceedsRequests,
+    rootMatchesUser,
+    priorityClassIsAllowed,
 ];
 
 /** What distinguishes the pods of one kind of workload. */

@@ -1,6 +1,6 @@
 import type { types } from "@pulumi/kubernetes";
 import { z } from "zod";
-import { neededBecause } from "./fields";
+import { requiredBecause } from "./fields";
 import { amountOf, cpuSchema, memorySchema } from "../../model/quantity";
 import { type Rule, problemIf } from "./rules";
 
@@ -23,14 +23,14 @@ export const resourcesSchema = z.discriminatedUnion(
     ],
     {
         error: (issue) =>
-            neededBecause("write { qos: ... } with guaranteed, burstable or bestEffort")(issue) ??
+            requiredBecause("write { qos: ... } with guaranteed, burstable or bestEffort")(issue) ??
             "has no known class; write qos: guaranteed, burstable or bestEffort",
     },
 );
 export type Resources = z.output<typeof resourcesSchema>;
 
 /** Burstable means room between what is kept and the limit. */
-export const burstableHasRoom: Rule<{ readonly resources: Resources }> = ({ resources }) => {
+export const burstableExceedsRequests: Rule<{ readonly resources: Resources }> = ({ resources }) => {
     if (resources.qos !== "burstable") return [];
     const { requests, limits } = resources;
     const above = (["cpu", "memory"] as const).flatMap((key) => {

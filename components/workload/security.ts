@@ -21,7 +21,7 @@ export const securitySchema = z
 export type Security = z.output<typeof securitySchema>;
 
 /** `root` and `user` must say the same. */
-export const rootIsMeant: Rule<{ readonly security: Security }> = ({ security: { root, user } }) => [
+export const rootMatchesUser: Rule<{ readonly security: Security }> = ({ security: { root, user } }) => [
     ...problemIf(
         !root && user === 0,
         "security.user",

@@ -5,7 +5,7 @@ import { memorySchema } from "../../model/quantity";
 import { repeated } from "../../model/repeated";
 import { spreadSchema } from "../../model/spread";
 import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
-import { neededBecause, objectName, otherObject, type WithoutName } from "./fields";
+import { requiredBecause, objectName, otherObject, type WithoutName } from "./fields";
 import { REPLICATED_RULES, replicatedFields } from "./replicated";
 import { type Rule, withRules } from "./rules";
 
@@ -34,7 +34,7 @@ const fields = z.strictObject({
      */
     spread: spreadSchema("preferred"),
     /** Volumes that each replica gets. They are retained when replicas or the whole workload are deleted. */
-    volumes: z.array(volumeSchema, { error: neededBecause(NO_VOLUMES) }).min(1, { error: `is empty; ${NO_VOLUMES}` }),
+    volumes: z.array(volumeSchema, { error: requiredBecause(NO_VOLUMES) }).min(1, { error: `is empty; ${NO_VOLUMES}` }),
     /**
      * `OrderedReady` starts replicas one at a time. `Parallel` starts them concurrently, for applications that need a
      * quorum to start.

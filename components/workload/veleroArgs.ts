@@ -6,8 +6,8 @@ import { parseConfig } from "../../model/parseConfig";
 import { secretSchema } from "../../model/snapshotSecrets";
 import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
 import { environmentSchema } from "./environment";
-import { neededBecause, wholeNumber } from "./fields";
-import { burstableHasRoom, resourcesSchema } from "./resources";
+import { requiredBecause, wholeNumber } from "./fields";
+import { burstableExceedsRequests, resourcesSchema } from "./resources";
 import { type Rule, withRules } from "./rules";
 
 const { endpoint, region, bucket, accessKeyId, ca } = s3StoreSchema.shape;
@@ -26,7 +26,7 @@ const storeSchema = z.strictObject(
          */
         folder: z
             .string({
-                error: neededBecause("write a folder of the bucket for this cluster alone, for example velero/prod"),
+                error: requiredBecause("write a folder of the bucket for this cluster alone, for example velero/prod"),
             })
             .regex(/^[a-z0-9][\w.-]*(\/[\w.-]+)*$/, {
                 error: ({ input }) =>
@@ -39,7 +39,7 @@ const storeSchema = z.strictObject(
         /** PEM certificates of the private CA that signed the endpoint's certificate. */
         ca,
     },
-    { error: neededBecause("write the S3 store that backups go to") },
+    { error: requiredBecause("write the S3 store that backups go to") },
 );
 
 const fields = z.strictObject({
@@ -81,7 +81,7 @@ const fields = z.strictObject({
     }),
 });
 
-const RULES: readonly Rule<Backups>[] = [burstableHasRoom];
+const RULES: readonly Rule<Backups>[] = [burstableExceedsRequests];
 
 /** Backups with every default filled in. */
 export type Backups = z.output<typeof fields>;

@@ -4,7 +4,7 @@ import { parseConfig } from "../../model/parseConfig";
 import { spreadSchema } from "../../model/spread";
 import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
 import { type AutoscalingArgs, autoscalingSchema, metricsHaveSources, needsRequests } from "./autoscaling";
-import { annotationsSchema, neededBecause, objectName, otherObject, portName, type WithoutName } from "./fields";
+import { annotationsSchema, requiredBecause, objectName, otherObject, portName, type WithoutName } from "./fields";
 import { REPLICATED_RULES, replicatedFields } from "./replicated";
 import { type Rule, problemIf, withRules } from "./rules";
 
@@ -12,7 +12,7 @@ const ingressSchema = z.strictObject({
     /** Host name, or a wildcard: `*.` and a domain. */
     host: z
         .string({
-            error: neededBecause("set the host name; without one, the Ingress would match all hosts"),
+            error: requiredBecause("set the host name; without one, the Ingress would match all hosts"),
         })
         .pipe(servedNameSchema),
     /** Path prefix that is routed to this workload. */

@@ -18,6 +18,6 @@ export function fenced<T>(checkLock: LockCheck, change: () => Promise<T>): Promi
  * outside {@link fenced}.
  * @throws LockLostError if the command must not be sent
  */
-export async function lookFirst(): Promise<void> {
+export async function verifyLock(): Promise<void> {
     await currentCheck.getStore()?.();
 }

@@ -42,6 +42,6 @@ export interface Io {
 }
 
 /** Whether an answer confirms. Anything other than `yes` or `y` is a no. */
-export function saysYes(answer: string): boolean {
+export function isYes(answer: string): boolean {
     return /^y(es)?$/i.test(answer.trim());
 }

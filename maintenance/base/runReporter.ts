@@ -28,7 +28,7 @@ export interface RunReporter {
 }
 
 /** A reporter that forwards to several reporters. */
-export function tellAll(reporters: readonly RunReporter[]): RunReporter {
+export function combineReporters(reporters: readonly RunReporter[]): RunReporter {
     return {
         event: (event) => reporters.forEach((reporter) => reporter.event(event)),
         observed: (host, line) => reporters.forEach((reporter) => reporter.observed(host, line)),

@@ -1,6 +1,6 @@
 import { inventoryHosts } from "../../model/inventory";
 import type { SharedFacts } from "../facts/sharedFacts";
-import { against, problem, stays, type Check } from "./check";
+import { blocker, problem, staysUp, type Check } from "./check";
 
 /**
  * The API servers that stay up are ready, and at least one stays. Each is queried directly, because an external load
@@ -12,9 +12,9 @@ export const apiServers: Check<SharedFacts> = {
 
     findings(view) {
         const names = inventoryHosts(view.inventory, "control-plane").map(({ name }) => name);
-        const staying = names.filter((name) => stays(view, name));
+        const staying = names.filter((name) => staysUp(view, name));
         const unready = staying.filter((name) => view.apiServers[name] !== "");
-        const out = names.filter((name) => !stays(view, name)).join(" and ");
+        const out = names.filter((name) => !staysUp(view, name)).join(" and ");
         return [
             ...unready.map((name) =>
                 problem({
@@ -26,7 +26,7 @@ export const apiServers: Check<SharedFacts> = {
             ),
             ...(out !== "" && unready.length === staying.length && !(view.allowsDowntime && names.length === 1)
                 ? [
-                      against(
+                      blocker(
                           `without ${out}, no API server would be available`,
                           "make sure that another control plane is ready",
                       ),

@@ -1,5 +1,5 @@
 import type { AutomaticReboot, UpdateProgram } from "../cluster/hosts";
-import { valueOf } from "../facts/answer";
+import { valueOf } from "../facts/queryResult";
 import type { Observation } from "../facts/clusterFacts";
 import { type Check, type Finding, warning } from "./check";
 

@@ -1,6 +1,6 @@
 import { parseSchedule, type NextDue } from "../../model/cron";
 import type { BackupSchedule } from "../cluster/components";
-import { valueOf } from "../facts/answer";
+import { valueOf } from "../facts/queryResult";
 import type { Observation } from "../facts/clusterFacts";
 import { ageInWords } from "./ageInWords";
 import { problem, warning, type Check, type Finding } from "./check";

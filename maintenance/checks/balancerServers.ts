@@ -5,8 +5,8 @@ import { isAmong, unusedServers } from "../cluster/downServers";
 import { hasNoPod } from "../cluster/services";
 import { distributionOf } from "../distributions/distribution";
 import type { SharedFacts } from "../facts/sharedFacts";
-import { answerOf, programWith, putBack, type BalancerProgram } from "../endpoints/balancerWords";
-import { against, problem, stays, warning, type Check, type Finding, type Going } from "./check";
+import { answerOf, programWith, enableServerAdvice, type BalancerProgram } from "../endpoints/balancerWords";
+import { blocker, problem, staysUp, warning, type Check, type Finding, type PlannedDisruption } from "./check";
 import { traitsOf } from "../endpoints/design";
 
 /** One backend on one load balancer. */
@@ -51,16 +51,16 @@ export const goingServers: Check<SharedFacts> = {
     findings: (view) =>
         view.balancers
             .flatMap(({ servers }) => servers)
-            .filter(({ host, administrative }) => !stays(view, host) && administrative !== "ready")
+            .filter(({ host, administrative }) => !staysUp(view, host) && administrative !== "ready")
             .flatMap(notUp),
 };
 
-function remainingPools(view: SharedFacts & Going): Pool[] {
+function remainingPools(view: SharedFacts & PlannedDisruption): Pool[] {
     const mayListNone = (balancer: string) =>
         view.inventory.loadBalancers.some((each) => each.host === balancer && !traitsOf(each).alwaysListsServers);
     // A missing admin socket is an availability gap, which stops no run.
     return view.balancers
-        .filter(({ balancer, unreachable }) => unreachable === "" && stays(view, balancer))
+        .filter(({ balancer, unreachable }) => unreachable === "" && staysUp(view, balancer))
         .filter(({ balancer, servers }) => servers.length > 0 || !mayListNone(balancer))
         .flatMap(({ balancer, servers }) => {
             const declared = settableBalancers(view.inventory).find(({ host }) => host === balancer)?.backends ?? [];
@@ -74,14 +74,14 @@ function remainingPools(view: SharedFacts & Going): Pool[] {
 }
 
 /** The backend is down with its only server, whose pod the drain may already have evicted. */
-function losesOnlyServer(view: SharedFacts & Going, { backend }: Pool): boolean {
+function losesOnlyServer(view: SharedFacts & PlannedDisruption, { backend }: Pool): boolean {
     const declared = backend.purpose === "api" ? inventoryHosts(view.inventory, "control-plane") : backend.servers;
-    return declared.length === 1 && declared.every(({ name }) => !stays(view, name));
+    return declared.length === 1 && declared.every(({ name }) => !staysUp(view, name));
 }
 
-function unreachableBalancers(view: SharedFacts & Going): Finding[] {
+function unreachableBalancers(view: SharedFacts & PlannedDisruption): Finding[] {
     return view.balancers
-        .filter(({ balancer, unreachable }) => unreachable !== "" && stays(view, balancer))
+        .filter(({ balancer, unreachable }) => unreachable !== "" && staysUp(view, balancer))
         .map(({ balancer, unreachable }) => {
             const { whose, expected, look } = answerOf(view.inventory, balancer);
             return problem({
@@ -138,8 +138,8 @@ function unused(pools: readonly Pool[]): Finding[] {
     );
 }
 
-function notServing(view: SharedFacts & Going, { balancer, backend, servers }: Pool): Finding[] {
-    const staying = servers.filter(({ host }) => stays(view, host));
+function notServing(view: SharedFacts & PlannedDisruption, { balancer, backend, servers }: Pool): Finding[] {
+    const staying = servers.filter(({ host }) => staysUp(view, host));
     const isIdle = (server: ServerView): boolean =>
         server.administrative === "ready" && hasNoPod(view.movableIngress ?? [], server);
     const spare = mayBeDown(view) ? unusedServers(view.balancers.flatMap((each) => each.servers)) : [];
@@ -149,7 +149,7 @@ function notServing(view: SharedFacts & Going, { balancer, backend, servers }: P
         return notUp(server).map((finding) => (isSpare ? { ...finding, severity: "warning" } : finding));
     };
     if (servers.length === 0 || staying.length > 0) return staying.flatMap(findings);
-    return [against(`${balancer} has no other ${backend.purpose} server to send requests to`, "add one")];
+    return [blocker(`${balancer} has no other ${backend.purpose} server to send requests to`, "add one")];
 }
 
 function notUp(view: ServerView): Finding[] {
@@ -162,7 +162,7 @@ function notUp(view: ServerView): Finding[] {
                 host,
                 found: `server ${server} is set to ${administrative}`,
                 expected: "ready, unless its host is under maintenance",
-                next: putBack(view),
+                next: enableServerAdvice(view),
             }),
         ];
     }

@@ -2,7 +2,7 @@ import { profileOf } from "../../steps/hostProfile";
 import { KUBECONFIG, LAST_DAYS, renewerOf, USER_CERTIFICATE, WARN_DAYS, type Renewer } from "../cluster/certificates";
 import { isApiUp, memberHosts, type Observation } from "../facts/clusterFacts";
 import { certificateHolders, certificatesOf, expiredHosts } from "../facts/certificateExpiry";
-import { listed, problem, warning, type Check, type Finding } from "./check";
+import { joinWithAnd, problem, warning, type Check, type Finding } from "./check";
 
 const NEW_KUBECONFIG = "get a new kubeconfig, such as /etc/kubernetes/admin.conf of a renewed control plane";
 
@@ -47,7 +47,7 @@ export const expiredCertificates: Check<Observation> = {
         const next = isApiUp(view.facts)
             ? `${wait}run \`quorate certs renew --host ${hosts.join(",")}\``
             : "run `quorate certs renew`";
-        const found = `expired on ${listed(hosts)}`;
+        const found = `expired on ${joinWithAnd(hosts)}`;
         return [problem({ subject: "certificates", found, expected: "valid certificates", next })];
     },
 };

@@ -16,7 +16,7 @@ export interface Finding {
 }
 
 /** The hosts that quorate is about to take down, against which a check is evaluated. */
-export interface Going {
+export interface PlannedDisruption {
     /** The hosts that would be down at the same time; empty for `quorate status`. */
     readonly going: readonly string[];
     /** The run that takes them down; empty for `quorate status`. */
@@ -32,7 +32,7 @@ export interface Check<Facts> {
     readonly name: string;
     /** What holds when the check finds nothing. */
     readonly title: string;
-    readonly findings: (view: Facts & Going) => readonly Finding[];
+    readonly findings: (view: Facts & PlannedDisruption) => readonly Finding[];
 }
 
 /** A finding that makes the cluster unhealthy. */
@@ -49,7 +49,7 @@ export function warning(finding: Omit<Finding, "severity">): Finding {
  * A reason not to take hosts down. `found` is a clause that names the hosts and the consequence, and `next` is the
  * advice.
  */
-export function against(found: string, next: string): Finding {
+export function blocker(found: string, next: string): Finding {
     return problem({ subject: "", found, expected: "", next });
 }
 
@@ -82,11 +82,11 @@ export function findingLines(findings: readonly Finding[]): string[] {
 }
 
 /** Joins names as in `cp1, cp2 and cp3`. */
-export function listed(names: readonly string[]): string {
+export function joinWithAnd(names: readonly string[]): string {
     return [names.slice(0, -1).join(", "), ...names.slice(-1)].filter((part) => part !== "").join(" and ");
 }
 
 /** Whether a host stays up, that is, is not among those that go down. */
-export function stays({ going }: Going, host: string): boolean {
+export function staysUp({ going }: PlannedDisruption, host: string): boolean {
     return !going.includes(host);
 }

@@ -1,5 +1,5 @@
 import { dnsServiceName } from "../../model/inventory";
-import { valueOf } from "../facts/answer";
+import { valueOf } from "../facts/queryResult";
 import type { Observation } from "../facts/clusterFacts";
 import { problem, type Check } from "./check";
 

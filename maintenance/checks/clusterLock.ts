@@ -4,7 +4,7 @@ import { isPlanning, parseHolder } from "../cluster/lockHolder";
 import { lockedCommand } from "../cluster/restore";
 import { isUpRun } from "../cluster/upRun";
 import { hostLocksOf, type Observation } from "../facts/clusterFacts";
-import { listed, problem, warning, type Check, type Finding } from "./check";
+import { joinWithAnd, problem, warning, type Check, type Finding } from "./check";
 import { GRACE_FACTOR } from "./leases";
 
 /** No host is locked by a restore, a recovery or another operation on etcd, whether running or interrupted. */
@@ -18,7 +18,7 @@ export const hostLocks: Check<Observation> = {
             locks.slice(0, 1).map(({ claim }) =>
                 problem({
                     subject: "host lock",
-                    found: `\`${lockedCommand(claim)}\` has locked ${listed(locks.map(({ host }) => host))} since ${claim.since} (${claim.holder})`,
+                    found: `\`${lockedCommand(claim)}\` has locked ${joinWithAnd(locks.map(({ host }) => host))} since ${claim.since} (${claim.holder})`,
                     expected: "no operation in progress",
                     next: "wait for it to finish, or, if that process is gone, run `quorate resume` (with `--take-over` from another machine) or `quorate abort`",
                 }),

@@ -1,9 +1,9 @@
 import { EXCLUSION, REMEDIATION_EXCLUSION } from "../cluster/nodes";
-import { valueOf } from "../facts/answer";
+import { valueOf } from "../facts/queryResult";
 import type { Observation } from "../facts/clusterFacts";
 import type { SharedFacts } from "../facts/sharedFacts";
 import { isUpRun } from "../cluster/upRun";
-import { stays, warning, type Check } from "./check";
+import { staysUp, warning, type Check } from "./check";
 
 /** A cordon is often the first sign that a node is under maintenance by another operator or tool (TRAPS 2). */
 export const cordons: Check<SharedFacts> = {
@@ -12,7 +12,7 @@ export const cordons: Check<SharedFacts> = {
 
     findings: (view) =>
         (typeof view.nodes === "string" ? [] : view.nodes)
-            .filter(({ name, cordoned }) => cordoned && stays(view, name))
+            .filter(({ name, cordoned }) => cordoned && staysUp(view, name))
             .filter(({ name }) => !view.baseline?.cordoned.includes(name))
             .filter(({ cordonedByRun }) => cordonedByRun === undefined || cordonedByRun !== view.runId)
             .map(({ name, cordonedByRun }) =>

@@ -1,4 +1,4 @@
-import { valueOf } from "../facts/answer";
+import { valueOf } from "../facts/queryResult";
 import type { Observation } from "../facts/clusterFacts";
 import { problem, type Check } from "./check";
 

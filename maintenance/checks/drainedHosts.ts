@@ -1,7 +1,7 @@
 import { drainedText } from "../cluster/drains";
 import { isServing } from "../cluster/downServers";
 import type { SharedFacts } from "../facts/sharedFacts";
-import { type Check, listed, warning } from "./check";
+import { type Check, joinWithAnd, warning } from "./check";
 
 /** `unfiltered` still has what the cluster reports about hosts that are out of service. */
 export const drainedHosts: Check<{ readonly unfiltered?: SharedFacts }> = {
@@ -15,7 +15,7 @@ export const drainedHosts: Check<{ readonly unfiltered?: SharedFacts }> = {
             const undrain = `after the repair, run \`quorate undrain ${host}\``;
             return warning({
                 subject: host,
-                found: `it was ${drainedText(drained)}${uses.length === 0 ? "" : `, but ${listed(uses)}`}`,
+                found: `it was ${drainedText(drained)}${uses.length === 0 ? "" : `, but ${joinWithAnd(uses)}`}`,
                 expected: "in service",
                 next:
                     uses.length === 0

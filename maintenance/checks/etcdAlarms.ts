@@ -2,7 +2,7 @@ import type { Remedies } from "../../model/remedies";
 import { isOrphaned, UNIDENTIFIED_MEMBER, type EtcdView } from "../cluster/etcd";
 import { remediesFor } from "../distributions/distribution";
 import type { MemberFacts } from "../facts/sharedFacts";
-import { problem, stays, type Check } from "./check";
+import { problem, staysUp, type Check } from "./check";
 import { corruptMemberAdvice } from "./memberWords";
 
 function nextStep(found: EtcdView["alarms"][number], etcd: EtcdView, remedies: Remedies): string {
@@ -26,7 +26,7 @@ export const etcdAlarms: Check<MemberFacts> = {
         const { etcd } = view;
         if (typeof etcd === "string") return [];
         return etcd.alarms
-            .filter(({ host }) => stays(view, host) || !view.forGood)
+            .filter(({ host }) => staysUp(view, host) || !view.forGood)
             .map(({ host, alarm }) =>
                 problem({
                     subject: host,

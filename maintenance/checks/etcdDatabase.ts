@@ -1,6 +1,6 @@
 import { inventoryMembers } from "../../model/inventory";
 import { revisionLag } from "../facts/etcdLag";
-import { valueOf } from "../facts/answer";
+import { valueOf } from "../facts/queryResult";
 import { problem, warning, type Check, type Finding } from "./check";
 import type { Observation } from "../facts/clusterFacts";
 

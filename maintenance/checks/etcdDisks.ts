@@ -1,6 +1,6 @@
 import { inventoryMembers } from "../../model/inventory";
 import type { MemberDisk } from "../cluster/etcd";
-import { valueOf } from "../facts/answer";
+import { valueOf } from "../facts/queryResult";
 import type { Observation } from "../facts/clusterFacts";
 import type { SharedFacts } from "../facts/sharedFacts";
 import { problem, warning, type Check, type Finding } from "./check";

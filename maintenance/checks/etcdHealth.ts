@@ -6,7 +6,7 @@ import { remediesFor } from "../distributions/distribution";
 import type { MemberFacts } from "../facts/sharedFacts";
 import { hostInWords } from "./etcdMembers";
 import { readMemberLog, replaceMember } from "./memberWords";
-import { problem, stays, type Check, type Finding, type Going } from "./check";
+import { problem, staysUp, type Check, type Finding, type PlannedDisruption } from "./check";
 import { oneMember } from "./disruption/oneMember";
 
 /**
@@ -44,15 +44,15 @@ interface Votes {
     readonly needed: number;
 }
 
-function count(view: MemberFacts & Going, { members }: EtcdView): Votes {
+function count(view: MemberFacts & PlannedDisruption, { members }: EtcdView): Votes {
     const voters = members.filter(({ learner }) => !learner);
-    const out = voters.filter(({ host }) => !stays(view, host));
+    const out = voters.filter(({ host }) => !staysUp(view, host));
     const inService = voters.filter(({ host }) => !drainOf(view.inventory, host));
-    const healthy = inService.filter((member) => stays(view, member.host) && isHealthy(member)).length;
+    const healthy = inService.filter((member) => staysUp(view, member.host) && isHealthy(member)).length;
     // Removing a healthy member shrinks the quorum. A dead member counts until its removal commits, and cannot vote for
     // it (TRAPS 74).
     const counted = view.forGood && out.every(isHealthy) ? voters.length - out.length : voters.length;
-    const failed = inService.find((member) => stays(view, member.host) && !isHealthy(member));
+    const failed = inService.find((member) => staysUp(view, member.host) && !isHealthy(member));
     return {
         voters: voters.length,
         inService: inService.length,
@@ -64,7 +64,7 @@ function count(view: MemberFacts & Going, { members }: EtcdView): Votes {
 }
 
 function unhealthyMembers(
-    view: MemberFacts & Going,
+    view: MemberFacts & PlannedDisruption,
     { members }: EtcdView,
     { out, healthy, needed }: Votes,
 ): Finding[] {
@@ -74,7 +74,7 @@ function unhealthyMembers(
         members
             .filter(
                 ({ host, started, learner }) =>
-                    stays(view, host) && started && !learner && !drainOf(view.inventory, host),
+                    staysUp(view, host) && started && !learner && !drainOf(view.inventory, host),
             )
             // The check etcd-members already reports a member on an unknown host, except during a removal.
             .filter(({ host, unhealthy }) => unhealthy !== "" && (host !== "" || view.forGood))
@@ -109,7 +109,7 @@ function leader({ leader: host }: EtcdView): Finding[] {
 }
 
 function quorum(
-    { going, inventory, allowsDowntime }: MemberFacts & Going,
+    { going, inventory, allowsDowntime }: MemberFacts & PlannedDisruption,
     { voters, inService, out, failed, healthy, needed }: Votes,
 ): Finding[] {
     const names = out.map(({ host }) => host).join(" and ");

@@ -2,7 +2,7 @@ import type { EtcdMemberView } from "../cluster/etcd";
 import { remediesFor } from "../distributions/distribution";
 import type { MemberFacts } from "../facts/sharedFacts";
 import { replaceMember, startMembers } from "./memberWords";
-import { problem, stays, type Check, type Finding, type Going } from "./check";
+import { problem, staysUp, type Check, type Finding, type PlannedDisruption } from "./check";
 
 /** The live member list matches the inventory, and every member is a started voting member (TRAPS 1, 4). */
 export const etcdMembers: Check<MemberFacts> = {
@@ -11,7 +11,7 @@ export const etcdMembers: Check<MemberFacts> = {
 
     findings(view) {
         if (typeof view.etcd === "string") return [noMemberList(view, view.etcd)];
-        const staying = view.etcd.members.filter(({ host }) => stays(view, host));
+        const staying = view.etcd.members.filter(({ host }) => staysUp(view, host));
         return [
             ...inventoryMismatches(view, view.etcd.members),
             ...staying.flatMap((member) => nonVoterFindings(view, member)),
@@ -31,7 +31,7 @@ function noMemberList({ inventory, apiServers = {} }: MemberFacts, why: string):
 }
 
 /** Skipped during a host removal, when the inventory may be ahead of etcd or behind it. */
-function inventoryMismatches(view: MemberFacts & Going, members: readonly EtcdMemberView[]): Finding[] {
+function inventoryMismatches(view: MemberFacts & PlannedDisruption, members: readonly EtcdMemberView[]): Finding[] {
     if (view.forGood) return [];
     const remedies = remediesFor(view.inventory);
     const missing = view.inventory.etcd.members.filter(({ host }) => !members.some((member) => member.host === host));

@@ -1,8 +1,8 @@
 import type { EtcdMember } from "../cluster/etcd";
 import { remediesFor } from "../distributions/distribution";
-import { valueOf } from "../facts/answer";
+import { valueOf } from "../facts/queryResult";
 import { memberHosts, type Observation, hasQuorum, knownMembers } from "../facts/clusterFacts";
-import { listed, problem, type Check } from "./check";
+import { joinWithAnd, problem, type Check } from "./check";
 import { readMemberLog } from "./memberWords";
 
 /** etcd has quorum. The advice follows the conditions under which `quorate recover` and `quorate restore` run. */
@@ -26,8 +26,8 @@ export const etcdQuorum: Check<Observation> = {
                 ? withoutUnstarted(view, unstarted)
                 : nextStep(view, survivors, withData(undefined));
         const reasons = [
-            ...(unreachable.length > 0 ? [`${listed(unreachable)} unreachable`] : []),
-            ...(empty.length > 0 ? [`no data on ${listed(empty)}`] : []),
+            ...(unreachable.length > 0 ? [`${joinWithAnd(unreachable)} unreachable`] : []),
+            ...(empty.length > 0 ? [`no data on ${joinWithAnd(empty)}`] : []),
             ...unstarted.map(({ id, peerUrls }) => `voter ${id} at ${peerUrls.join()} has never started`),
         ];
         // Unreachable from this machine, a majority may still be serving its users.
@@ -47,9 +47,9 @@ export const etcdQuorum: Check<Observation> = {
 /** Where only voters that never started keep the others from a quorum. Removing one needs a quorum too. */
 function withoutUnstarted(view: Observation, unstarted: readonly EtcdMember[]): string {
     const { unreachable } = memberHosts(view);
-    const start = `start etcd at ${listed(unstarted.flatMap(({ peerUrls }) => peerUrls))} with --initial-cluster-state=existing`;
-    const removals = listed(unstarted.map(({ id }) => remediesFor(view.inventory).removeMember(id)));
-    return `${unreachable.length > 0 ? `bring back ${listed(unreachable)}, or ` : ""}${start}; then remove an unwanted voter with ${removals}`;
+    const start = `start etcd at ${joinWithAnd(unstarted.flatMap(({ peerUrls }) => peerUrls))} with --initial-cluster-state=existing`;
+    const removals = joinWithAnd(unstarted.map(({ id }) => remediesFor(view.inventory).removeMember(id)));
+    return `${unreachable.length > 0 ? `bring back ${joinWithAnd(unreachable)}, or ` : ""}${start}; then remove an unwanted voter with ${removals}`;
 }
 
 /** @param survivors reachable voting members with data @param unknown hosts that may be up, but could not be inspected */
@@ -58,9 +58,9 @@ function nextStep(view: Observation, survivors: readonly string[], unknown: read
     const remedies = remediesFor(inventory);
     const { needed, unreachable } = memberHosts(view);
     if (survivors.length >= needed)
-        return `${listed(survivors)} still ${survivors.length > 1 ? "have their" : "has its"} data: ${readMemberLog(inventory)}, and check port 2380 between the members${needed > 1 ? `. If a member's data is damaged, ${remedies.recoverDamaged}` : ""}`;
-    if (unknown.length > 0) return `fix SSH access to ${listed(unknown)}, then check the status again`;
-    const wait = `wait for ${listed(unreachable)} to come back (check power and network); etcd then resumes without data loss. If permanently lost, `;
+        return `${joinWithAnd(survivors)} still ${survivors.length > 1 ? "have their" : "has its"} data: ${readMemberLog(inventory)}, and check port 2380 between the members${needed > 1 ? `. If a member's data is damaged, ${remedies.recoverDamaged}` : ""}`;
+    if (unknown.length > 0) return `fix SSH access to ${joinWithAnd(unknown)}, then check the status again`;
+    const wait = `wait for ${joinWithAnd(unreachable)} to come back (check power and network); etcd then resumes without data loss. If permanently lost, `;
     if (survivors.length === 0)
         return unreachable.length === 0
             ? "no voting member has data: pick a snapshot from `quorate snapshot list` and run `quorate restore NAME`"
@@ -69,7 +69,7 @@ function nextStep(view: Observation, survivors: readonly string[], unknown: read
     const stopped = survivors.length > 1 ? survivors.filter((host) => !facts.etcd.status[host]?.answered) : [];
     return [
         survivors.length + unreachable.length >= needed ? wait : "",
-        stopped.length > 0 ? `start etcd on ${listed(stopped)}, then ` : "",
-        `${remedies.recoverQuorum}, which rebuilds etcd from the data on ${listed(survivors)}`,
+        stopped.length > 0 ? `start etcd on ${joinWithAnd(stopped)}, then ` : "",
+        `${remedies.recoverQuorum}, which rebuilds etcd from the data on ${joinWithAnd(survivors)}`,
     ].join("");
 }

@@ -1,6 +1,6 @@
 import { WATCHDOG_UNIT } from "../../steps/etcd/watchdogScript";
 import type { Observation } from "../facts/clusterFacts";
-import { type Check, type Finding, listed, warning } from "./check";
+import { type Check, type Finding, joinWithAnd, warning } from "./check";
 
 /** Only warnings: the API servers work without the watchdog, and an ejection protects them. */
 export const etcdWatchdog: Check<Observation> = {
@@ -30,7 +30,7 @@ function ejections({ inventory, facts }: Observation): Finding[] {
         if (by.length === 0) return [];
         return warning({
             subject: host,
-            found: `its etcd member is ejected by the watchdog on ${listed(by)}`,
+            found: `its etcd member is ejected by the watchdog on ${joinWithAnd(by)}`,
             expected: "API servers to use every member",
             next: `check the disk and network of ${host}; the member is unblocked once it responds steadily`,
         });

@@ -1,5 +1,5 @@
 import { inventoryHosts } from "../../model/inventory";
-import { endsBy, type HostCertificates } from "../cluster/certificates";
+import { expiresBy, type HostCertificates } from "../cluster/certificates";
 import type { SharedFacts } from "../facts/sharedFacts";
 import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { balancerServers } from "./balancerServers";
@@ -21,7 +21,7 @@ export function unreadyWorkers(facts: Pick<DisruptionFacts, "inventory" | "nodes
 export function renewalGate(facts: DisruptionFacts, certificates: HostCertificates, now: Date): Check<SharedFacts>[] {
     const expired = unreadyWorkers(facts).filter((name) => {
         const found = certificates[name] ?? [];
-        return typeof found !== "string" && endsBy(found, now);
+        return typeof found !== "string" && expiresBy(found, now);
     });
     const excusing = (check: Check<SharedFacts>): Check<SharedFacts> => ({
         ...check,

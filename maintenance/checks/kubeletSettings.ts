@@ -1,5 +1,5 @@
 import type { Observation } from "../facts/clusterFacts";
-import { type Check, listed, warning } from "./check";
+import { type Check, joinWithAnd, warning } from "./check";
 
 /** Only a warning: the node keeps running with its previous settings. */
 export const kubeletSettings: Check<Observation> = {
@@ -9,7 +9,7 @@ export const kubeletSettings: Check<Observation> = {
     findings: ({ facts }) =>
         Object.entries(facts.stagedKubeletFields).flatMap(([host, answer]) => {
             if (!answer.answered || answer.value.length === 0) return [];
-            const found = `kubelet settings are staged: ${listed(answer.value)}`;
+            const found = `kubelet settings are staged: ${joinWithAnd(answer.value)}`;
             const next = "run `quorate upgrade` to apply them in a drain";
             return [warning({ subject: host, found, expected: "the declared settings", next })];
         }),

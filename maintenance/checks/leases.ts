@@ -1,7 +1,7 @@
 import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
 import { drainOf } from "../cluster/drains";
 import { distributionOf } from "../distributions/distribution";
-import { valueOf } from "../facts/answer";
+import { valueOf } from "../facts/queryResult";
 import type { Observation } from "../facts/clusterFacts";
 import type { LeaseFacts } from "../cluster/leaders";
 import { problem, type Check, type Finding } from "./check";

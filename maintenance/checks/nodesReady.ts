@@ -2,7 +2,7 @@ import { inventoryNodes } from "../../model/inventory";
 import { remediesFor } from "../distributions/distribution";
 import type { NodeFacts, SharedFacts } from "../facts/sharedFacts";
 import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
-import { problem, stays, type Check, type Finding, type Going } from "./check";
+import { problem, staysUp, type Check, type Finding, type PlannedDisruption } from "./check";
 import { groupedOnce } from "./groupedOnce";
 import { lastResult } from "./lastResult";
 
@@ -65,9 +65,9 @@ function unknown(why: string): Finding {
     });
 }
 
-function nodeFindings(view: SharedFacts & Going, live: readonly NodeFacts[]): Finding[] {
+function nodeFindings(view: SharedFacts & PlannedDisruption, live: readonly NodeFacts[]): Finding[] {
     return unfitNodes(view.inventory, live, view.bootIds)
-        .filter(({ finding, cordoned }) => stays(view, finding.subject) || !cordoned)
+        .filter(({ finding, cordoned }) => staysUp(view, finding.subject) || !cordoned)
         .map(({ finding }) => finding);
 }
 

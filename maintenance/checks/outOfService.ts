@@ -1,6 +1,6 @@
 import { drainOf } from "../cluster/drains";
 import { remediesFor } from "../distributions/distribution";
-import { answered, type Answer } from "../facts/answer";
+import { querySucceeded, type QueryResult } from "../facts/queryResult";
 import type { Observation } from "../facts/clusterFacts";
 import { warning, type Check } from "./check";
 
@@ -39,6 +39,6 @@ export function observedInService({ inventory, facts }: Observation): Observatio
     };
 }
 
-function mapped<T>(answer: Answer<T>, change: (value: T) => T): Answer<T> {
-    return answer.answered ? answered(change(answer.value)) : answer;
+function mapped<T>(answer: QueryResult<T>, change: (value: T) => T): QueryResult<T> {
+    return answer.answered ? querySucceeded(change(answer.value)) : answer;
 }

@@ -1,13 +1,13 @@
 import { FINISH_INSTALLATION } from "../../steps/packages/packageState";
 import type { PackageState } from "../cluster/hosts";
 import type { Observation } from "../facts/clusterFacts";
-import { type Check, type Finding, findingLines, listed, warning, withSeverity } from "./check";
+import { type Check, type Finding, findingLines, joinWithAnd, warning, withSeverity } from "./check";
 
 type Rule = (host: string, state: PackageState) => Finding[];
 
 const staleServiceFindings: Rule = (host, { staleServices }) => {
     if (staleServices.length === 0) return [];
-    const found = `a deleted library is still mapped by ${listed(staleServices)}`;
+    const found = `a deleted library is still mapped by ${joinWithAnd(staleServices)}`;
     const next = "run `quorate reboot --only-required`";
     return [warning({ subject: host, found, expected: "services to use the updated libraries", next })];
 };
@@ -16,8 +16,8 @@ const installationFindings: Rule = (host, { unconfigured, bootFaults }) => {
     if (unconfigured.length === 0 && bootFaults.length === 0) return [];
     const found =
         bootFaults.length > 0
-            ? `its next boot may fail: ${listed(bootFaults)}`
-            : `the installation of ${listed(unconfigured)} is unfinished`;
+            ? `its next boot may fail: ${joinWithAnd(bootFaults)}`
+            : `the installation of ${joinWithAnd(unconfigured)} is unfinished`;
     return [warning({ subject: host, found, expected: "completely installed packages", next: FINISH_INSTALLATION })];
 };
 

@@ -5,7 +5,7 @@ import { layoutOf } from "../../model/hostLayout";
 import type { ClusterInventory } from "../../model/inventory";
 import { QUORATE_REMEDIES } from "../../model/remedies";
 import { cutTo } from "../base/textWidth";
-import { valueOf } from "../facts/answer";
+import { valueOf } from "../facts/queryResult";
 import type { ClusterFacts, Observation } from "../facts/clusterFacts";
 import { problem, warning, type Check, type Finding } from "./check";
 

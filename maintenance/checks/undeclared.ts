@@ -1,6 +1,6 @@
 import { inventoryNodes } from "../../model/inventory";
 import { distributionOf } from "../distributions/distribution";
-import { valueOf } from "../facts/answer";
+import { valueOf } from "../facts/queryResult";
 import type { Observation } from "../facts/clusterFacts";
 import { drifted } from "./balancerServers";
 import { programWith } from "../endpoints/balancerWords";

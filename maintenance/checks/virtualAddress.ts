@@ -1,6 +1,6 @@
 import { remediesFor } from "../distributions/distribution";
 import type { SharedFacts } from "../facts/sharedFacts";
-import { against, problem, stays, warning, type Check, type Finding, type Going } from "./check";
+import { blocker, problem, staysUp, warning, type Check, type Finding, type PlannedDisruption } from "./check";
 import { vipOf } from "../endpoints/design";
 
 /**
@@ -34,24 +34,30 @@ function owner({ inventory, addressOwners, unreachable }: SharedFacts): Finding[
 }
 
 /** They block only the owner's maintenance. */
-function obstacles({ inventory, addressOwners, vipObstacles = [], going, runId }: SharedFacts & Going): Finding[] {
+function obstacles({
+    inventory,
+    addressOwners,
+    vipObstacles = [],
+    going,
+    runId,
+}: SharedFacts & PlannedDisruption): Finding[] {
     if (addressOwners.some((host) => going.includes(host)))
-        return vipObstacles.map(({ found, next }) => against(found, next));
+        return vipObstacles.map(({ found, next }) => blocker(found, next));
     if (runId !== "" || going.length > 0) return [];
     return vipObstacles.map((each) =>
         warning({ ...each, subject: `address ${inventory.endpoint.address}`, expected: "" }),
     );
 }
 
-function successor(view: SharedFacts & Going): Finding[] {
+function successor(view: SharedFacts & PlannedDisruption): Finding[] {
     if (view.allowsDowntime && view.inventory.loadBalancers.length === 1) return [];
-    const out = view.inventory.loadBalancers.filter(({ host }) => !stays(view, host)).map(({ host }) => host);
-    const isServing = view.balancers.some(({ balancer, unreachable }) => stays(view, balancer) && unreachable === "");
+    const out = view.inventory.loadBalancers.filter(({ host }) => !staysUp(view, host)).map(({ host }) => host);
+    const isServing = view.balancers.some(({ balancer, unreachable }) => staysUp(view, balancer) && unreachable === "");
     // Without backends there is nothing to query; the VIP's move checks such a host.
     const hasOther = view.inventory.loadBalancers.some(
-        ({ host, backends }) => backends.length === 0 && stays(view, host) && !(host in view.unreachable),
+        ({ host, backends }) => backends.length === 0 && staysUp(view, host) && !(host in view.unreachable),
     );
     if (out.length === 0 || isServing || hasOther) return [];
     const next = remediesFor(view.inventory).addBalancer;
-    return [against(`${out.join(", ")} is the only load balancer that serves`, next)];
+    return [blocker(`${out.join(", ")} is the only load balancer that serves`, next)];
 }

@@ -7,7 +7,7 @@ import type { Writable } from "node:stream";
 import { Duration } from "../../model/duration";
 import { errorLine } from "../base/errorLine";
 import { streamedBytes } from "../base/textFile";
-import type { Measured, Prober } from "../engine/prober";
+import type { ProberResult, Prober } from "../engine/prober";
 import { valuesOf } from "../probe/applications";
 import { BUDGET_QUERY } from "../probe/interimBudget";
 import { parseProbeReport } from "../probe/reportShape";
@@ -119,7 +119,7 @@ export function hasMeasuredApplication(folder: string): boolean {
     return path !== undefined && !isApiOnly(parseProbeReport(readFileSync(path, "utf8"), path));
 }
 
-function resultOf(path: string, { verbose }: RunOptions): Pick<Measured, "summary"> & Partial<Measured> {
+function resultOf(path: string, { verbose }: RunOptions): Pick<ProberResult, "summary"> & Partial<ProberResult> {
     try {
         const report = parseProbeReport(readFileSync(path, "utf8"), path);
         const summary = `${verbose ? `${availabilityDetails(report, noColours)}\n\n` : ""}${runVerdict(report)}\n`;

@@ -9,7 +9,7 @@ import type { ClusterPorts } from "../cluster/clusterPorts";
 import { parseHolder } from "../cluster/lockHolder";
 import { activePause, faultAdvice, faultText, pauseText } from "../cluster/unattended";
 import { readDrains, withoutDrained } from "../rolling/drained";
-import { takeBack } from "../engine/execution";
+import { rollBackRun } from "../engine/execution";
 import { runsFolder } from "../engine/journal/runFolder";
 import { type Tolerance, withoutDeclared } from "../rolling/outOfService";
 import type { MaintenanceCluster } from "../engine/session";
@@ -127,7 +127,7 @@ class Invocation {
                 return EXIT.ok;
             }
             this.announce(`the process of run ${runId} has died, so the run is rolled back`);
-            const code = await takeBack({
+            const code = await rollBackRun({
                 ...execution,
                 session: { ...execution.session, whyUnmeasured: "a rollback" },
             });

@@ -27,7 +27,7 @@ export function daysLeft({ notAfter }: Pick<CertificateFacts, "notAfter">, now: 
 }
 
 /** Whether any certificate that `quorate certs renew` can renew has expired by `moment`. */
-export function endsBy(certificates: readonly CertificateFacts[], moment: Date): boolean {
+export function expiresBy(certificates: readonly CertificateFacts[], moment: Date): boolean {
     return certificates.some((each) => isRenewable(each) && each.notAfter.getTime() <= moment.getTime());
 }
 

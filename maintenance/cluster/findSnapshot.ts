@@ -2,7 +2,13 @@ import { ConfigError } from "../../model/configError";
 import type { ClusterInventory } from "../../model/inventory";
 import { StoredFormatError } from "../../model/storedFormat";
 import { systemClock } from "../base/clock";
-import { momentOf, type OpenedSnapshot, type PlaceContents, type SnapshotManifest, type Snapshots } from "./snapshots";
+import {
+    snapshotTime,
+    type OpenedSnapshot,
+    type PlaceContents,
+    type SnapshotManifest,
+    type Snapshots,
+} from "./snapshots";
 
 /** A cluster with SSH connections only, because its API may be down and about to be restored. */
 export interface SnapshotCluster {
@@ -63,7 +69,7 @@ function refuseUnreadable(
 ): void {
     const mayBeWanted = (name: string | undefined) => {
         if (found === undefined) return wanted === undefined || name === undefined || name === wanted;
-        const takenAt = momentOf(name ?? "");
+        const takenAt = snapshotTime(name ?? "");
         return wanted === undefined && (takenAt === null || takenAt > new Date(found.takenAt));
     };
     for (const { place, unreadable = [] } of contents) {
@@ -75,7 +81,7 @@ function refuseUnreadable(
 }
 
 /** The problems of a decrypted snapshot: missing encryption keys, and differences from its manifest. */
-export function whatIsWrong(
+export function snapshotProblems(
     { databaseSha256, caHash, encryptionProblems = [] }: OpenedSnapshot,
     snapshot: Pick<SnapshotManifest, "databaseSha256" | "caHash">,
 ): readonly string[] {

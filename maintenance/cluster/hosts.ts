@@ -4,7 +4,7 @@ import type { MemberDisk } from "./etcd";
 import type { HostReleases } from "./releases";
 import type { Report } from "./report";
 import type { RestoreClaim } from "./restore";
-import type { SnapshotLook } from "./snapshots";
+import type { SnapshotCheck } from "./snapshots";
 
 /** The result of a verification that sends several consecutive real requests through a host. */
 export interface Proof {
@@ -73,7 +73,7 @@ export interface HostReadings {
     /** As `quorate recover` sees it: false if the host is unreachable or was reinstalled. @throws RemoteError if the login fails */
     hasEtcdData(host: string): Promise<boolean>;
     /** Undefined before a control plane's first scheduled snapshot. */
-    snapshotStatus(host: string): Promise<SnapshotLook | undefined>;
+    snapshotStatus(host: string): Promise<SnapshotCheck | undefined>;
     /** IPv4 addresses of the bridge cni0; empty until the node's first pod has started. */
     podBridge(host: string): Promise<readonly string[]>;
     /** Why the cluster's DNS Service resolves no name for this node; empty if it does. */
@@ -112,7 +112,7 @@ export interface HostReadings {
     /** The servers that `ingressProof` would verify, and that accept no connection. */
     closedIngress(): Promise<readonly ServerName[]>;
     /** Why `ingressProof` would be inconclusive; empty if it would not. */
-    ingressDoubt(): Promise<string>;
+    whyIngressInconclusive(): Promise<string>;
 }
 
 /** How an API server is stopped. */

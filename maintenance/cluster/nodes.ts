@@ -59,7 +59,7 @@ export interface NodeView extends NodeFacts {
  * The pods that belong to a node and that a drain does not move: DaemonSet pods and static pods. Finished pods do not
  * count.
  */
-export interface OwnWork {
+export interface NodeLocalPods {
     readonly daemonSets: readonly OwnDaemonSet[];
     /** `namespace/name`. */
     readonly staticPods: readonly string[];
@@ -119,18 +119,18 @@ export interface NodeReadings {
     rebooters(): Promise<readonly Rebooter[]>;
     remediators(): Promise<Remediators>;
     /** The node's current DaemonSet pods and static pods. */
-    ownWork(name: string): Promise<OwnWork>;
+    nodeLocalPods(name: string): Promise<NodeLocalPods>;
     /**
      * Lists the node's DaemonSet pods, mirror pods and their endpoints that are not ready; empty if all are.
      * @param before what ran before a reboot, so that a stale status from that time does not count as ready
      * @param excused keys of the pods that need not be ready, as in a run's baseline
      */
-    unreadyWork(name: string, before?: OwnWork, excused?: readonly string[]): Promise<readonly string[]>;
+    unreadyLocalPods(name: string, before?: NodeLocalPods, excused?: readonly string[]): Promise<readonly string[]>;
     /**
      * Lists the pods that ran before a reboot and are missing now. A DaemonSet may be about to recreate its pod, or may
      * no longer select the node.
      */
-    absentWork(name: string, before: OwnWork): Promise<readonly string[]>;
+    missingLocalPods(name: string, before: NodeLocalPods): Promise<readonly string[]>;
 }
 
 /** The changes that a run makes to nodes. */

@@ -1,5 +1,5 @@
 import { groupBy } from "../../model/groupBy";
-import { ownerKey } from "./ownerTurns";
+import { ownerKey } from "./evictionQueues";
 import { type BudgetView, type EvictablePod, settledDisruptions } from "./pods";
 
 interface PodsAndBudgets {

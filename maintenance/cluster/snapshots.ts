@@ -39,13 +39,13 @@ export function isOnDemand(name: string): boolean {
 }
 
 /** The time in a snapshot's name; null if the text is not a snapshot's name. */
-export function momentOf(name: string): Date | null {
+export function snapshotTime(name: string): Date | null {
     const [, year, month, day, hour, minute, second] = /-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z-/.exec(name) ?? [];
     return year === undefined ? null : new Date(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);
 }
 
 /** The result of a control plane's last check of whether a snapshot is due. */
-export interface SnapshotLook {
+export interface SnapshotCheck {
     readonly lookedAt: Date;
     /**
      * By store, the time of its newest complete snapshot. Null if it has none; missing if the store did not respond.
@@ -88,7 +88,7 @@ export interface PlaceContents {
 }
 
 /** The retention policy's decision about one snapshot. */
-export interface Judgement {
+export interface RetentionDecision {
     readonly decision: "keep" | "remove";
     readonly name: string;
     readonly why: string;
@@ -137,7 +137,7 @@ export interface Snapshots {
     /** The SHA-256 of the encrypted file, as read back from its location. */
     checksum(place: SnapshotPlace, snapshot: SnapshotManifest, report: Report): Promise<string>;
     /** The retention decision for each snapshot of this cluster in a location. */
-    judged(place: SnapshotPlace): Promise<readonly Judgement[]>;
+    judged(place: SnapshotPlace): Promise<readonly RetentionDecision[]>;
     /** Removes what the policy does not keep. */
     prune(place: SnapshotPlace): Promise<void>;
     /**

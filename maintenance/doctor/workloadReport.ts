@@ -1,6 +1,6 @@
 import { groupBy } from "../../model/groupBy";
 import type { Resources } from "../adapters/kubernetes/clusterReads";
-import { ownerKey } from "../cluster/ownerTurns";
+import { ownerKey } from "../cluster/evictionQueues";
 import type { WorkloadFacts } from "./workloadFacts";
 import { type WorkloadFinding, workloadFindings } from "./workloadFindings";
 

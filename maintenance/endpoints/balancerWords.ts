@@ -55,7 +55,7 @@ export function programWith({ loadBalancers }: Balancers, balancer: string, back
 }
 
 /** How a person puts a server back that somebody has taken out. */
-export function putBack({ balancer, backend, host, label = host, path }: ServerView): string {
+export function enableServerAdvice({ balancer, backend, host, label = host, path }: ServerView): string {
     const unless = "if no maintenance is running";
     if (balancer === OWN_BALANCER) return `${unless}, return it to rotation there`;
     if (path !== undefined) return `${unless}: poundctl enable ${path}`;

@@ -22,7 +22,7 @@ export interface Action<C extends Context = RollingContext> {
     /** When the command runs this action instead of its usual one: `with a single control plane`. */
     readonly where?: string;
     /** The command that resumes an interrupted run: `quorate resume`. */
-    readonly goOn: string;
+    readonly resumeCommand: string;
     readonly sequences: Sequences<C>;
     /**
      * Only for an action that is resumed from a journal on this machine: how the journal stores its settings, which hold no secret. The others

@@ -6,7 +6,7 @@ import { plannedOutages } from "./downtime";
 import type { JournalEntry } from "./journal/journal";
 import { plannedHosts } from "./plan";
 import { hostsLeft } from "./runPlan";
-import type { Measured, Prober } from "./prober";
+import type { ProberResult, Prober } from "./prober";
 import type { Session } from "./session";
 
 /** Ends the reason for such a stop. Stored in journals. */
@@ -50,7 +50,7 @@ export function hasStoppedForBudget(entries: readonly JournalEntry[]): boolean {
 
 /** One invocation of a run. */
 interface Attempt {
-    readonly measured: Measured | undefined;
+    readonly measured: ProberResult | undefined;
     readonly counts: RequestCounts | undefined;
     /** How many hosts were left at its start. */
     readonly leftAtStart: number;
@@ -64,7 +64,7 @@ export function budgetAdvice<C extends Context>(
 ): string[] {
     const left = hostsLeft(run).length;
     const allowance = allowanceFor(counts, left / Math.max(1, leftAtStart - left));
-    const isResumable = run.action.goOn === RESUME;
+    const isResumable = run.action.resumeCommand === RESUME;
     const resume = (options: readonly string[]) => `\`${[RESUME, ...options].join(" ")}\``;
     const others = proberOptions.filter((option) => !option.startsWith("--budget-"));
     const hasOutageBudget = proberOptions.some((option) => option.startsWith("--budget-outage"));

@@ -1,7 +1,7 @@
 import { errorLine } from "../base/errorLine";
 import { EXIT } from "../base/exitCodes";
 import { LockLostError } from "../base/lockErrors";
-import { type RunReporter, tellAll } from "../base/runReporter";
+import { type RunReporter, combineReporters } from "../base/runReporter";
 import { RefusedError } from "../base/refusedError";
 import type { Window } from "../base/window";
 import type { NodeEvents } from "../cluster/nodes";
@@ -18,9 +18,9 @@ import { nodeEventReporter } from "./nodeEvents";
 import type { Notice } from "./notify";
 import { type Plan, plannedHosts, subjectOf } from "./plan";
 import { type Display, openDisplay } from "./runDisplay";
-import { abortRun, hostsLeft, leaveNothing, runPlan } from "./runPlan";
+import { abortRun, hostsLeft, cleanUpRun, runPlan } from "./runPlan";
 import type { Session } from "./session";
-import type { Measured, Prober } from "./prober";
+import type { ProberResult, Prober } from "./prober";
 import { failedChange } from "./unattended/failedChange";
 
 /** A run that holds the cluster lock. */
@@ -62,7 +62,7 @@ const EXIT_OF: Readonly<Record<RunOutcome["kind"], number>> = {
 const VERDICTS = ["within budget", "over budget"] as const;
 
 /** Runs what is left of a plan and returns the exit status. @throws Error that says what to do when a host is stuck */
-export function carryOut<C extends Context>(execution: Execution<C>): Promise<number> {
+export function executePlan<C extends Context>(execution: Execution<C>): Promise<number> {
     const { supervisor } = execution.session;
     supervisor?.start(execution);
     return execute(execution, "`quorate resume`, or `quorate abort` to roll back", async (run) => {
@@ -79,7 +79,7 @@ export function carryOut<C extends Context>(execution: Execution<C>): Promise<nu
 }
 
 /** Rolls back what a journal records and returns the exit status. @throws Error that says what to do when a host is stuck */
-export function takeBack(execution: Execution): Promise<number> {
+export function rollBackRun(execution: Execution): Promise<number> {
     // Only an operator decides that a host stays out of service.
     const mayAbandon = execution.session.supervisor === undefined;
     const next = `\`quorate abort\` again${mayAbandon ? ", which releases the lock even if the same phase still fails" : ""}`;
@@ -108,7 +108,7 @@ async function execute<C extends Context>(
     const { action, inventory, session, runId, folder, journal, lock, plan } = execution;
     const { io, stop, notifier, supervisor } = session;
     const reporters: RunReporter[] = [];
-    const reporter = tellAll(reporters);
+    const reporter = combineReporters(reporters);
     const guard: Guard = (change) => lock.guard(change);
     const plain: PlanRun<C> = { ...execution, reporter, stop, sequences: action.sequences };
     const run = action.equip?.(plain, guard) ?? { ...plain, guard };
@@ -126,7 +126,7 @@ async function execute<C extends Context>(
     const stopObserving = execution.lanes?.(display.lane);
     let prober: Prober | undefined;
     let ended: Ended;
-    let measured: Measured | undefined;
+    let measured: ProberResult | undefined;
     let counts: RequestCounts | undefined;
     const leftAtStart = hostsLeft(run).length;
     const measure = async () => {
@@ -181,7 +181,7 @@ function recordEnd(
     { session, runId }: Pick<Execution, "session" | "runId">,
     state: Ended["state"],
     text: string,
-    measured: Measured | undefined,
+    measured: ProberResult | undefined,
 ): void {
     if (measured?.exceeded) session.supervisor?.fail(runId, measured.exceeded);
     // A drill evaluates its own measurement, and has no summary.
@@ -205,7 +205,7 @@ async function startProber<C extends Context>(
             return undefined;
         }
         if (hostsIn(run.journal.entries, ["away", "back"]).length === 0) {
-            await leaveNothing(run, "stopped", errorLine(error));
+            await cleanUpRun(run, "stopped", errorLine(error));
             await lock.release();
         }
         throw error;
@@ -213,7 +213,7 @@ async function startProber<C extends Context>(
 }
 
 /** Also to the run's log, which outlasts a closed terminal. */
-function printVerdict({ code, summary, report }: Measured, display: Display, { io, format }: Session): void {
+function printVerdict({ code, summary, report }: ProberResult, display: Display, { io, format }: Session): void {
     const why = code === 0 ? "" : code === 1 ? "the error budget is exceeded; " : "the measurement is inconclusive; ";
     (format === undefined ? io.stdout : io.stderr).write(summary);
     io.stderr.write(`quorate: ${why}the report is ${report}\n`);
@@ -224,7 +224,7 @@ function printVerdict({ code, summary, report }: Measured, display: Display, { i
 function withAdvice<C extends Context>(error: unknown, run: PlanRun<C>, next: string): unknown {
     const { action, journal, runId, plan, inventory } = run;
     const isOver = error instanceof LockLostError || journal.entries.at(-1)?.kind === "end";
-    if (isOver || action.goOn !== RESUME) return error;
+    if (isOver || action.resumeCommand !== RESUME) return error;
     const unlock = `release the lock with \`quorate unlock --run ${runId}\``;
     const subjects = error instanceof TurnFailed ? [error.host] : hostsIn(journal.entries, ["away", "back"]);
     const stuck = subjects.filter((subject) => plannedHosts(plan).includes(subject)).join(", ");
@@ -247,6 +247,6 @@ export function leftBehind({ action, journal, runId }: Pick<PlanRun<Context>, "a
         return `${subjectOf(key)} (${state}${last && `; ${last}`})`;
     });
     const left = inProgress.join(", ") || "no host half done";
-    const abort = action.goOn === RESUME ? ", `quorate abort` rolls it back" : "";
-    return `one more signal exits at once and leaves behind ${left}, and the lock of run ${runId}: \`${action.goOn}\` then finishes it${abort}; without a signal the run stops by itself`;
+    const abort = action.resumeCommand === RESUME ? ", `quorate abort` rolls it back" : "";
+    return `one more signal exits at once and leaves behind ${left}, and the lock of run ${runId}: \`${action.resumeCommand}\` then finishes it${abort}; without a signal the run stops by itself`;
 }

@@ -270,7 +270,7 @@ export class HostTurn<C extends Context> {
             const { lockstep, away, rollback } = this.sequence;
             const isHarmless = rollback === "always" || (lockstep && away.flat().some((each) => each === phase));
             if (!(error instanceof RefusedError && this.isPastPointOfNoReturn()) || isHarmless) throw error;
-            const next = `it stays out of service: fix this, then run \`${this.context.action.goOn}\``;
+            const next = `it stays out of service: fix this, then run \`${this.context.action.resumeCommand}\``;
             throw new Error(this.sequence.lockstep ? error.seen.join("; ") : `${error.seen.join("; ")}; ${next}`);
         }
     }

@@ -1,5 +1,5 @@
 import { inventoryNodes } from "../../model/inventory";
-import { type RunReporter, tellAll } from "../base/runReporter";
+import { type RunReporter, combineReporters } from "../base/runReporter";
 import { cutTo } from "../base/textWidth";
 import type { NodeEvent, NodeEvents } from "../cluster/nodes";
 import type { Context } from "../phases/hostScope";
@@ -32,7 +32,7 @@ export function nodeEventReporter(
         sent.push(create({ node, type, reason, message }));
     };
     return {
-        ...tellAll([]),
+        ...combineReporters([]),
         event({ host }) {
             if (!nodes.has(host) || active.has(host)) return;
             active.add(host);

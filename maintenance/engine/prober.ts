@@ -3,7 +3,7 @@ import type { RequestCounts } from "../probe/requestCounts";
 /** `quorate probe`, running concurrently with a run. */
 export interface Prober {
     /** Stops it and waits for its report. */
-    stop(): Promise<Measured>;
+    stop(): Promise<ProberResult>;
     /** How the error budget is exceeded by now; empty if it is not. @throws Error if the prober does not respond */
     exceededSoFar?(): Promise<string>;
     /** Calls the listener once a second, and before each response to {@link exceededSoFar}. */
@@ -11,7 +11,7 @@ export interface Prober {
 }
 
 /** The prober's result. */
-export interface Measured {
+export interface ProberResult {
     /** Its exit status: 0 within the error budget, 1 over it, anything else is inconclusive. */
     readonly code: number;
     readonly summary: string;

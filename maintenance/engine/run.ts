@@ -7,7 +7,7 @@ import { ageOf, readClock } from "../base/clockReading";
 import { errorLine } from "../base/errorLine";
 import { EXIT } from "../base/exitCodes";
 import { InterruptedError } from "../base/interruptedError";
-import { type Io, saysYes } from "../base/io";
+import { type Io, isYes } from "../base/io";
 import { RefusedError } from "../base/refusedError";
 import type { Window } from "../base/window";
 import { stopsApi } from "../cluster/outages";
@@ -19,7 +19,7 @@ import type { Context, RecoveryContext } from "../phases/hostScope";
 import { dataText } from "../report/dataText";
 import type { Action } from "./action";
 import { isInApiOutage, plannedOutages } from "./downtime";
-import { carryOut, type Execution } from "./execution";
+import { executePlan, type Execution } from "./execution";
 import { memoryJournal, openJournalFile } from "./journal/journalFile";
 import { journalPath, makeRunFolder, makeRunsFolder, newRunId, runsFolder } from "./journal/runFolder";
 import { ClusterLock, type LockRequest } from "./lock/clusterLock";
@@ -146,7 +146,7 @@ async function start<C extends Context>(
     const planned = { ...context, action, plan };
     if (record.folder !== undefined && plannedOutages(planned).some(stopsApi))
         clusterLock.expectOutage(record.folder, () => isInApiOutage(planned, record.journal.entries));
-    const code = await carryOut({
+    const code = await executePlan({
         ...context,
         ...record,
         action,
@@ -191,7 +191,7 @@ async function openRecord<C extends Context>(
 
 /** @throws InterruptedError for every answer but yes */
 async function confirm(text: string, ask: NonNullable<Io["ask"]>): Promise<void> {
-    if (saysYes(await ask(`${text}\nContinue? Only "yes" is accepted: `))) return;
+    if (isYes(await ask(`${text}\nContinue? Only "yes" is accepted: `))) return;
     throw new InterruptedError("the plan was not confirmed; nothing was changed");
 }
 

@@ -2,7 +2,7 @@ import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { systemClock } from "../base/clock";
 import type { Io } from "../base/io";
-import { type RunReporter, tellAll } from "../base/runReporter";
+import { type RunReporter, combineReporters } from "../base/runReporter";
 import type { Context } from "../phases/hostScope";
 import type { LaneEvent } from "../probe/maintenanceEvents";
 import type { RequestCounts } from "../probe/requestCounts";
@@ -51,9 +51,9 @@ export function openDisplay(options: DisplayOptions, io: Io): Display {
     const log = lineReporter((text) => record(folder, "run.log", `${new Date().toISOString()} ${text}`));
     const shown = isRolling && isCapable(io.stderr, io.environment) ? openTable(options, io) : openLines(io);
     const start = systemClock.monotonic();
-    const printCounts = countLines((line) => tellAll(shown.counts ? [log] : [log, shown.reporter]).line(line));
+    const printCounts = countLines((line) => combineReporters(shown.counts ? [log] : [log, shown.reporter]).line(line));
     return {
-        reporter: tellAll([eventReporter(write), log, shown.reporter]),
+        reporter: combineReporters([eventReporter(write), log, shown.reporter]),
         lane,
         counts(counts) {
             shown.counts?.(counts);

@@ -28,17 +28,17 @@ export async function runPlan<C extends Context>(run: PlanRun<C>): Promise<RunOu
     const stopped = await runSteps(run);
     if (stopped !== undefined) {
         const outcome = { ...stopped, left: remainingKeys(run) };
-        await leaveNothing(run, "stopped", outcome.why);
+        await cleanUpRun(run, "stopped", outcome.why);
         return outcome;
     }
     const unwell = (await action.verify?.(run, hostsIn(journal.entries, ["done"]))) ?? "";
     if (unwell !== "" && run.stop.reason !== undefined) {
         // The cluster may only have needed more time, so this is no verdict on it.
         const why = `${run.stop.reason} ended the wait for a healthy cluster (${unwell})`;
-        await leaveNothing(run, "stopped", why);
+        await cleanUpRun(run, "stopped", why);
         return { kind: "interrupted", why, cause: new InterruptedError(why), left: [] };
     }
-    await leaveNothing(run, "finished");
+    await cleanUpRun(run, "finished");
     return { kind: "finished", skipped: hostsIn(journal.entries, ["skipped"]), unwell };
 }
 
@@ -80,7 +80,7 @@ export async function abortRun<C extends Context>(run: PlanRun<C>, mayAbandon = 
     for (const key of abandoned.keys()) run.reporter.hostEnded(subjectOf(key), "failed", "it is still stuck");
     // A change that had to be finished may have failed its verification.
     const failed = hostsIn(run.journal.entries, ["put-back"]).filter((key) => finished.includes(key));
-    await leaveNothing(run, "aborted");
+    await cleanUpRun(run, "aborted");
     return {
         finished: finished.filter((key) => !failed.includes(key) && !abandoned.has(key)),
         putBack: [...putBack.filter((key) => !abandoned.has(key)), ...failed],
@@ -105,7 +105,7 @@ async function runSteps<C extends Context>(run: PlanRun<C>): Promise<Stopped | u
         }
         if (deferred.length === 0) return undefined;
         const why = await scheduler?.awaitDeferred(run, remainingKeys(run, deferred));
-        if (why) return run.stop.reason === undefined ? { kind: "refused", why } : reasonNotToBegin(run);
+        if (why) return run.stop.reason === undefined ? { kind: "refused", why } : reasonToStop(run);
     }
 }
 
@@ -125,7 +125,7 @@ async function runStep<C extends Context>(run: PlanRun<C>, step: Step): Promise<
         if (next.length === 0) return "deferred";
         const batch = await nextBatch(run, next);
         const stopped =
-            (isBegun(run, batch) ? undefined : ((await run.objection?.()) ?? reasonNotToBegin(run))) ??
+            (isBegun(run, batch) ? undefined : ((await run.objection?.()) ?? reasonToStop(run))) ??
             (await reportResults(run, await runBatch(run, step, batch)));
         if (stopped !== undefined) return stopped;
         await run.action.markPending?.(run, batch, false);
@@ -152,11 +152,11 @@ async function startOver<C extends Context>(run: PlanRun<C>, step: Step): Promis
 
 async function awaitNext<C extends Context>(run: PlanRun<C>, next: readonly string[]): Promise<Stopped | undefined> {
     const { scheduler } = run.action;
-    const stopped = reasonNotToBegin(run) ?? (await run.objection?.()) ?? (await scheduler?.delay(run));
+    const stopped = reasonToStop(run) ?? (await run.objection?.()) ?? (await scheduler?.delay(run));
     if (stopped !== undefined) return stopped;
     const why = await scheduler?.awaitCluster(run, next);
     if (!why) await run.beforeHosts?.();
-    return why && run.stop.reason === undefined ? { kind: "refused", why } : reasonNotToBegin(run);
+    return why && run.stop.reason === undefined ? { kind: "refused", why } : reasonToStop(run);
 }
 
 /** Hosts in progress come first. */
@@ -171,7 +171,7 @@ function isBegun({ journal }: { readonly journal: Journal }, batch: readonly str
 }
 
 /** Why no other host may start: a signal, or a closed window. */
-export function reasonNotToBegin<C extends Context>({ stop, window, ports }: PlanRun<C>): Stopped | undefined {
+export function reasonToStop<C extends Context>({ stop, window, ports }: PlanRun<C>): Stopped | undefined {
     if (stop.reason !== undefined)
         return { kind: "interrupted", why: stop.reason, cause: new InterruptedError(stop.reason) };
     if (window === undefined || isOpen(window, ports.clock.now())) return undefined;
@@ -236,7 +236,7 @@ async function reportResults<C extends Context>(
 }
 
 /** Removes the run's own marks once no host is in progress, and ends its journal. */
-export async function leaveNothing<C extends Context>(
+export async function cleanUpRun<C extends Context>(
     run: PlanRun<C>,
     outcome: "finished" | "aborted" | "stopped",
     detail?: string,

@@ -7,7 +7,7 @@ import {
     renewerOf,
 } from "../cluster/certificates";
 import { apiServerPort } from "./topology";
-import { valueOf } from "./answer";
+import { valueOf } from "./queryResult";
 import type { Observation } from "./clusterFacts";
 
 /** The names under which certificates are listed: every host, and the operator's kubeconfig. */

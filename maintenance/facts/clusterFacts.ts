@@ -11,15 +11,15 @@ import type { NodeFacts } from "../cluster/nodes";
 import type { RestoreClaim } from "../cluster/restore";
 import type { LeaseRecord } from "../cluster/runStore";
 import type { UnattendedState } from "../cluster/unattended";
-import type { SnapshotLook } from "../cluster/snapshots";
-import { type Answer, valueOf } from "./answer";
+import type { SnapshotCheck } from "../cluster/snapshots";
+import { type QueryResult, valueOf } from "./queryResult";
 import type { FileDifference } from "../cluster/fileDifference";
 import type { HealthResult } from "../cluster/health";
 import type { MovableIngress } from "../cluster/services";
 import type { BalancerServer } from "../cluster/balancers";
 
 /** By the host's name in the inventory. */
-export type ByHost<T> = Readonly<Record<string, Answer<T>>>;
+export type ByHost<T> = Readonly<Record<string, QueryResult<T>>>;
 
 /**
  * The state of hosts, etcd members, API servers and load balancers at one moment. It is plain data, and the only input
@@ -47,18 +47,18 @@ export interface ClusterFacts {
     readonly balancers: ByHost<readonly BalancerServer[]>;
     /** IPv4 addresses of each load-balancer host. */
     readonly balancerAddresses: ByHost<readonly string[]>;
-    readonly vipObstacles?: Answer<readonly VipObstacle[]> | undefined;
-    readonly kubernetes: Answer<KubernetesFacts>;
-    readonly health: Answer<readonly HealthResult[]>;
+    readonly vipObstacles?: QueryResult<readonly VipObstacle[]> | undefined;
+    readonly kubernetes: QueryResult<KubernetesFacts>;
+    readonly health: QueryResult<readonly HealthResult[]>;
     /**
      * The snapshot status of every control plane; undefined until its timer has run. Empty without a snapshot policy.
      */
-    readonly snapshots: ByHost<SnapshotLook | undefined>;
+    readonly snapshots: ByHost<SnapshotCheck | undefined>;
     /** Of control planes and etcd hosts; a text is the reason why a lock file cannot be parsed. */
     readonly hostLocks: ByHost<RestoreClaim | string | undefined>;
     /** The cluster lock's Lease. */
-    readonly lease: Answer<LeaseRecord | undefined>;
-    readonly unattended: Answer<UnattendedState>;
+    readonly lease: QueryResult<LeaseRecord | undefined>;
+    readonly unattended: QueryResult<UnattendedState>;
     /** Whether a member's data is available; false for an unreachable host. */
     readonly etcdData: ByHost<boolean>;
     /** Addresses of each node's bridge cni0. Empty if quorate does not manage the pod network. */
@@ -70,11 +70,11 @@ export interface ClusterFacts {
     /** Of the same hosts: the kubelet fields that wait for a drain. */
     readonly stagedKubeletFields: ByHost<readonly string[]>;
     readonly packages: ByHost<PackageState>;
-    readonly drains?: Answer<DrainRecord>;
+    readonly drains?: QueryResult<DrainRecord>;
     /** Queried only if a server of a load balancer is down. */
-    readonly movableIngress?: Answer<readonly MovableIngress[]>;
-    readonly componentCrashes: Answer<readonly ComponentCrash[]>;
-    readonly sandboxFailures: Answer<readonly SandboxFailure[]>;
+    readonly movableIngress?: QueryResult<readonly MovableIngress[]>;
+    readonly componentCrashes: QueryResult<readonly ComponentCrash[]>;
+    readonly sandboxFailures: QueryResult<readonly SandboxFailure[]>;
 }
 
 export interface EtcdFacts {
@@ -91,9 +91,9 @@ export interface ApiServerFacts {
     /** Through the API frontend on each load-balancer host's own address. */
     readonly throughBalancer: ByHost<Readiness>;
     /** Through the endpoint's address. */
-    readonly endpoint: Answer<Readiness>;
+    readonly endpoint: QueryResult<Readiness>;
     /** Through the endpoint's DNS name; missing if it has none. */
-    readonly byName?: Answer<Readiness>;
+    readonly byName?: QueryResult<Readiness>;
     /** The version that each API server reports. */
     readonly versions: ByHost<string>;
 }
@@ -154,7 +154,7 @@ export function isApiUp({ apiServers: { direct, endpoint } }: ClusterFacts): boo
 }
 
 /** Why a route to the API is not ready; empty if it is ready, or was not queried. */
-export function whyUnready(answer: Answer<Readiness> | undefined): string {
+export function whyUnready(answer: QueryResult<Readiness> | undefined): string {
     if (answer === undefined) return "";
     if (!answer.answered) return answer.why;
     const { status, answer: text, certificateProblem } = answer.value;

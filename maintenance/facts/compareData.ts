@@ -9,7 +9,7 @@ import type { Report } from "../cluster/report";
 const DEADLINE = Duration.seconds(60);
 
 /** A member's hash, or why it could not be read. */
-export interface Heard {
+export interface HashResult {
     readonly host: string;
     readonly hash?: MemberHash | undefined;
     readonly why?: string;
@@ -54,7 +54,7 @@ export async function compareData(
 }
 
 /** Whether all members that responded have hashed the same range of revisions. */
-function areComparable(heard: readonly Heard[]): boolean {
+function areComparable(heard: readonly HashResult[]): boolean {
     const hashes = heard.filter(({ why }) => why === undefined).map(({ hash }) => hash);
     const kinds = new Set(hashes.map((hash) => hash && `${hash.revision} ${hash.compactedTo}`));
     return !kinds.has(undefined) && kinds.size <= 1;
@@ -63,7 +63,7 @@ function areComparable(heard: readonly Heard[]): boolean {
 /**
  * The hosts whose hash differs from the majority's. Members that did not respond count toward the size of a majority.
  */
-function divergentHosts(heard: readonly Heard[]): readonly string[] {
+function divergentHosts(heard: readonly HashResult[]): readonly string[] {
     const hashes = heard.flatMap(({ host, hash }) => (hash === undefined ? [] : [{ host, hash: hash.hash }]));
     const countOf = (hash: number) => hashes.filter((other) => other.hash === hash).length;
     return hashes
@@ -79,7 +79,7 @@ function revisionOf(host: string, { database }: UpkeepReadings): Promise<number>
     );
 }
 
-async function readHash(host: string, revision: number, { hash }: UpkeepReadings): Promise<Heard> {
+async function readHash(host: string, revision: number, { hash }: UpkeepReadings): Promise<HashResult> {
     try {
         return { host, hash: await hash(host, revision) };
     } catch (error) {

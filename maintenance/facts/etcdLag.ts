@@ -1,5 +1,5 @@
 import type { EtcdStatus } from "../cluster/etcd";
-import { valueOf } from "./answer";
+import { valueOf } from "./queryResult";
 import type { EtcdFacts } from "./clusterFacts";
 
 /**

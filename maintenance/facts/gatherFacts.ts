@@ -12,7 +12,7 @@ import type { ClusterPorts } from "../cluster/clusterPorts";
 import type { EtcdReadings } from "../cluster/etcd";
 import type { Clock } from "../base/clock";
 import { distributionOf } from "../distributions/distribution";
-import { answered, ask, valueOf, type Answer } from "./answer";
+import { querySucceeded, tryQuery, valueOf, type QueryResult } from "./queryResult";
 import {
     whyUnready,
     type ApiServerFacts,
@@ -86,9 +86,9 @@ export async function gatherFacts(
         stagedKubeletFields: partOf(releases, "stagedKubeletFields"),
         packages,
         apiServers,
-        balancers: byHost(balancers, ({ name }) => ask(() => ports.balancers.servers(name), timeout)),
+        balancers: byHost(balancers, ({ name }) => tryQuery(() => ports.balancers.servers(name), timeout)),
         balancerAddresses: queryHosts(vipHosts, ({ name }) => ports.virtualAddress.addresses(name)),
-        ...(ports.virtualAddress.obstacles && { vipObstacles: ask(ports.virtualAddress.obstacles, timeout) }),
+        ...(ports.virtualAddress.obstacles && { vipObstacles: tryQuery(ports.virtualAddress.obstacles, timeout) }),
         kubernetes: fromApi(kubernetesFacts),
         health: fromApi((server) => server.health.results()),
         drains: fromApi((server) => server.drains.read()),
@@ -147,18 +147,19 @@ function queryEach<T>(
     timeout: Duration,
     request: (host: InventoryHost) => Promise<T>,
 ): Promise<ByHost<T>> {
-    return byHost(hosts, (host) => ask(() => request(host), timeout));
+    return byHost(hosts, (host) => tryQuery(() => request(host), timeout));
 }
 
 async function byHost<Host extends { readonly name: string }, T>(
     hosts: readonly Host[],
-    answer: (host: Host) => Promise<Answer<T>>,
+    answer: (host: Host) => Promise<QueryResult<T>>,
 ): Promise<ByHost<T>> {
     return Object.fromEntries(await Promise.all(hosts.map(async (host) => [host.name, await answer(host)] as const)));
 }
 
 async function partOf<T, Key extends keyof T>(answers: Promise<ByHost<T>>, key: Key): Promise<ByHost<T[Key]>> {
-    const part = (answer: Answer<T>): Answer<T[Key]> => (answer.answered ? answered(answer.value[key]) : answer);
+    const part = (answer: QueryResult<T>): QueryResult<T[Key]> =>
+        answer.answered ? querySucceeded(answer.value[key]) : answer;
     return Object.fromEntries(Object.entries(await answers).map(([host, answer]) => [host, part(answer)] as const));
 }
 
@@ -187,7 +188,7 @@ async function apiServerFacts(
     const { address: endpointAddress, port } = inventory.endpoint;
     const [identity, endpointName] = distributionOf(inventory).endpointNames(inventory.endpoint);
     const through = (address: string, identity: string) =>
-        ask(() => components.readiness({ address, port, identity }), timeout);
+        tryQuery(() => components.readiness({ address, port, identity }), timeout);
     const [direct, throughBalancer, endpoint, byName, versions] = await Promise.all([
         queryEach(controlPlanes, timeout, ({ name, address }) =>
             components.readiness({ address, port: apiServerPort(inventory, name), identity: address }),
@@ -208,13 +209,13 @@ async function queryApi<T>(
     apiServers: Promise<ApiServerFacts>,
     timeout: Duration,
     read: (server: string) => Promise<T>,
-): Promise<Answer<T>> {
+): Promise<QueryResult<T>> {
     const { address, port } = inventory.endpoint;
-    const first = await ask(() => read(`https://${address}:${port}`), timeout);
+    const first = await tryQuery(() => read(`https://${address}:${port}`), timeout);
     if (first.answered) return first;
     const { direct } = await apiServers;
     const ready = inventoryHosts(inventory, "control-plane").filter(({ name }) => whyUnready(direct[name]) === "");
-    const second = await ask(() => Promise.any(ready.map((host) => read(directServer(inventory, host)))), timeout);
+    const second = await tryQuery(() => Promise.any(ready.map((host) => read(directServer(inventory, host)))), timeout);
     return second.answered ? second : first;
 }
 

@@ -1,6 +1,6 @@
 import { type ClusterInventory, inService } from "../../model/inventory";
 import { drainOf, markDrained } from "../cluster/drains";
-import { valueOf } from "./answer";
+import { valueOf } from "./queryResult";
 import type { ClusterFacts, Observation } from "./clusterFacts";
 
 /** Observes the hosts that are in service. Only the cluster knows which are drained, so with any, it is observed twice. */

@@ -1,10 +1,10 @@
 import type { Duration } from "../../model/duration";
 import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../model/inventory";
 import { staggered } from "../base/staggered";
-import { type Answer, ask } from "./answer";
+import { type QueryResult, tryQuery } from "./queryResult";
 
 /** Queries one host. The timeout starts when the query does. */
-export type HostQuery = <T>(host: InventoryHost, query: () => Promise<T>) => Promise<Answer<T>>;
+export type HostQuery = <T>(host: InventoryHost, query: () => Promise<T>) => Promise<QueryResult<T>>;
 
 const MIN_WORKERS = 4;
 /** Bounds the time that a cluster of any size takes if all its workers are unreachable. */
@@ -19,10 +19,10 @@ export function hostQueries(inventory: ClusterInventory, timeout: Duration): Hos
     const limit = staggered(slots, timeout.times(0.5));
     const waiting = new Map<string, (() => Promise<void>)[]>();
     return ({ name, role }, query) => {
-        if (role !== "worker") return ask(query, timeout);
+        if (role !== "worker") return tryQuery(query, timeout);
         return new Promise((resolve, reject) => {
             const queries = waiting.get(name) ?? [];
-            queries.push(() => ask(query, timeout).then(resolve, reject));
+            queries.push(() => tryQuery(query, timeout).then(resolve, reject));
             if (waiting.has(name)) return;
             waiting.set(name, queries);
             void limit(() => {

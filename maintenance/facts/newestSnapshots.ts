@@ -1,5 +1,5 @@
 import { inventoryHosts } from "../../model/inventory";
-import { valueOf } from "./answer";
+import { valueOf } from "./queryResult";
 import type { Observation } from "./clusterFacts";
 
 /** The newest snapshot in one location. `takenAt` is null if it has none. */

@@ -1,6 +1,6 @@
 import { Version } from "../../model/version";
 import { distributionOf } from "../distributions/distribution";
-import { valueOf } from "./answer";
+import { valueOf } from "./queryResult";
 import type { Observation } from "./clusterFacts";
 
 /** The running version of one component on one host, compared with the declared one. */

@@ -1,7 +1,7 @@
 import type { Duration } from "../../model/duration";
 import type { ClusterInventory } from "../../model/inventory";
 import type { HostReadings } from "../cluster/hosts";
-import { valueOf } from "./answer";
+import { valueOf } from "./queryResult";
 import { hostQueries } from "./hostQueries";
 
 /** Whether each host requires a reboot. A host that cannot tell within the timeout is missing. */

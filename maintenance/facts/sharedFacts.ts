@@ -4,7 +4,7 @@ import { settableBalancers } from "../cluster/balancers";
 import type { EtcdView } from "../cluster/etcd";
 import type { NodeView } from "../cluster/nodes";
 import { serverViews } from "../endpoints/serverViews";
-import { valueOf } from "./answer";
+import { valueOf } from "./queryResult";
 import {
     knownAlarms,
     knownMembers,

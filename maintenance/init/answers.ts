@@ -2,7 +2,7 @@ import * as ipaddr from "ipaddr.js";
 import type { ClusterConfigInput, Role } from "../../model/clusterConfig";
 import { isNode } from "../../model/hosts";
 import { newClusterVersions } from "../../steps/artifacts/newestVersions";
-import { networksBeside } from "./networks";
+import { networksFor } from "./networks";
 
 /** Said of load balancers instead of hosts: they run on the control planes. */
 export const ON_CONTROL_PLANES = "control-planes";
@@ -76,7 +76,7 @@ export function clusterOf(answers: Answers, hostKeyOf: (host: NamedHost) => stri
         hosts: hosts.map((host) => ({ ...host, hostKey: hostKeyOf(host) })),
         ssh: { user: answers.sshUser, port: Number(answers.sshPort) },
         endpoint: { address: answers.endpoint, ...balancersOf(answers, has("load-balancer")) },
-        network: networksBeside(answers.network, hosts.filter(isNode).length),
+        network: networksFor(answers.network, hosts.filter(isNode).length),
         artifacts: { source: "release" },
         ...(!has("worker") && { schedulePodsOnControlPlanes: true }),
     };

@@ -4,7 +4,7 @@ import { sshAddressOf } from "../../model/hosts";
 import { RefusedError } from "../base/refusedError";
 import { handshakeLimit } from "../base/staggered";
 import type { NamedHost } from "./answers";
-import { acquaintance } from "./knownHosts";
+import { knownHostStatus } from "./knownHosts";
 
 /** How keys are fetched, and what the operator's own SSH client knows already. */
 export interface KeySources {
@@ -73,7 +73,7 @@ export async function withKeys(
                 findings.push({ hosts: [host], seen: `${name} (${address}) shows ${shows}`, next });
             try {
                 const hostKey = await inTurn(() => scan(address, port));
-                const judged = acquaintance(knownHosts, address, port, hostKey);
+                const judged = knownHostStatus(knownHosts, address, port, hostKey);
                 if (judged === "changed") found("an SSH key that differs from the one in known_hosts", ifChanged(port));
                 if (judged === "revoked") found("an SSH key that known_hosts marks @revoked", IF_REVOKED);
                 return { ...host, hostKey, known: judged === "known" };

@@ -1,13 +1,13 @@
 import { createHmac } from "node:crypto";
 
 /** What the operator's own SSH client knows about the key of a host. */
-export type Acquaintance = "known" | "new" | "changed" | "revoked";
+export type KnownHostStatus = "known" | "new" | "changed" | "revoked";
 
 /**
  * Judges the key that a host shows by a file of known hosts (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT"): `known` when it is
  * there, `changed` when only others of its type are, `revoked` when it is marked so for any host. Patterns and certificate authorities say nothing here.
  */
-export function acquaintance(knownHosts: string, address: string, port: number, hostKey: string): Acquaintance {
+export function knownHostStatus(knownHosts: string, address: string, port: number, hostKey: string): KnownHostStatus {
     const host = port === 22 ? address : `[${address}]:${port}`;
     const [type, key] = hostKey.split(" ");
     const lines = knownHosts.split("\n").map((line) => line.trim().split(/\s+/));

@@ -10,7 +10,7 @@ const PRIVATE = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"].map((text) => 
  * The networks of a cluster whose hosts are in this one. Those of pods and services stand in it only where the default one
  * overlaps the hosts', or is too small for the nodes. What is wrong with the hosts' own is left to the rules of the configuration.
  */
-export function networksBeside(hosts: string, nodes: number): ClusterConfigInput["network"] {
+export function networksFor(hosts: string, nodes: number): ClusterConfigInput["network"] {
     const parsed = networkSchema.safeParse({ hosts });
     if (!parsed.success) return { hosts };
     const usual = parsed.data;

@@ -1,5 +1,5 @@
 import { groupKind, isRecord, memberOf, type ApiObject } from "./apiObject";
-import { isClusterManager } from "./leftOut";
+import { isClusterManager } from "./exclusions";
 import { managersOf } from "./managedFields";
 
 /** Fields that say nothing about what somebody wants, or that would be wrong in another cluster. */

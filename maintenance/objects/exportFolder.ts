@@ -42,7 +42,7 @@ export type WriteObject = (file: ObjectFile, isSecret: boolean) => Promise<void>
  * @param marker text of `MARKER`: what is exported
  * @throws RefusedError when something else stands there
  */
-export async function fillAside<T>(
+export async function writeDirectoryAtomically<T>(
     { folder, marker }: { readonly folder: string; readonly marker: string },
     fill: (write: WriteObject, isReplacing: boolean) => Promise<T>,
 ): Promise<T> {

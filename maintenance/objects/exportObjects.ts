@@ -3,18 +3,18 @@ import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import {
     collectionPath,
     groupResource,
-    orSilent,
+    orUnreadable,
     preferred,
     readApis,
     type ApiResource,
-    type Silent,
+    type UnreadableApi,
 } from "../adapters/kubernetes/apiResources";
 import { parseExact } from "../adapters/kubernetes/exactJson";
 import { listPages } from "../adapters/kubernetes/listPages";
 import { objectKey, objectLabel, type ApiObject } from "./apiObject";
 import { declared } from "./declared";
 import type { WriteObject } from "./exportFolder";
-import { KINDS_LEFT_OUT, OBJECTS_LEFT_OUT, SECRETS, whyLeftOut } from "./leftOut";
+import { KINDS_LEFT_OUT, OBJECTS_LEFT_OUT, SECRETS, exclusionReason } from "./exclusions";
 import { objectFile } from "./objectFile";
 
 /** Which objects are exported. */
@@ -46,7 +46,7 @@ export interface ExportSummary {
     /** Kinds that are never read, by name, with the reason. */
     readonly notRead: Readonly<Record<string, string>>;
     /** What the API does not say. */
-    readonly silent: readonly Silent[];
+    readonly silent: readonly UnreadableApi[];
 }
 
 const NAMESPACES: ApiResource = {
@@ -85,7 +85,7 @@ export async function exportObjects(
         const isChosen = kind.namespaced || choice.namespaces.length === 0;
         if (!isChosen || notRead[name] !== undefined || name === groupResource(NAMESPACES)) continue;
         begin(name);
-        const objects = await orSilent(name, () => listChosen(api, kind, choice));
+        const objects = await orUnreadable(name, () => listChosen(api, kind, choice));
         if ("why" in objects) unheard.push(objects);
         else for (const object of objects) await sorter.take(kind, object);
     }
@@ -119,7 +119,7 @@ class Sorter {
     async take(kind: ApiResource, object: ApiObject): Promise<void> {
         const name = groupResource(kind);
         if (name === AUTOSCALERS) this.noteTarget(object);
-        const key = whyLeftOut(object);
+        const key = exclusionReason(object);
         if (key !== undefined) {
             const rule = OBJECTS_LEFT_OUT.find((one) => one.key === key);
             if (rule?.isNotable === true) this.omit(object, { why: rule.why });

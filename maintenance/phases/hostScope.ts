@@ -5,7 +5,7 @@ import type { ClockReading } from "../base/clockReading";
 import type { ClusterPorts } from "../cluster/clusterPorts";
 import type { Reachable } from "../cluster/hosts";
 import type { Outage } from "../cluster/outages";
-import { OwnerTurns } from "../cluster/ownerTurns";
+import { EvictionQueues } from "../cluster/evictionQueues";
 import type { RecoveryPorts } from "../cluster/recoveryPorts";
 import type { RunBaseline } from "../cluster/runBaseline";
 import type { GateFacts } from "../facts/disruption/disruptionFacts";
@@ -110,14 +110,14 @@ export interface RecoveryContext<Settings> {
 
 /** What the hosts of a batch share. */
 export interface BatchScope {
-    readonly owners: OwnerTurns;
+    readonly owners: EvictionQueues;
     /** One query of the cluster for all their gates, or each host would add its own load on every control plane. */
     readonly gates: { query?: () => Promise<GateFacts> };
 }
 
 /** The shared state for a new batch. */
 export function newBatchScope(): BatchScope {
-    return { owners: new OwnerTurns(), gates: {} };
+    return { owners: new EvictionQueues(), gates: {} };
 }
 
 /** What the engine adds to an action's context for each host or lockstep step. */
@@ -129,7 +129,7 @@ export interface TurnScope extends BatchScope {
      * For messages: the action's noun (`reboot`), the command that restarts it (`quorate reboot`), and the one that
      * resumes it.
      */
-    readonly action: { readonly noun: string; readonly command: string; readonly goOn: string };
+    readonly action: { readonly noun: string; readonly command: string; readonly resumeCommand: string };
     /** What is unavoidably down during the host's change; undefined for an action that allows no downtime. */
     readonly outages?: readonly Outage[] | undefined;
     readonly notes: HostNotes;

@@ -2,7 +2,7 @@ import { Duration } from "../../model/duration";
 import type { Failures } from "../base/phase";
 import { DeadlineError } from "../base/until";
 import type { Proof } from "../cluster/hosts";
-import { awaitNothingLeft, summary } from "./awaitNothingLeft";
+import { awaitNonePending, summary } from "./awaitNonePending";
 import type { HostScope } from "./hostScope";
 
 /** The journal note in which `quorate undrain` has what failed before the drain. */
@@ -50,7 +50,7 @@ export async function verify(scope: HostScope, what: string, failures: () => Pro
         return hasNewFailure(scope, last) || ports.clock.monotonic() < recoveredBy ? Object.values(last) : [];
     };
     try {
-        await awaitNothingLeft(scope, { what, deadline, missing });
+        await awaitNonePending(scope, { what, deadline, missing });
     } catch (error) {
         const keys = new Set([...notedKeys(notes.read(TIMED_OUT_NOTE)), ...Object.keys(last)]);
         if (error instanceof DeadlineError) await notes.write(TIMED_OUT_NOTE, JSON.stringify([...keys]));
@@ -74,12 +74,12 @@ export async function awaitProof(
     what: string,
     prove: () => Promise<Proof>,
 ): Promise<void> {
-    const doubt = await doubtOfProof(scope, name, what, prove);
+    const doubt = await awaitVerification(scope, name, what, prove);
     if (doubt !== undefined) scope.progress.warn(`the check for ${what} passed, but is inconclusive: ${doubt}`);
 }
 
 /** Waits until a connectivity check passes. @returns why it is inconclusive, if it is @throws DeadlineError */
-export async function doubtOfProof(
+export async function awaitVerification(
     scope: HostScope,
     name: string,
     what: string,

@@ -1,6 +1,6 @@
 import { groupBy } from "../../model/groupBy";
 import { isServingOwner, kindToAwait, ownerLabel } from "../cluster/awaitedOwners";
-import { ownerKey } from "../cluster/ownerTurns";
+import { ownerKey } from "../cluster/evictionQueues";
 import { boundTest, type EvictablePod, type PodIdentity, settledDisruptions, type Workload } from "../cluster/pods";
 import { primaryBudgets } from "../cluster/primaries";
 import { baselineOf, type RunBaseline } from "../cluster/runBaseline";

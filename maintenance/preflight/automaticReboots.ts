@@ -3,7 +3,7 @@ import { automaticRebootWarning } from "../checks/automaticReboots";
 import { type Finding, mergeSubjects } from "../checks/check";
 import { distributionOf } from "../distributions/distribution";
 import { plannedHosts } from "../engine/plan";
-import { askEach } from "../facts/disruption/gatherDisruptionFacts";
+import { queryEach } from "../facts/disruption/gatherDisruptionFacts";
 import type { PreflightCheck } from "./check";
 
 /**
@@ -14,7 +14,7 @@ export const automaticReboots: PreflightCheck = {
     name: "automatic reboots",
     async evaluate({ inventory, facts, plan, ports }) {
         const hosts = inventory.hosts.map(({ name }) => name).filter((name) => !Object.hasOwn(facts.unreachable, name));
-        const { answers, failed } = await askEach(hosts, (host) => ports.hosts.automaticReboots(host));
+        const { answers, failed } = await queryEach(hosts, (host) => ports.hosts.automaticReboots(host));
         const planned = plannedHosts(plan);
         const findings = hosts.flatMap((host): Finding[] => {
             const canOverlap = planned.some((other) => other !== host);

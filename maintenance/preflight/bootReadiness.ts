@@ -3,7 +3,7 @@ import { withoutName } from "../base/withoutName";
 import { type Finding, hostFindings, withSeverity } from "../checks/check";
 import { bootFindings } from "../checks/packages";
 import type { HostReadings } from "../cluster/hosts";
-import { askEach } from "../facts/disruption/gatherDisruptionFacts";
+import { queryEach } from "../facts/disruption/gatherDisruptionFacts";
 import type { PreflightCheck, Restart } from "./check";
 
 /**
@@ -15,7 +15,7 @@ export const bootReadiness: PreflightCheck = {
     async evaluate({ restarts, facts, ports }) {
         const byHost = new Map(restarts.map((restart) => [restart.host, restart]));
         const hosts = [...byHost.keys()].filter((host) => !Object.hasOwn(facts.unreachable, host));
-        const { answers, failed } = await askEach(hosts, (host) =>
+        const { answers, failed } = await queryEach(hosts, (host) =>
             inspect(byHost.get(host) ?? { host, boots: true }, ports.hosts),
         );
         return hosts.flatMap(

@@ -1,4 +1,4 @@
-import { against } from "../checks/check";
+import { blocker } from "../checks/check";
 import type { Outage } from "../cluster/outages";
 import { plannedOutages } from "../engine/downtime";
 import { plannedHosts } from "../engine/plan";
@@ -12,7 +12,7 @@ export const downtime: PreflightCheck = {
         const otherwise = plannedHosts(run.plan).length > 1 ? ", or select other hosts with --host" : "";
         return plannedOutages(run)
             .filter((outage) => isServing(run, outage) === true && outage.part !== run.action.downtime?.implied)
-            .map(({ detail }) => against(detail, `pass --accept-downtime to accept this${otherwise}`));
+            .map(({ detail }) => blocker(detail, `pass --accept-downtime to accept this${otherwise}`));
     },
 };
 

@@ -1,7 +1,7 @@
 import { Duration } from "../../model/duration";
 import { shortList } from "../base/shortList";
 import { untilOrLast } from "../base/until";
-import { against } from "../checks/check";
+import { blocker } from "../checks/check";
 import { plannedHosts, plannedNodes } from "../engine/plan";
 import { remainingFaults } from "../facts/disruption/remainingFaults";
 import type { PlannedRun, PreflightCheck } from "./check";
@@ -41,7 +41,7 @@ export const earlierFaults: PreflightCheck = {
             ? "run `quorate reboot` or `quorate upgrade` on a node by hand,"
             : "continue anyway";
         const next = `the same could happen on the next host; fix this (\`quorate doctor\` shows the cause), or ${how} with \`--accept-faults ${runs.join(",")}\``;
-        return [...open.values()].map((found) => against(found, next));
+        return [...open.values()].map((found) => blocker(found, next));
     },
 };
 

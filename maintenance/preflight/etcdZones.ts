@@ -1,5 +1,5 @@
 import { groupBy } from "../../model/groupBy";
-import { listed, warning } from "../checks/check";
+import { joinWithAnd, warning } from "../checks/check";
 import { hostZones } from "../cluster/zones";
 import type { PreflightCheck } from "./check";
 
@@ -15,7 +15,7 @@ export const etcdZones: PreflightCheck = {
             .map(([zone, hosts]) =>
                 warning({
                     subject: "",
-                    found: `etcd loses its quorum if zone ${zone} fails, which has ${hosts.length} of its ${members.length} members (${listed(hosts)})`,
+                    found: `etcd loses its quorum if zone ${zone} fails, which has ${hosts.length} of its ${members.length} members (${joinWithAnd(hosts)})`,
                     expected: "",
                     next: "spread the members over three zones",
                 }),

@@ -5,7 +5,7 @@ import type { ClusterInventory } from "../../model/inventory";
 import { HEALTH_TIMEOUT } from "../../model/resourceChecks";
 import { errorLine } from "../base/errorLine";
 import { shortList } from "../base/shortList";
-import { against, type Finding, withSeverity } from "../checks/check";
+import { blocker, type Finding, withSeverity } from "../checks/check";
 import type { Blocker } from "../cluster/health";
 import type { RollingContext } from "../phases/hostScope";
 import type { Action } from "../engine/action";
@@ -39,7 +39,7 @@ type GatedRun = RollingContext & { readonly action: GatedAction; readonly plan: 
 /** The gates of a run, for {@link GatedAction.gates}. @param isRemedied whether the run is what resolves this alert */
 export function declaredGates(
     { inventory, ports, settings }: RollingContext,
-    isRemedied: (blocker: Blocker) => boolean = () => false,
+    isRemedied: (found: Blocker) => boolean = () => false,
 ): Gate[] {
     const { ignoredGates = [], deadlines }: RunSettings = settings;
     return (inventory.healthChecks ?? [])
@@ -69,7 +69,7 @@ export const gates: PreflightCheck = {
 export async function alertFindings(run: GatedRun): Promise<GateFinding[]> {
     return (await evaluate(run, false)).flatMap(({ gate, blockers, failure }) => {
         const text = failure ?? (blockers.length > 0 && `gate ${gate.name} is blocked by ${namesOf(blockers)}`);
-        return text ? [{ ...against(text, ""), gate }] : [];
+        return text ? [{ ...blocker(text, ""), gate }] : [];
     });
 }
 
@@ -81,7 +81,7 @@ export async function podFindings(run: GatedRun, hosts: readonly string[]): Prom
         drained.flatMap((host) => {
             const pods = blockers.filter(({ node }) => node === host);
             const text = failure ?? (pods.length > 0 && `gate ${gate.name} defers ${host} for ${namesOf(pods)}`);
-            return text ? [{ ...against(text, ""), gate, host }] : [];
+            return text ? [{ ...blocker(text, ""), gate, host }] : [];
         }),
     );
 }

@@ -1,6 +1,6 @@
 import { groupBy } from "../../model/groupBy";
 import { shortList } from "../base/shortList";
-import { against, type Finding, withSeverity } from "../checks/check";
+import { blocker, type Finding, withSeverity } from "../checks/check";
 import { type NodeHealthCheck, REMEDIATION_EXCLUSION, type Remediators } from "../cluster/nodes";
 import { distributionOf } from "../distributions/distribution";
 import { allPhases, sequenceFor } from "../engine/action";
@@ -31,7 +31,7 @@ export const nodeRemediation: PreflightCheck = {
     },
 };
 
-const FORBIDDEN = against(
+const FORBIDDEN = blocker(
     "could not check whether medik8s is remediating a node; cordoned nodes are still excluded from remediation",
     "allow these credentials to list nodehealthchecks.remediation.medik8s.io",
 );
@@ -49,7 +49,7 @@ function remediations({ name, remediating }: NodeHealthCheck, { inventory }: Pla
     const nodes = remediating.filter((node) => !inventory.outOfService?.includes(node));
     if (nodes.length === 0) return [];
     const found = `NodeHealthCheck ${name} is remediating ${shortList(nodes)}, and may power-cycle it during the run`;
-    return [against(found, `wait until it has finished; see \`kubectl describe nodehealthcheck ${name}\``)];
+    return [blocker(found, `wait until it has finished; see \`kubectl describe nodehealthcheck ${name}\``)];
 }
 
 function exclusions({ name, nodes }: NodeHealthCheck, cordoned: ReadonlySet<string>): Finding[] {
@@ -60,11 +60,11 @@ function exclusions({ name, nodes }: NodeHealthCheck, cordoned: ReadonlySet<stri
     return [...byLabel].map(([hasLabel, same]) => {
         const names = same.map((node) => node.name);
         if (hasLabel)
-            return against(
+            return blocker(
                 `NodeHealthCheck ${name} may fence ${shortList(names)} during the run, because the label ${label} is set, but not to true`,
                 `remove it with \`kubectl label node ${names.join(" ")} ${label}-\``,
             );
-        return against(
+        return blocker(
             `NodeHealthCheck ${name} watches ${shortList(names)}; the run excludes each node from remediation while it is cordoned`,
             "if Node Health Check is older than 0.8, also add an entry to its spec.pauseRequests for the run",
         );
@@ -74,7 +74,7 @@ function exclusions({ name, nodes }: NodeHealthCheck, cordoned: ReadonlySet<stri
 function machineFindings(machines: Remediators["machines"]): Finding[] {
     return [...groupBy(machines, ({ namespace }) => namespace)].map(([namespace, same]) => {
         const annotate = `kubectl -n ${namespace} annotate machine ${same.map(({ name }) => name).join(" ")}`;
-        return against(
+        return blocker(
             `Cluster API manages ${shortList(same.map(({ node }) => node))}, and a MachineHealthCheck may replace a node that stays NotReady`,
             `in the management cluster, run \`${annotate} cluster.x-k8s.io/skip-remediation=\`, and remove that annotation after the run`,
         );

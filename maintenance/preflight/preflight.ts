@@ -2,7 +2,7 @@ import { ConfigError } from "../../model/configError";
 import { StoredFormatError } from "../../model/storedFormat";
 import { errorLine } from "../base/errorLine";
 import { RefusedError } from "../base/refusedError";
-import { against, type Finding, findingLines } from "../checks/check";
+import { blocker, type Finding, findingLines } from "../checks/check";
 import { automaticReboots } from "./automaticReboots";
 import { bootReadiness } from "./bootReadiness";
 import type { PlannedRun, PreflightCheck } from "./check";
@@ -47,7 +47,7 @@ async function evaluate(check: PreflightCheck, run: PlannedRun): Promise<readonl
         return await check.evaluate(run);
     } catch (error) {
         if (error instanceof ConfigError || error instanceof StoredFormatError) throw error;
-        return [against(`${check.name} could not be checked (${errorLine(error)})`, "see `quorate status`")];
+        return [blocker(`${check.name} could not be checked (${errorLine(error)})`, "see `quorate status`")];
     }
 }
 

@@ -10,7 +10,7 @@ import { untilOrLast } from "../base/until";
 import { type Finding, findingsOf } from "../checks/check";
 import type { Reachable } from "../cluster/hosts";
 import { allPhases, sequenceFor, type Sequences } from "../engine/action";
-import { askEach } from "../facts/disruption/gatherDisruptionFacts";
+import { queryEach } from "../facts/disruption/gatherDisruptionFacts";
 import type { HostScope } from "../phases/hostScope";
 import { proveNetwork } from "../phases/node/proveNetwork";
 import type { RunSettings } from "../phases/runSettings";
@@ -63,7 +63,7 @@ async function probeNetwork(run: Run, nodes: readonly string[]): Promise<Outcome
     let open = [...new Set(nodes)];
     let errors: string[] = [];
     await retry(run, async () => {
-        const { answers, failed } = await askEach(open, (name) => run.ports.hosts.reachable(name));
+        const { answers, failed } = await queryEach(open, (name) => run.ports.hosts.reachable(name));
         for (const [name, answer] of Object.entries(answers)) {
             if (mayHavePolicies || !answer.dns || answer.silentNodes?.length) reached.set(name, answer);
             else reached.delete(name);

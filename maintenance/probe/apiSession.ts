@@ -3,14 +3,14 @@ import { createSecureContext } from "node:tls";
 import { ConfigError } from "../../model/configError";
 import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import { fixedLookup } from "./fixedLookup";
-import type { Ask } from "./httpExchange";
+import type { HttpRequest } from "./httpExchange";
 
 /** What a kubeconfig proves who asks with. */
-type Credentials = Pick<Ask, "headers" | "secureContext">;
+type Credentials = Pick<HttpRequest, "headers" | "secureContext">;
 
 /** What every request to the API has in common: address, trust, credentials. To be read for each request: credentials change. */
 export type ApiSession = Credentials &
-    Pick<Ask, "secure" | "host" | "port" | "servername" | "rejectUnauthorized" | "lookup">;
+    Pick<HttpRequest, "secure" | "host" | "port" | "servername" | "rejectUnauthorized" | "lookup">;
 
 /**
  * Credentials of the kubeconfig for one address of the API. The addresses of a name are taken once, at the start.

@@ -1,4 +1,4 @@
-import type { Moment } from "./standstill";
+import type { Moment } from "./stallTracker";
 
 /**
  * Calls back once this process has been awake for so long since `start`: what it could not read is not the other side's delay.

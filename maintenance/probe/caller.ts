@@ -1,9 +1,9 @@
 import * as http from "node:http";
 import * as https from "node:https";
 import { http2Caller } from "./http2Caller";
-import { exchange, type Ask, type Exchange } from "./httpExchange";
+import { exchange, type HttpRequest, type Exchange } from "./httpExchange";
 import { NaiveClient } from "./naiveClient";
-import type { Moment } from "./standstill";
+import type { Moment } from "./stallTracker";
 import type { Target } from "./target";
 import { webSocketCaller } from "./webSocketClient";
 
@@ -17,7 +17,7 @@ export interface Call extends Exchange {
 /** Sends the requests of one target over its connections. */
 export interface Caller {
     /** @param channel which kept connection @param patience milliseconds, as for `exchange` */
-    call(ask: Ask, channel: number, patience: number): Promise<Call>;
+    call(ask: HttpRequest, channel: number, patience: number): Promise<Call>;
     /** Closes kept connections. */
     close(): void;
 }
@@ -65,6 +65,6 @@ function keepOne(Agent: typeof http.Agent): http.Agent {
  * kept connection breaks before any byte of the answer (RFC 9110, 9.2.2; Go's http.Transport does likewise): no user
  * feels it.
  */
-function worthRetrying({ method }: Ask, { reused, answered, error }: Exchange): boolean {
+function worthRetrying({ method }: HttpRequest, { reused, answered, error }: Exchange): boolean {
     return method === "GET" && reused && !answered && error === "reset";
 }

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import type { ApiSession } from "./apiSession";
-import { exchange, type Ask, type Exchange } from "./httpExchange";
+import { exchange, type HttpRequest, type Exchange } from "./httpExchange";
 
 /**
  * Writes go to so many objects in turn. An API server begins a write anew whenever another one to the same object has got ahead
@@ -61,7 +61,7 @@ export async function makeCanary(session: ApiSession, namespace: string): Promis
     );
 }
 
-function once(ask: Ask): Promise<Exchange> {
+function once(ask: HttpRequest): Promise<Exchange> {
     return exchange(ask, false, SETUP_TIME);
 }
 

@@ -3,7 +3,7 @@ import type { ClusterInventory } from "../../model/inventory";
 import { type Application, applicationsOf, isWebSocket, type Repeatable } from "./applications";
 import type { IngressRequests, Method } from "./ingressRequests";
 import { type ServedStatuses, servedStatuses } from "./servedStatuses";
-import { hostHeader, type HttpTarget, type Protocol, type Question, type Target } from "./target";
+import { hostHeader, type HttpTarget, type Protocol, type HttpEndpoint, type Target } from "./target";
 
 /** What is to be probed, and how often. Rates are requests a second. */
 export interface ProbePlan {
@@ -43,7 +43,7 @@ export function ingressTargets(
     const applications = applicationsOf(plan.ingressUrl, plan.ingressHost);
     const overHttp = applications.filter((application) => !isWebSocket(application));
     const counted = applications.flatMap((application, index) => {
-        const question = questionOf(application.url, application.host);
+        const question = parseEndpoint(application.url, application.host);
         const protocols: Protocol[] = hasHttp2(application) ? ["HTTP/1.1", "HTTP/2"] : ["HTTP/1.1"];
         const rate = plan.ingressRate / overHttp.length / protocols.length;
         const targets = isWebSocket(application)
@@ -55,10 +55,10 @@ export function ingressTargets(
         return targets.map((target) => ({ ...target, name: `${prefix}/${target.name}`, url }));
     });
     const [first] = overHttp;
-    return [...counted, ...(first ? backendTargets(inventory, questionOf(first.url, first.host), plan) : [])];
+    return [...counted, ...(first ? backendTargets(inventory, parseEndpoint(first.url, first.host), plan) : [])];
 }
 
-function requestTargets(url: Question, protocol: Protocol, total: number, plan: ProbePlan): HttpTarget[] {
+function requestTargets(url: HttpEndpoint, protocol: Protocol, total: number, plan: ProbePlan): HttpTarget[] {
     const methods = plan.ingressRequests?.methods ?? ["GET"];
     const rate = total / methods.length / 2;
     return methods.flatMap((method): HttpTarget[] => {
@@ -74,12 +74,12 @@ function requestTargets(url: Question, protocol: Protocol, total: number, plan: 
     });
 }
 
-function webSocketTarget(question: Question): HttpTarget {
+function webSocketTarget(question: HttpEndpoint): HttpTarget {
     const sessions = { protocol: "WebSocket", connection: "new", channels: WEBSOCKET_SESSIONS, rate: 0 } as const;
     return { ...sessions, name: "websocket", kind: "ingress", counted: true, served: servedStatuses("101"), question };
 }
 
-function backendTargets(inventory: ClusterInventory, url: Question, plan: ProbePlan): HttpTarget[] {
+function backendTargets(inventory: ClusterInventory, url: HttpEndpoint, plan: ProbePlan): HttpTarget[] {
     const methods = plan.ingressRequests?.methods ?? ["GET"];
     const { question, ...direct } = requestOf(methods.includes("GET") ? "GET" : (methods[0] ?? "GET"), url, plan);
     return serversBehind(inventory, question.port).map(({ name, address, port }) => ({
@@ -97,7 +97,7 @@ function backendTargets(inventory: ClusterInventory, url: Question, plan: ProbeP
 
 type IngressRequest = Pick<HttpTarget, "kind" | "served" | "question" | "confidential">;
 
-function requestOf(method: Method, url: Question, plan: ProbePlan): IngressRequest {
+function requestOf(method: Method, url: HttpEndpoint, plan: ProbePlan): IngressRequest {
     const get = { kind: "ingress", served: plan.ingressServed, question: url } as const;
     if (method === "GET") return get;
     const { body, contentType } = plan.ingressRequests ?? {};
@@ -135,7 +135,7 @@ function directly(name: string, { backendRate }: ProbePlan) {
 }
 
 /** The request for a URL and a Host header. @throws ConfigError when the text is no HTTP or WebSocket URL */
-export function questionOf(text: string, host: string | undefined): Question {
+export function parseEndpoint(text: string, host: string | undefined): HttpEndpoint {
     const url = URL.canParse(text) ? new URL(text) : undefined;
     if (url === undefined || !/^(http|ws)s?:$/.test(url.protocol)) {
         // The text may hold a password or a token.

@@ -3,9 +3,9 @@ import { ConfigError } from "../../model/configError";
 import { errorLine } from "../base/errorLine";
 import { printable } from "../base/textWidth";
 import { awakeTimeout } from "./awakeTimeout";
-import { LOOKS } from "./firstLook";
+import { LOOKS } from "./precheckTarget";
 import { unwatched } from "./stallWatch";
-import type { Question } from "./target";
+import type { HttpEndpoint } from "./target";
 import { connectTls } from "./tlsConnection";
 
 const CA_FILE = "--ca-file (during a run: --probe-ca-file)";
@@ -35,7 +35,7 @@ const CAUSES: readonly (readonly [RegExp, string, string])[] = [
  * @returns whether it offers HTTP/2; undefined if no handshake completes, which may be the outage that is to be measured
  * @throws ConfigError if several handshakes in a row meet a bad certificate: every request would fail
  */
-export async function firstHandshake(question: Question, timeout: number): Promise<boolean | undefined> {
+export async function firstHandshake(question: HttpEndpoint, timeout: number): Promise<boolean | undefined> {
     for (let looks = 1; ; looks++) {
         const socket = connectTls(question);
         const error = await handshake(socket, timeout);
@@ -55,7 +55,7 @@ function handshake(socket: TLSSocket, timeout: number): Promise<Error | undefine
     });
 }
 
-function refusal({ host, port, servername = host }: Question, error: NodeJS.ErrnoException): ConfigError {
+function refusal({ host, port, servername = host }: HttpEndpoint, error: NodeJS.ErrnoException): ConfigError {
     const [, cause, fix] = CAUSES.find(([pattern]) => pattern.test(error.code ?? "")) ?? [];
     const server = `${host} port ${port}${servername === host ? "" : `, asked for ${servername},`}`;
     const message = `the certificate of ${server} ${cause} (${printable(errorLine(error).trim())}); ${fix}`;

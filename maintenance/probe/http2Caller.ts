@@ -1,7 +1,7 @@
 import type { Caller } from "./caller";
 import { Http2Connection } from "./http2Connection";
-import { type Ask, exchange } from "./httpExchange";
-import type { Moment } from "./standstill";
+import { type HttpRequest, exchange } from "./httpExchange";
+import type { Moment } from "./stallTracker";
 import type { Target } from "./target";
 
 /**
@@ -10,13 +10,13 @@ import type { Target } from "./target";
  */
 export function http2Caller(connection: Target["connection"], moment: () => Moment): Caller {
     const kept = new Map<number, Http2Connection>();
-    const sendOnNew = (ask: Ask, timeout: number) => {
+    const sendOnNew = (ask: HttpRequest, timeout: number) => {
         const own = new Http2Connection(ask, moment);
         const result = own.send(ask, timeout);
         own.retire();
         return result;
     };
-    const keptFor = (ask: Ask, channel: number): Http2Connection => {
+    const keptFor = (ask: HttpRequest, channel: number): Http2Connection => {
         const known = kept.get(channel);
         if (known?.isUsable) return known;
         known?.retire();

@@ -3,9 +3,9 @@ import type { TLSSocket } from "node:tls";
 import { errorLine } from "../base/errorLine";
 import { awakeTimeout } from "./awakeTimeout";
 import { failureClass, type FailureClass } from "./failureClass";
-import { type Ask, type Exchange, withChunk } from "./httpExchange";
-import type { Moment } from "./standstill";
-import { hostHeader, type Question } from "./target";
+import { type HttpRequest, type Exchange, withChunk } from "./httpExchange";
+import type { Moment } from "./stallTracker";
+import { hostHeader, type HttpEndpoint } from "./target";
 import { connectTls } from "./tlsConnection";
 
 /** An exchange on one stream. */
@@ -31,7 +31,7 @@ export class Http2Connection {
     private inFlight = 0;
 
     constructor(
-        question: Question,
+        question: HttpEndpoint,
         private readonly moment: () => Moment,
     ) {
         this.socket = connectTls(question);
@@ -48,7 +48,7 @@ export class Http2Connection {
     }
 
     /** Sends one request and waits for the whole response. Never throws. @param timeout milliseconds, as for `exchange` */
-    send(ask: Ask, timeout: number): Promise<StreamExchange> {
+    send(ask: HttpRequest, timeout: number): Promise<StreamExchange> {
         const [start, reused] = [this.moment(), this.requests++ > 0];
         const response: Response = { status: null, headers: {}, body: "" };
         let stream: ClientHttp2Stream | undefined;
@@ -87,7 +87,7 @@ export class Http2Connection {
         setImmediate(() => this.socket.destroy());
     }
 
-    private openSession(question: Question): ClientHttp2Session | Outcome {
+    private openSession(question: HttpEndpoint): ClientHttp2Session | Outcome {
         if (this.socket.alpnProtocol !== "h2")
             return { error: "protocol", detail: "the server does not offer HTTP/2", unprocessed: "no HTTP/2" };
         const options = { createConnection: () => this.socket, settings: { enablePush: false } };
@@ -99,7 +99,12 @@ export class Http2Connection {
             }));
     }
 
-    private request(session: ClientHttp2Session, ask: Ask, response: Response, settle: (outcome: Outcome) => void) {
+    private request(
+        session: ClientHttp2Session,
+        ask: HttpRequest,
+        response: Response,
+        settle: (outcome: Outcome) => void,
+    ) {
         const stream = session.request(requestHeaders(ask), { endStream: ask.body === undefined });
         let received = 0;
         stream.on("response", (headers) => Object.assign(response, { status: headers[":status"], headers }));
@@ -133,7 +138,7 @@ export class Http2Connection {
     }
 }
 
-function requestHeaders(ask: Ask): Record<string, string> {
+function requestHeaders(ask: HttpRequest): Record<string, string> {
     const { host = hostHeader(ask), ...headers } = ask.headers;
     const length = ask.method === "GET" ? {} : { "content-length": String(Buffer.byteLength(ask.body ?? "")) };
     return { ":method": ask.method, ":authority": host, ":path": ask.path, ...headers, ...length };

@@ -6,12 +6,12 @@ import { awakeTimeout } from "./awakeTimeout";
 import { failureClass, type FailureClass } from "./failureClass";
 import type { Method } from "./ingressRequests";
 import { unwatched } from "./stallWatch";
-import type { Moment } from "./standstill";
-import type { Question } from "./target";
+import type { Moment } from "./stallTracker";
+import type { HttpEndpoint } from "./target";
 import { tlsOptions } from "./tlsConnection";
 
 /** A request as it goes out. */
-export interface Ask extends Question {
+export interface HttpRequest extends HttpEndpoint {
     readonly method: Method;
 }
 
@@ -46,7 +46,7 @@ export function withChunk(body: string, chunk: Buffer): string {
  * @param moment the watch over this process
  */
 export function exchange(
-    ask: Ask,
+    ask: HttpRequest,
     agent: http.Agent | false,
     patience: number,
     moment: () => Moment = unwatched,
@@ -83,7 +83,7 @@ export function exchange(
     });
 }
 
-function send(ask: Ask, agent: http.Agent | false): http.ClientRequest {
+function send(ask: HttpRequest, agent: http.Agent | false): http.ClientRequest {
     const { secure, host, port, path, method, headers, lookup } = ask;
     const length = ask.body === undefined ? {} : { "content-length": String(Buffer.byteLength(ask.body)) };
     const found = lookup !== undefined && { lookup };

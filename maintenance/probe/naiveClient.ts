@@ -1,7 +1,7 @@
 import type { Agent } from "node:http";
 import type { Socket } from "node:net";
-import { type Ask, exchange, type Exchange } from "./httpExchange";
-import { type Moment, stalledBetween } from "./standstill";
+import { type HttpRequest, exchange, type Exchange } from "./httpExchange";
+import { type Moment, stalledBetween } from "./stallTracker";
 
 /** Below the idle timeouts of HAProxy (10 s), Node.js and Apache (5 s): reaching one says nothing about availability. */
 const MAX_IDLE_MS = 4000;
@@ -25,7 +25,7 @@ export class NaiveClient {
     ) {}
 
     /** Sends once, on a new connection if the previous request is still in flight. @param timeout milliseconds */
-    async send(ask: Ask, timeout: number): Promise<Exchange> {
+    async send(ask: HttpRequest, timeout: number): Promise<Exchange> {
         const now = this.moment();
         if (this.idle !== undefined && now.at - this.idle.since > MAX_IDLE_MS) this.close();
         if (this.idle?.socket.writable === false) {

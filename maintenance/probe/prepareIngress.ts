@@ -1,11 +1,11 @@
 import { createSecureContext } from "node:tls";
 import type { ClusterInventory } from "../../model/inventory";
 import { applicationsOf } from "./applications";
-import { ingressTargets, type ProbePlan, questionOf } from "./clusterTargets";
+import { ingressTargets, type ProbePlan, parseEndpoint } from "./clusterTargets";
 import { firstHandshake } from "./firstHandshake";
-import { firstLook } from "./firstLook";
+import { precheckTarget } from "./precheckTarget";
 import { fixedLookup } from "./fixedLookup";
-import type { HttpTarget, Question } from "./target";
+import type { HttpTarget, HttpEndpoint } from "./target";
 
 /**
  * The applications' targets, with addresses that stay the same, after a first look at their certificates, protocols and responses.
@@ -20,12 +20,12 @@ export async function prepareIngress(
 ): Promise<HttpTarget[]> {
     // As in Go, any certificate of the file is trusted, also one that is not a root.
     const secureContext = createSecureContext(plan.ingressCa && { ca: plan.ingressCa, allowPartialTrustChain: true });
-    const prepared = async (question: Question): Promise<Question> => {
+    const prepared = async (question: HttpEndpoint): Promise<HttpEndpoint> => {
         return { ...question, secureContext, lookup: await fixedLookup(question.host) };
     };
     const withHttp2 = new Set<string>();
     for (const application of applicationsOf(plan.ingressUrl, plan.ingressHost)) {
-        const question = questionOf(application.url, application.host);
+        const question = parseEndpoint(application.url, application.host);
         // A server that is down may offer HTTP/2 when it is back; if it does not, the client falls back.
         if (question.secure && (await firstHandshake(await prepared(question), timeout)) !== false)
             withHttp2.add(JSON.stringify(application));
@@ -36,7 +36,7 @@ export async function prepareIngress(
     );
     const fresh = targets.filter(({ counted, connection }) => counted && connection === "new");
     for (const target of fresh) {
-        const warning = await firstLook(target, timeout);
+        const warning = await precheckTarget(target, timeout);
         if (warning !== undefined) warn(warning);
     }
     return targets;

@@ -1,11 +1,11 @@
 import type { ApiSession } from "./apiSession";
 import type { Canary } from "./canary";
 import { openCaller, type Call } from "./caller";
-import type { Ask } from "./httpExchange";
+import type { HttpRequest } from "./httpExchange";
 import { type KeptWrites, type State, writtenData } from "./keptWrites";
 import type { Lane } from "./openLoop";
 import type { Sample } from "./sample";
-import type { Moment } from "./standstill";
+import type { Moment } from "./stallTracker";
 import type { HttpTarget, Target } from "./target";
 import { toSample } from "./toSample";
 import type { AcknowledgedWrite } from "./writeLedger";
@@ -31,7 +31,7 @@ export interface Api {
 
 /** The same request every time. @param session trust for servers with the cluster's own certificates */
 export function httpLane(target: HttpTarget, recorder: Recorder, session?: ApiSession): OpenLane {
-    const ask: Ask = { method: "GET", secureContext: session?.secureContext, ...target.question };
+    const ask: HttpRequest = { method: "GET", secureContext: session?.secureContext, ...target.question };
     return lane(target, recorder, ask.secure, async (call) => recorder.add((await call(ask)).sample));
 }
 
@@ -70,7 +70,7 @@ export function writeLane(
     });
 }
 
-type Send = (ask: Ask) => Promise<{ readonly sample: Sample; readonly answer: Call }>;
+type Send = (ask: HttpRequest) => Promise<{ readonly sample: Sample; readonly answer: Call }>;
 
 function lane(target: Target, { moment }: Recorder, secure: boolean, ask: (call: Send) => Promise<void>): OpenLane {
     const caller = openCaller(target, secure, moment);

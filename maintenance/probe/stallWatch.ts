@@ -1,6 +1,6 @@
 import { preciseNow } from "./preciseClock";
 import type { Pause } from "./reportShape";
-import { type Moment, standstill, TICK } from "./standstill";
+import { type Moment, stallTracker, TICK } from "./stallTracker";
 
 /** Notices when this process itself stands still, because then it cannot notice anything else. */
 export interface StallWatch {
@@ -11,7 +11,7 @@ export interface StallWatch {
 
 /** Starts watching the event loop: starved, blocked, stopped, or on a machine that was suspended. */
 export function watchStalls(): StallWatch {
-    const found = standstill(preciseNow());
+    const found = stallTracker(preciseNow());
     const timer = setInterval(() => found.tick(preciseNow()), TICK);
     return {
         moment: () => found.moment(preciseNow()),

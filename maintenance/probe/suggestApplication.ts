@@ -5,7 +5,7 @@ import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import { httpRoutes } from "../adapters/proofs/httpRoutes";
 import { ingressRoutes } from "../adapters/proofs/ingressRoutes";
 import type { IngressRoute } from "../cluster/hosts";
-import { questionOf } from "./clusterTargets";
+import { parseEndpoint } from "./clusterTargets";
 import { exchange } from "./httpExchange";
 import type { SuggestedApplication } from "./reportShape";
 import { unwatched } from "./stallWatch";
@@ -60,7 +60,7 @@ function originsOf({ endpoint, loadBalancers: [balancer] }: ClusterInventory): s
 
 async function responds({ url, hostHeader }: Application): Promise<boolean> {
     const { status } = await exchange(
-        { method: "GET", ...questionOf(url, hostHeader) },
+        { method: "GET", ...parseEndpoint(url, hostHeader) },
         false,
         TIMEOUT.milliseconds,
         unwatched,

@@ -36,7 +36,7 @@ export interface Target {
 }
 
 /** Where and what to ask over HTTP. */
-export interface Question {
+export interface HttpEndpoint {
     readonly secure: boolean;
     readonly host: string;
     readonly port: number;
@@ -56,12 +56,12 @@ export interface Question {
 }
 
 /** The host and port as a URL or a Host header has them. */
-export function hostHeader({ secure, host, port }: Question): string {
+export function hostHeader({ secure, host, port }: HttpEndpoint): string {
     const name = host.includes(":") ? `[${host}]` : host;
     return port === (secure ? 443 : 80) ? name : `${name}:${port}`;
 }
 
 /** A target that is asked over HTTP. */
 export interface HttpTarget extends Target {
-    readonly question: Question;
+    readonly question: HttpEndpoint;
 }

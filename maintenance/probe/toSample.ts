@@ -1,9 +1,9 @@
 import { answeringPod } from "./answeringPod";
 import type { Call } from "./caller";
-import { isJudged } from "./judgement";
+import { isConclusive } from "./conclusive";
 import type { Sample } from "./sample";
 import { SUCCESS } from "./servedStatuses";
-import { stalledBetween } from "./standstill";
+import { stalledBetween } from "./stallTracker";
 import type { Target } from "./target";
 
 /** A request of the plan: its connection, its time, and how long an answer may take, in milliseconds. */
@@ -29,7 +29,7 @@ export function toSample(target: Target, request: Planned, result: Call): Sample
     return {
         ...{ target: name, kind, channel, planned },
         ...outcome,
-        judged: isJudged(outcome, patience),
+        judged: isConclusive(outcome, patience),
         status: call.status,
         detail: ok ? "" : call.detail || redirection(call) || firstLine(call.body),
         connection: call.reused && !call.retriedOnFreshConnection ? "reused" : "new",

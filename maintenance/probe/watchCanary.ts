@@ -1,9 +1,9 @@
-import { isJudged } from "./judgement";
+import { isConclusive } from "./conclusive";
 import type { KeptWrite, State } from "./keptWrites";
 import type { Dispatch } from "./measurement";
 import type { Api, Recorder } from "./runLanes";
 import type { Sample } from "./sample";
-import { stalledBetween } from "./standstill";
+import { stalledBetween } from "./stallTracker";
 import type { Target } from "./target";
 import { openWatchStream, type WatchStream } from "./watchStream";
 import { type AcknowledgedWrite, type SettledWrite, writeLedger } from "./writeLedger";
@@ -68,7 +68,7 @@ function sampleOf({ name, kind }: Target, write: SettledWrite, deadline: number)
     return {
         ...{ target: name, kind, channel: 0, planned: acknowledged.at },
         ...outcome,
-        judged: isJudged(outcome, deadline),
+        judged: isConclusive(outcome, deadline),
         status: null,
         detail: seen ? "" : `the watch did not deliver write ${sequence} within ${deadline} ms`,
         connection: "reused",

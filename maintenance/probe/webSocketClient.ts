@@ -3,8 +3,8 @@ import { errorLine } from "../base/errorLine";
 import { awakeTimeout } from "./awakeTimeout";
 import type { Call, Caller } from "./caller";
 import { failureClass } from "./failureClass";
-import type { Moment } from "./standstill";
-import { hostHeader, type Question } from "./target";
+import type { Moment } from "./stallTracker";
+import { hostHeader, type HttpEndpoint } from "./target";
 import { tlsOptions } from "./tlsConnection";
 
 /** What is used of the package `ws`, which has no types. */
@@ -32,7 +32,7 @@ const PING_EVERY_MS = 2000;
 const ABNORMAL_CLOSURE = 1006;
 
 /** Makes one attempt. Never throws. @param timeout milliseconds, as for `exchange`, for the handshake and for each ping */
-export function openWebSocket(question: Question, timeout: number, moment: () => Moment): Promise<Opening> {
+export function openWebSocket(question: HttpEndpoint, timeout: number, moment: () => Moment): Promise<Opening> {
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- only a ws or wss URL needs it
     const { WebSocket } = require("ws") as { WebSocket: new (url: string, options: object) => WebSocket };
     const { secure, path, headers, lookup } = question;

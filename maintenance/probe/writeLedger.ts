@@ -1,4 +1,4 @@
-import type { Moment } from "./standstill";
+import type { Moment } from "./stallTracker";
 
 /** A write that the API has acknowledged. */
 export interface AcknowledgedWrite {

@@ -1,5 +1,5 @@
 import type { ProbeReport, TargetReport } from "../probe/reportShape";
-import { answersInWords } from "./answersInWords";
+import { statusCodesText } from "./statusCodesText";
 import { applicationLines, sessionsInWords } from "./applicationWords";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
@@ -63,7 +63,7 @@ function row({ latency, ...target }: TargetReport, paint: Paint): string[] {
         ...[latency.p50, latency.p95, latency.p99, latency.max].map((value) => value.toFixed(1)),
         target.retriedOnFreshConnection === 0 ? "-" : String(target.retriedOnFreshConnection),
         target.notJudged === 0 ? "-" : String(target.notJudged),
-        answersInWords(target),
+        statusCodesText(target),
     ];
 }
 

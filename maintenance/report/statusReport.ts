@@ -1,11 +1,11 @@
 import { STATUS } from "../checks/checks";
-import { evaluate, sentence } from "../checks/evaluate";
+import { evaluate, findingText } from "../checks/evaluate";
 import { holderHost, leaseAge } from "../checks/leases";
 import { observedInService } from "../checks/outOfService";
 import { diagnose, type DiagnosedFinding } from "../checks/rootCauses";
 import { healthSummaries } from "../cluster/health";
 import { distributionOf } from "../distributions/distribution";
-import { valueOf } from "../facts/answer";
+import { valueOf } from "../facts/queryResult";
 import { certificateHolders, certificatesOf } from "../facts/certificateExpiry";
 import { ownersOf, type Observation } from "../facts/clusterFacts";
 import { newestSnapshots } from "../facts/newestSnapshots";
@@ -24,7 +24,7 @@ export function statusReport(observation: Observation): StatusReport {
     const { inventory, facts } = observation;
     const findings = statusFindings(observation).map((finding) => ({
         ...finding,
-        message: sentence(finding),
+        message: findingText(finding),
     }));
     const kubernetes = valueOf(facts.kubernetes);
     return {

@@ -3,7 +3,7 @@ import { hostOfMember } from "../adapters/etcd/etcdViews";
 import type { Readiness } from "../cluster/components";
 import { drainOf } from "../cluster/drains";
 import type { EtcdMember } from "../cluster/etcd";
-import { valueOf, type Answer } from "../facts/answer";
+import { valueOf, type QueryResult } from "../facts/queryResult";
 import { knownAlarms, knownMembers, type Observation } from "../facts/clusterFacts";
 import { raftLag, revisionLag } from "../facts/etcdLag";
 import { apiFrontendPort, apiServerPort, directBalancers } from "../facts/topology";
@@ -97,7 +97,7 @@ function apiServerRow(
     name: string,
     address: string,
     port: number,
-    answer: Answer<Readiness> | undefined,
+    answer: QueryResult<Readiness> | undefined,
 ): ApiServerRow {
     const readiness = valueOf(answer);
     return {

@@ -6,8 +6,8 @@ import { AFTER_SLEEP } from "../base/until";
 import { kindToAwait, ownerLabel } from "../cluster/awaitedOwners";
 import type { ClusterPorts } from "../cluster/clusterPorts";
 import { healthFailures, newWarnings, requireUpdates } from "../cluster/health";
-import { ownerKey } from "../cluster/ownerTurns";
-import { summary } from "../phases/awaitNothingLeft";
+import { ownerKey } from "../cluster/evictionQueues";
+import { summary } from "../phases/awaitNonePending";
 import { namedIn, replacementCauses } from "../phases/pods/replacementCauses";
 import { parseWorkloads, type WorkloadRecord, WORKLOADS_NOTE } from "../phases/workloadRecord";
 import { drainedHosts } from "../engine/plan";
@@ -95,7 +95,7 @@ function workloadConditions({ settings, reporter }: PlanRun, record: WorkloadRec
 function nodeCondition({ settings: { baseline, deadlines } }: PlanRun, host: string): Condition {
     return async ({ nodes }) => {
         if (baseline === undefined || !(await nodes.node(host))?.ready) return [];
-        return pending(await nodes.unreadyWork(host, undefined, baseline.unready[host]), deadlines.ready);
+        return pending(await nodes.unreadyLocalPods(host, undefined, baseline.unready[host]), deadlines.ready);
     };
 }
 

@@ -6,7 +6,7 @@ import { untilOrLast } from "../base/until";
 import { isServingOwner, kindToAwait } from "../cluster/awaitedOwners";
 import { markDrained } from "../cluster/drains";
 import type { Disrupted, FaultRecord } from "../cluster/faultRecord";
-import { ownerKey } from "../cluster/ownerTurns";
+import { ownerKey } from "../cluster/evictionQueues";
 import { distributionOf } from "../distributions/distribution";
 import { remainingFaults } from "../facts/disruption/remainingFaults";
 import { cordon } from "../phases/node/cordon";

@@ -3,9 +3,9 @@ import { ABANDONED_BY, type DrainRecord } from "../cluster/drains";
 import { readSettings, type RunSettings } from "../phases/runSettings";
 import { BOOT_ID_NOTE } from "../phases/host/rebootHost";
 import type { HostScope } from "../phases/hostScope";
-import { OWN_WORK_NOTE } from "../phases/node/ownWorkNote";
+import { LOCAL_PODS_NOTE } from "../phases/node/localPodsNote";
 import { REACHABLE_NOTE } from "../phases/node/proveNetwork";
-import { untilTaken } from "../phases/untilTaken";
+import { retryUntilAccepted } from "../phases/retryUntilAccepted";
 import { FAILED_BEFORE_NOTE, notedKeys, TIMED_OUT_NOTE } from "../phases/verify";
 import { parseWorkloads, WORKLOADS_NOTE } from "../phases/workloadRecord";
 
@@ -24,21 +24,21 @@ export function readDrainSettings(stored: unknown): DrainSettings {
 export function recordDrain(scope: HostScope): Promise<void> {
     const { host, ports, notes } = scope;
     const { drain }: DrainSettings = scope.settings;
-    const ownWork = notes.read(OWN_WORK_NOTE);
+    const nodeLocalPods = notes.read(LOCAL_PODS_NOTE);
     return update(scope, async (earlier) => {
         const entry = earlier ?? firstEntry(scope);
         return {
             ...entry,
             reason: drain?.reason ?? entry.reason,
             bootId: await ports.hosts.bootId(host.name),
-            notes: { ...entry.notes, ...(ownWork && { [OWN_WORK_NOTE]: ownWork }) },
+            notes: { ...entry.notes, ...(nodeLocalPods && { [LOCAL_PODS_NOTE]: nodeLocalPods }) },
         };
     });
 }
 
 /** Records a host that an aborted run leaves out of service. The host need not respond. */
 export function recordAbandoned(scope: HostScope, reason: string): Promise<void> {
-    const [bootId, ownWork, timedOut] = [BOOT_ID_NOTE, OWN_WORK_NOTE, TIMED_OUT_NOTE].map((key) =>
+    const [bootId, nodeLocalPods, timedOut] = [BOOT_ID_NOTE, LOCAL_PODS_NOTE, TIMED_OUT_NOTE].map((key) =>
         scope.notes.read(key),
     );
     return update(scope, (earlier) => {
@@ -46,7 +46,7 @@ export function recordAbandoned(scope: HostScope, reason: string): Promise<void>
         // That note applies only after a boot, which the previous boot ID shows.
         const notes = {
             ...first.notes,
-            ...(bootId && ownWork && { [OWN_WORK_NOTE]: ownWork }),
+            ...(bootId && nodeLocalPods && { [LOCAL_PODS_NOTE]: nodeLocalPods }),
             ...(timedOut && { [TIMED_OUT_NOTE]: timedOut }),
         };
         return Promise.resolve(earlier ?? { ...first, by: ABANDONED_BY, reason, bootId: bootId ?? "", notes });
@@ -89,7 +89,7 @@ export async function restoreNotes({ host, ports, notes, settings }: HostScope):
     }
     for (const [key, value] of Object.entries(entry.notes)) {
         // That note requires new containers, which only a boot brings.
-        if (key !== OWN_WORK_NOTE || bootId !== entry.bootId) await notes.write(key, value);
+        if (key !== LOCAL_PODS_NOTE || bootId !== entry.bootId) await notes.write(key, value);
     }
 }
 
@@ -101,7 +101,7 @@ export function forgetDrain(scope: HostScope): Promise<void> {
 function update(scope: HostScope, change: (entry: Entry | undefined) => Promise<Entry | undefined>): Promise<void> {
     const { host, ports, settings } = scope;
     const wait = { what: "the record of drained hosts to be written", deadline: settings.deadlines.ready };
-    return untilTaken(scope, wait, async () => {
+    return retryUntilAccepted(scope, wait, async () => {
         const { [host.name]: before, ...others } = await ports.drains.read();
         const after = await change(before);
         await ports.drains.write({ ...others, ...(after && { [host.name]: after }) });

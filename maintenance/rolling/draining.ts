@@ -5,7 +5,7 @@ import { errorLine } from "../base/errorLine";
 import { LockLostError } from "../base/lockErrors";
 import { untilOrLast } from "../base/until";
 import { batches } from "../checks/disruption/batches";
-import { askPods, gatherDisruptionFacts } from "../facts/disruption/gatherDisruptionFacts";
+import { queryPods, gatherDisruptionFacts } from "../facts/disruption/gatherDisruptionFacts";
 import type { HostScope } from "../phases/hostScope";
 import { cordonForDrain } from "../phases/node/cordon";
 import { evictRest } from "../phases/pods/evictRest";
@@ -18,7 +18,7 @@ import { drainedHosts, plannedHosts } from "../engine/plan";
 import type { RunSettings } from "../phases/runSettings";
 import { healthFailures } from "../cluster/health";
 import { isSingleNode } from "../cluster/outages";
-import { summary } from "../phases/awaitNothingLeft";
+import { summary } from "../phases/awaitNonePending";
 import { firstRoute, type Repeatable } from "../probe/applications";
 import { awaitWorkloads } from "./awaitWorkloads";
 import type { Tolerance } from "./outOfService";
@@ -134,7 +134,7 @@ export const DRAINING: Pick<
         const wanted = { drained: left, sentinelOf: [], underWay: [] };
         const surveyed = { ...ports, ...ports.survey?.() };
         const facts = await gatherDisruptionFacts(inventory, surveyed, wanted)
-            .then(async (found) => ({ ...found, ...(await askPods(found.pods, left, surveyed, true)) }))
+            .then(async (found) => ({ ...found, ...(await queryPods(found.pods, left, surveyed, true)) }))
             .catch(() => undefined);
         // A single host may go whenever its gate passes.
         if (facts === undefined) return left.slice(0, 1);

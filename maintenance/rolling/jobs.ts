@@ -10,7 +10,7 @@ import { leaseRequest } from "../engine/lock/clusterLock";
 import type { RunPlan } from "../engine/plan";
 import type { Job, Proposal } from "../engine/run";
 import type { MaintenanceCluster } from "../engine/session";
-import { sharedHosts, upAtWork } from "../facts/upAtWork";
+import { sharedHosts, pulumiActivity } from "../facts/pulumiActivity";
 import type { Context, RollingContext } from "../phases/hostScope";
 import type { RunSettings } from "../phases/runSettings";
 import type { Planned, PlannedRun } from "../preflight/check";
@@ -226,7 +226,7 @@ async function refuseDuringUp({ inventory, ports: { hosts, clock } }: Omit<Rolli
     let asked: readonly string[] = sharedHosts(inventory);
     for (let attempt = 1; attempt <= 3; attempt++) {
         if (attempt > 1) await clock.pause(400);
-        const { step, answered } = await upAtWork(hosts, asked);
+        const { step, answered } = await pulumiActivity(hosts, asked);
         if (step !== undefined) throw new LockHeldError(step, undefined, "wait until it has finished, then run again");
         asked = answered;
     }

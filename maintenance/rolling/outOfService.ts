@@ -3,7 +3,7 @@ import { type ClusterInventory, hasMember, inService, inventoryHosts } from "../
 import { withoutName } from "../base/withoutName";
 import type { ClusterPorts } from "../cluster/clusterPorts";
 import { drainedText, drainOf } from "../cluster/drains";
-import { askEach } from "../facts/disruption/gatherDisruptionFacts";
+import { queryEach } from "../facts/disruption/gatherDisruptionFacts";
 import type { MaintenanceCluster } from "../engine/session";
 
 /** What the operator says about a cluster that is not entirely healthy. */
@@ -47,7 +47,7 @@ export async function downWorkers(inventory: ClusterInventory, { hosts, nodes }:
         .map(({ name }) => name)
         .filter((name) => !hasMember(inventory, name));
     const [{ failed }, listed] = await Promise.all([
-        askEach(workers, (name) => hosts.bootId(name)),
+        queryEach(workers, (name) => hosts.bootId(name)),
         nodes.list({ withRequests: false }),
     ]);
     const ready = new Set(listed.filter((node) => node.ready).map(({ name }) => name));

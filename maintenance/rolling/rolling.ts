@@ -11,7 +11,7 @@ import { windowOfRun } from "../base/window";
 import { onlyOwner } from "../cluster/address";
 import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import type { RollingContext } from "../phases/hostScope";
-import { laneQuestions } from "../probe/observe/laneQuestions";
+import { laneQueries } from "../probe/observe/laneQueries";
 import { observeLanes } from "../probe/observe/observer";
 import { type Guard, type PlanRun, RESUME } from "../engine/action";
 import type { Execution } from "../engine/execution";
@@ -38,12 +38,12 @@ export interface RollingAction extends ScheduledAction {
 
 /** Adds what all rolling actions share. */
 export function rollingAction(
-    action: Omit<RollingAction, "goOn" | "journal"> & Partial<Pick<RollingAction, "journal">>,
+    action: Omit<RollingAction, "resumeCommand" | "journal"> & Partial<Pick<RollingAction, "journal">>,
 ): RollingAction {
     return {
-        goOn: RESUME,
+        resumeCommand: RESUME,
         journal: { write: writeSettings, read: readSettings },
-        equip: equipRolling,
+        equip: withFenceAndMirror,
         verify: settleAfter,
         scheduler: SCHEDULER,
         stuckHosts: STUCK_HOSTS,
@@ -64,7 +64,7 @@ export function rollingAction(
 }
 
 /** Fences the changes, hooks included, and mirrors the journal into the cluster. */
-export function equipRolling(run: PlanRun, guard: Guard): PlanRun {
+export function withFenceAndMirror(run: PlanRun, guard: Guard): PlanRun {
     const { hookBefore: before, hookAfter: after }: RunSettings = run.settings;
     const ports = fencedPorts(run.ports, guard);
     const runHook = runLocally((line) => run.reporter.line(line));
@@ -91,7 +91,7 @@ export function openRolling(whole: MaintenanceCluster, subject: string, settings
 
 /** Observes the hosts for the report's timeline. */
 export function lanesOf(cluster: MaintenanceCluster): Execution["lanes"] {
-    return (write) => observeLanes(laneQuestions(cluster.inventory, cluster.laneSources()), systemClock, write);
+    return (write) => observeLanes(laneQueries(cluster.inventory, cluster.laneSources()), systemClock, write);
 }
 
 /**

@@ -2,8 +2,8 @@ import { isOpen } from "../base/window";
 import { findingLines } from "../checks/check";
 import type { PlanRun, Scheduler, Stopped } from "../engine/action";
 import { type Step, subjectOf } from "../engine/plan";
-import { reasonNotToBegin } from "../engine/runPlan";
-import { summary } from "../phases/awaitNothingLeft";
+import { reasonToStop } from "../engine/runPlan";
+import { summary } from "../phases/awaitNonePending";
 import type { RunSettings } from "../phases/runSettings";
 import {
     alertFindings,
@@ -63,11 +63,11 @@ async function delay(run: PlanRun): Promise<Stopped | undefined> {
     const end = ports.clock.monotonic() + hostDelay.milliseconds;
     for (let second = 0; ports.clock.monotonic() < end; second++) {
         const stopped =
-            reasonNotToBegin(run) ?? (second % SECONDS_BETWEEN_OBJECTIONS === 0 ? await objection?.() : undefined);
+            reasonToStop(run) ?? (second % SECONDS_BETWEEN_OBJECTIONS === 0 ? await objection?.() : undefined);
         if (stopped !== undefined) return stopped;
         await ports.clock.pause(1000);
     }
-    return reasonNotToBegin(run);
+    return reasonToStop(run);
 }
 
 async function awaitCluster(run: ScheduledRun, next: readonly string[]): Promise<string> {

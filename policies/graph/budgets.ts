@@ -27,7 +27,7 @@ export function evictable({ field, value }: Allowance, replicas: number): number
 }
 
 /** Whether the budget grants no eviction whatever the number of pods. */
-export function grantsNothing({ field, value }: Allowance): boolean {
+export function allowsNoEviction({ field, value }: Allowance): boolean {
     if (field === "minAvailable") return value === "100%";
     return value === 0 || value === "0" || value === "0%";
 }

@@ -31,7 +31,7 @@ export function isRemote({ type }: Typed): boolean {
 }
 
 /** Everything that brings text to a host. */
-export function bringsText(resource: Typed): boolean {
+export function sendsText(resource: Typed): boolean {
     return isCommand(resource) || isRemote(resource);
 }
 
@@ -45,7 +45,7 @@ export function publicTexts(resource: GraphResource): readonly HostText[] {
 }
 
 function commandsAndScripts(resource: GraphResource): readonly HostText[] {
-    if (!bringsText(resource)) return [];
+    if (!sendsText(resource)) return [];
     const places: readonly (readonly string[])[] = isCommand(resource)
         ? [["create"], ["update"], ["delete"]]
         : [["source", "text"]];
@@ -73,7 +73,7 @@ function stdinOf(resource: GraphResource): { readonly script?: string; readonly 
 }
 
 /** Whether it brings a text that only the update will know. */
-export function bringsUnknownText({ properties }: GraphResource): boolean {
+export function sendsUnknownText({ properties }: GraphResource): boolean {
     return [["create"], ["update"], ["stdin"], ["source", "text"]].some(
         (place) => at(properties, ...place) === UNKNOWN,
     );

@@ -98,7 +98,7 @@ export function pathOnly(path: string | undefined): string {
  * The longest that HAProxy takes to notice that a server is not ready: so many failed checks, each after its interval and
  * as long as it may last; undefined when it cannot be read.
  */
-export function noticedAfter({ servers, checkTimeout }: HaproxyBackend): Duration | undefined {
+export function detectionTime({ servers, checkTimeout }: HaproxyBackend): Duration | undefined {
     const times = servers.map(({ interval, fall }) =>
         interval === undefined || fall === undefined
             ? undefined

@@ -103,7 +103,7 @@ export function servingContainers(podSpec: Value): readonly Container[] {
 }
 
 /** The strategy Recreate declares that two pods must never run at once. Also true while the strategy is unknown. */
-export function mustBeAlone({ resource }: Workload): boolean {
+export function usesRecreate({ resource }: Workload): boolean {
     const strategy = at(resource.properties, "spec", "strategy", "type");
     return strategy === "Recreate" || strategy === UNKNOWN;
 }

@@ -1,4 +1,4 @@
-import { bringsText } from "../graph/commands";
+import { sendsText } from "../graph/commands";
 import { type HaproxyBackend, pathOnly } from "../graph/haproxy";
 import { nameOf } from "../graph/resource";
 import { apiBackends } from "./apiBackends";
@@ -16,7 +16,7 @@ export const apiReadiness = resourceRule({
     level: "mandatory",
     severity: "high",
     settings: {},
-    concerns: bringsText,
+    concerns: sendsText,
     check: (resource) =>
         apiBackends([resource]).flatMap((backend) => {
             const problem = problemOf(backend);

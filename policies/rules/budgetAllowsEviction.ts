@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { allowanceOf, evictable, grantsNothing } from "../graph/budgets";
+import { allowanceOf, evictable, allowsNoEviction } from "../graph/budgets";
 import { type GraphResource, nameOf } from "../graph/resource";
 import { type Counted, type Selected, countedOf, mayScale, selectedBy } from "../graph/replicas";
 import { isBudget, selects } from "../graph/selectors";
@@ -53,7 +53,7 @@ function fewestUnder(budget: GraphResource, budgets: readonly GraphResource[], s
 function blocked(budget: GraphResource, { workloads, least }: Selected): readonly Finding[] {
     const allowance = allowanceOf(budget);
     const said = `${nameOf(budget)}: ${allowance.field} ${String(allowance.value)}`;
-    if (grantsNothing(allowance)) {
+    if (allowsNoEviction(allowance)) {
         return [{ resource: budget, message: `${said} forbids every eviction; write maxUnavailable: 1` }];
     }
     if (least === undefined || least === 0) return [];

@@ -1,4 +1,4 @@
-import { type HostText, bringsText, publicTexts } from "../graph/commands";
+import { type HostText, sendsText, publicTexts } from "../graph/commands";
 import { type GraphResource, nameOf } from "../graph/resource";
 import { at, fields, text } from "../graph/value";
 import { resourceRule } from "./rule";
@@ -40,7 +40,7 @@ export const commandSecrets = resourceRule({
     level: "mandatory",
     severity: "critical",
     settings: {},
-    concerns: bringsText,
+    concerns: sendsText,
     check: (resource) => [
         ...publicTexts(resource).flatMap((given) =>
             foundIn(given).map(({ what, line }) => ({

@@ -1,4 +1,4 @@
-import { bringsText, hostTexts, isCommand } from "../graph/commands";
+import { sendsText, hostTexts, isCommand } from "../graph/commands";
 import { nameOf } from "../graph/resource";
 import { at, text } from "../graph/value";
 import { resourceRule } from "./rule";
@@ -34,7 +34,7 @@ export const etcdProtected = resourceRule({
     level: "mandatory",
     severity: "critical",
     settings: {},
-    concerns: bringsText,
+    concerns: sendsText,
     check: (resource) => {
         if (resource.protect || !isCommand(resource)) return [];
         const made = hostTexts(resource).filter(({ place }) => place !== "delete");

@@ -1,7 +1,7 @@
 import { frontsOf, leadsToPods } from "../graph/ingress";
 import { countedOf, mayScale, selectedBy } from "../graph/replicas";
 import { nameOf } from "../graph/resource";
-import { isReplicated, mustBeAlone } from "../graph/workloads";
+import { isReplicated, usesRecreate } from "../graph/workloads";
 import { stackRule } from "./rule";
 
 /** TRAPS 32. Follows Ingress, Service and pods through the stack, and the autoscaler where there is one. All pods of a Service count. */
@@ -18,7 +18,7 @@ export const ingressReplicas = stackRule({
     check: (resources, { minimum }) =>
         countedOf(resources).flatMap((counted, _, stack) => {
             const { workload, least } = counted;
-            if (least === undefined || least === 0 || least >= minimum || mustBeAlone(workload)) return [];
+            if (least === undefined || least === 0 || least >= minimum || usesRecreate(workload)) return [];
             const ingress = frontsOf(workload, resources).find(
                 ({ service }) => (selectedBy(service, stack, counted).least ?? minimum) < minimum,
             )?.ingress;

@@ -1,4 +1,4 @@
-import { bringsText, bringsUnknownText, hostTexts } from "../graph/commands";
+import { sendsText, sendsUnknownText, hostTexts } from "../graph/commands";
 import { connectionTimeout, nodeGracePeriod } from "../graph/controlPlane";
 import { nameOf } from "../graph/resource";
 import { stackRule } from "./rule";
@@ -15,9 +15,9 @@ export const nodePatience = stackRule({
     level: "advisory",
     severity: "medium",
     settings: {},
-    concerns: bringsText,
+    concerns: sendsText,
     check: (resources) => {
-        const held = connectionTimeout(resources.flatMap(hostTexts), resources.some(bringsUnknownText));
+        const held = connectionTimeout(resources.flatMap(hostTexts), resources.some(sendsUnknownText));
         if (held === undefined) return [];
         return resources.flatMap((resource) => {
             const short = hostTexts(resource)

@@ -1,4 +1,4 @@
-import { bringsText, hostTexts } from "../graph/commands";
+import { sendsText, hostTexts } from "../graph/commands";
 import { foundingMembers } from "../graph/controlPlane";
 import { nameOf } from "../graph/resource";
 import { stackRule } from "./rule";
@@ -18,7 +18,7 @@ export const oddEtcd = stackRule({
         minimum: { default: 3, minimum: 1, means: "minimum number of members" },
         maximum: { default: 7, minimum: 1, means: "maximum number of members" },
     },
-    concerns: bringsText,
+    concerns: sendsText,
     check: (resources, { minimum, maximum }) => {
         const clusters = new Map(
             resources

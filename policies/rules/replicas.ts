@@ -1,7 +1,7 @@
 import { frontsOf, leadsToPods } from "../graph/ingress";
 import { mayScale, replicasOf } from "../graph/replicas";
 import { nameOf } from "../graph/resource";
-import { isReplicated, mustBeAlone, workloadsOf } from "../graph/workloads";
+import { isReplicated, usesRecreate, workloadsOf } from "../graph/workloads";
 import { stackRule } from "./rule";
 
 /**
@@ -23,7 +23,7 @@ export const replicas = stackRule({
             const { least, scaler } = replicasOf(workload, resources);
             if (least === undefined || least === 0 || least >= minimum) return [];
             if (scaler !== undefined || frontsOf(workload, resources).length > 0) return [];
-            if (mustBeAlone(workload)) return [];
+            if (usesRecreate(workload)) return [];
             const { resource } = workload;
             return [
                 {

@@ -1,7 +1,7 @@
 import { Duration } from "../../model/duration";
-import { bringsText, hostTexts } from "../graph/commands";
+import { sendsText, hostTexts } from "../graph/commands";
 import { shutdownDelay } from "../graph/controlPlane";
-import { type HaproxyBackend, noticedAfter } from "../graph/haproxy";
+import { type HaproxyBackend, detectionTime } from "../graph/haproxy";
 import { nameOf } from "../graph/resource";
 import { apiBackends } from "./apiBackends";
 import { stackRule } from "./rule";
@@ -19,7 +19,7 @@ export const shutdownOutlastsChecks = stackRule({
     level: "mandatory",
     severity: "high",
     settings: { marginSeconds: { default: 0, minimum: 0, means: "minimum margin in seconds" } },
-    concerns: bringsText,
+    concerns: sendsText,
     check: (resources, { marginSeconds }) => {
         const slowest = slowestOf(apiBackends(resources));
         if (slowest === undefined) return [];
@@ -45,7 +45,7 @@ export const shutdownOutlastsChecks = stackRule({
 
 function slowestOf(backends: readonly HaproxyBackend[]) {
     const timed = backends.flatMap((backend) => {
-        const noticed = noticedAfter(backend);
+        const noticed = detectionTime(backend);
         return noticed === undefined ? [] : [{ backend, noticed }];
     });
     return timed.toSorted((one, other) => other.noticed.milliseconds - one.noticed.milliseconds)[0];

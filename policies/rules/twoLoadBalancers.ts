@@ -1,4 +1,4 @@
-import { bringsText, bringsUnknownText, hostOf } from "../graph/commands";
+import { sendsText, sendsUnknownText, hostOf } from "../graph/commands";
 import { nameOf } from "../graph/resource";
 import { apiBackends } from "./apiBackends";
 import { stackRule } from "./rule";
@@ -19,14 +19,14 @@ export const twoLoadBalancers = stackRule({
     level: "mandatory",
     severity: "high",
     settings: { minimum: { default: 2, minimum: 1, means: "load balancers" } },
-    concerns: bringsText,
+    concerns: sendsText,
     check: (resources, { minimum }) => {
         const sources = apiBackends(resources)
             .filter(({ local }) => !local)
             .map(({ source }) => source.resource);
         const hosts = new Set(sources.map(hostOf));
         const [first] = sources;
-        const possible = new Set([...hosts, ...resources.filter(bringsUnknownText).map(hostOf)]);
+        const possible = new Set([...hosts, ...resources.filter(sendsUnknownText).map(hostOf)]);
         if (first === undefined || possible.size >= minimum) return [];
         return [
             {

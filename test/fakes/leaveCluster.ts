@@ -1,4 +1,4 @@
-import type { DepartureLooks } from "../../maintenance/actions/leave/prepareDeparture";
+import type { DepartureReadings } from "../../maintenance/actions/leave/prepareDeparture";
 import type { ClusterPorts } from "../../maintenance/cluster/clusterPorts";
 import type { EtcdMemberView } from "../../maintenance/cluster/etcd";
 import type { HostProgress } from "../../maintenance/phases/hostScope";
@@ -59,7 +59,7 @@ export class LeaveCluster {
         },
     };
 
-    readonly looks: DepartureLooks = {
+    readonly looks: DepartureReadings = {
         traces: async (host) => this.traces(host),
         whyUnready: async (host) => {
             this.dial(host);

@@ -1,4 +1,4 @@
-import type { Answer } from "../../maintenance/facts/answer";
+import type { QueryResult } from "../../maintenance/facts/queryResult";
 import type { ClusterFacts } from "../../maintenance/facts/clusterFacts";
 import type { ClusterInventory } from "../../model/inventory";
 
@@ -70,7 +70,7 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
     return ports;
 }
 
-function given<T>(answer: Answer<T> | undefined): T {
+function given<T>(answer: QueryResult<T> | undefined): T {
     if (answer?.answered) return answer.value;
     throw new Error(answer?.why ?? "not asked in this test");
 }

@@ -5,7 +5,7 @@ import { allSteps } from "../../maintenance/engine/action";
 import type { LaneEvent, PhaseEvent } from "../../maintenance/probe/maintenanceEvents";
 import type { Measurement } from "../../maintenance/probe/measurement";
 import { laneChanges } from "../../maintenance/probe/observe/laneChanges";
-import { laneQuestions, unanswered } from "../../maintenance/probe/observe/laneQuestions";
+import { laneQueries, unreachableValues } from "../../maintenance/probe/observe/laneQueries";
 import type { Sample } from "../../maintenance/probe/sample";
 import type { Target } from "../../maintenance/probe/target";
 import { sampleInventory } from "./sampleCluster";
@@ -104,9 +104,9 @@ async function laneEvents(): Promise<LaneEvent[]> {
     const events: LaneEvent[] = [];
     const known = new Map<string, Map<string, string>>();
     for (let second = 0; second < RUN_SECONDS; second++) {
-        for (const question of laneQuestions(inventory, sourcesAt(second))) {
+        for (const question of laneQueries(inventory, sourcesAt(second))) {
             const before = known.get(question.lane) ?? new Map<string, string>();
-            const values = await question.ask().catch(() => unanswered(question));
+            const values = await question.ask().catch(() => unreachableValues(question));
             events.push(...laneChanges(question.lane, before, values, START + second * 1000));
             known.set(
                 question.lane,

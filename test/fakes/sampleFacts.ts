@@ -1,10 +1,10 @@
 import type { BackupSchedule } from "../../maintenance/cluster/components";
 import type { EtcdMember, EtcdStatus, MemberDisk } from "../../maintenance/cluster/etcd";
-import { answered, type Answer } from "../../maintenance/facts/answer";
+import { querySucceeded, type QueryResult } from "../../maintenance/facts/queryResult";
 import type { ClusterFacts, Observation } from "../../maintenance/facts/clusterFacts";
 import { unitsOf } from "../../steps/host/hostUnits";
 import type { LeaseRecord } from "../../maintenance/cluster/runStore";
-import type { SnapshotLook } from "../../maintenance/cluster/snapshots";
+import type { SnapshotCheck } from "../../maintenance/cluster/snapshots";
 import { isNode } from "../../model/hosts";
 import { inventoryHosts, inventoryMembers, type ClusterInventory } from "../../model/inventory";
 import { inventoryWithExternalEtcd, sampleInventory } from "./sampleCluster";
@@ -77,7 +77,7 @@ export function sampleServer(backend: string, name: string, change: Partial<Bala
 }
 
 /** What a control plane of the sample cluster knows of snapshots. */
-export function sampleLook(change: Partial<SnapshotLook> = {}): SnapshotLook {
+export function sampleLook(change: Partial<SnapshotCheck> = {}): SnapshotCheck {
     const minutesAgo = (count: number) => new Date(NOW.getTime() - count * 60_000);
     return { lookedAt: minutesAgo(4), newest: { offsite: minutesAgo(59) }, failure: "", ...change };
 }
@@ -114,11 +114,11 @@ const podSubnet = (index: number): string => `10.${244 + Math.floor(index / 256)
 
 /** What the sample cluster answers while all is well. */
 export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
-    const each = <T>(role: string | undefined, value: (name: string) => T): Record<string, Answer<T>> =>
+    const each = <T>(role: string | undefined, value: (name: string) => T): Record<string, QueryResult<T>> =>
         Object.fromEntries(
             inventory.hosts
                 .filter((host) => role === undefined || host.role === role)
-                .map(({ name }) => [name, answered(value(name))]),
+                .map(({ name }) => [name, querySucceeded(value(name))]),
         );
     const ready = {
         status: 200,
@@ -131,8 +131,8 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
         inventoryHosts(inventory, "control-plane").map(({ name }) => sampleServer(backend, name)),
     );
     const members = inventoryMembers(inventory).map(({ name }) => name);
-    const eachMember = <T>(value: (name: string) => T): Record<string, Answer<T>> =>
-        Object.fromEntries(members.map((name) => [name, answered(value(name))]));
+    const eachMember = <T>(value: (name: string) => T): Record<string, QueryResult<T>> =>
+        Object.fromEntries(members.map((name) => [name, querySucceeded(value(name))]));
     const nodes = inventory.hosts.filter(isNode).map(({ name }) => name);
     return {
         observedAt: NOW,
@@ -141,30 +141,32 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
         activeReleases: Object.fromEntries(
             [...new Set([...nodes, ...inventory.etcd.members.map(({ host }) => host)])].map((name) => [
                 name,
-                answered(undefined),
+                querySucceeded(undefined),
             ]),
         ),
         stagedKubeletFields: Object.fromEntries(
-            [...nodes, ...inventory.etcd.members.map(({ host }) => host)].map((name) => [name, answered([])]),
+            [...nodes, ...inventory.etcd.members.map(({ host }) => host)].map((name) => [name, querySucceeded([])]),
         ),
-        packages: Object.fromEntries(inventory.hosts.map(({ name }) => [name, answered(CLEAN_PACKAGES)])),
+        packages: Object.fromEntries(inventory.hosts.map(({ name }) => [name, querySucceeded(CLEAN_PACKAGES)])),
         dnsFailures: Object.fromEntries(
-            nodes.filter((name) => name.startsWith("cp")).map((name) => [name, answered("")]),
+            nodes.filter((name) => name.startsWith("cp")).map((name) => [name, querySucceeded("")]),
         ),
-        podBridges: Object.fromEntries(nodes.map((name, index) => [name, answered([`${podSubnet(index)}.1`])])),
-        drains: answered({}),
-        lease: answered(undefined),
-        unattended: answered({ schedules: {} }),
-        health: answered([]),
-        componentCrashes: answered([]),
-        sandboxFailures: answered([]),
+        podBridges: Object.fromEntries(nodes.map((name, index) => [name, querySucceeded([`${podSubnet(index)}.1`])])),
+        drains: querySucceeded({}),
+        lease: querySucceeded(undefined),
+        unattended: querySucceeded({ schedules: {} }),
+        health: querySucceeded([]),
+        componentCrashes: querySucceeded([]),
+        sandboxFailures: querySucceeded([]),
         units: Object.fromEntries(
             inventory.hosts.map((host) => [
                 host.name,
-                answered(Object.fromEntries(unitsOf(inventory, host).map((unit) => [unit, "active"]))),
+                querySucceeded(Object.fromEntries(unitsOf(inventory, host).map((unit) => [unit, "active"]))),
             ]),
         ),
-        controlPlaneServices: Object.fromEntries(inventory.hosts.map(({ name }) => [name, answered(QUIET_SERVICES)])),
+        controlPlaneServices: Object.fromEntries(
+            inventory.hosts.map(({ name }) => [name, querySucceeded(QUIET_SERVICES)]),
+        ),
         certificates: {
             ...each("control-plane", () => [
                 { path: "/etc/kubernetes/pki/apiserver.crt", notAfter: IN_A_YEAR, serial: "01" },
@@ -184,14 +186,14 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
         apiServers: {
             direct: each("control-plane", () => ready),
             throughBalancer: each("load-balancer", () => ready),
-            endpoint: answered(ready),
+            endpoint: querySucceeded(ready),
             versions: each("control-plane", () => "v1.36.3"),
         },
         balancers: each("load-balancer", () => servers),
         balancerAddresses: each("load-balancer", (name) =>
             name === "lb1" ? ["10.89.0.11", "10.89.0.10"] : ["10.89.0.12"],
         ),
-        kubernetes: answered({
+        kubernetes: querySucceeded({
             nodes: inventory.hosts.filter(isNode).map(({ name }) => ({
                 name,
                 ready: true,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { parseLook } from "../../maintenance/adapters/host/snapshotLooks";
+import { parseSnapshotCheck } from "../../maintenance/adapters/host/snapshotStatus";
 import { bashHost } from "../unit/steps/bashHost";
 import { ageKeys, externalEtcd, snapshotHost } from "../contract/steps/snapshotHost";
 
@@ -39,7 +39,7 @@ describe("snapshots on a control plane's own disk", function () {
         assert.ok((said["contents"] as string[]).includes("pki/ca.key"));
         member().snapshot("look");
         assert.deepEqual(files(), [manifest, bundle]);
-        const look = parseLook(member().stateText());
+        const look = parseSnapshotCheck(member().stateText());
         assert.deepEqual(look?.newest, { "own disk": new Date(String(said["takenAt"])) });
         assert.equal(look.failure, "");
     });

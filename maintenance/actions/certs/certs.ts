@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import { layoutOf } from "../../../model/hostLayout";
 import type { InventoryHost } from "../../../model/inventory";
 import type { Io } from "../../base/io";
-import { endsBy } from "../../cluster/certificates";
+import { expiresBy } from "../../cluster/certificates";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { type HostPart, outagesOf } from "../../cluster/outages";
 import type { Sequence } from "../../engine/action";
@@ -174,7 +174,7 @@ export function certsJob(
     const needs = async ({ name, isReachable }: DownWorker, ports: ClusterPorts): Promise<boolean> =>
         hosts.length > 0 || !isReachable
             ? hosts.includes(name)
-            : endsBy(await ports.certificates.onHost(name).catch(() => []), ports.clock.now());
+            : expiresBy(await ports.certificates.onHost(name).catch(() => []), ports.clock.now());
     return rollingJob(cluster, { action, settings, request, needs }, io, async (context, runId, report) => {
         const { ports } = context;
         const facts = await settleBefore(() => gatherCertsFacts(context, request, report), ports, report);

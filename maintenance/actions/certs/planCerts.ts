@@ -5,14 +5,14 @@ import { renewalGate } from "../../checks/expiredWorkers";
 import { evaluate, reasons } from "../../checks/evaluate";
 import { withReady } from "../../checks/nodesReady";
 import { knownFaults, waitsCanEnd } from "../../checks/disruption/faults";
-import { endsBy, type HostCertificates } from "../../cluster/certificates";
+import { expiresBy, type HostCertificates } from "../../cluster/certificates";
 import { remediesFor } from "../../distributions/distribution";
 import { plannedHosts, type PlanStep, type RunPlan } from "../../engine/plan";
 import { oneByOne } from "../../rolling/rolling";
 import { zoneByZone } from "../../rolling/zoneByZone";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import type { Planned } from "../../preflight/check";
-import { etcdWarnings, externalCaObjections, isAllUnmanaged } from "./unmanaged";
+import { etcdWarnings, externalCaProblems, isAllUnmanaged } from "./unmanaged";
 import { certifiedHosts } from "../../facts/topology";
 
 /** What is known before certificates are renewed. */
@@ -81,7 +81,7 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned<Run
     return {
         plan: { steps, skipped },
         findings: [
-            ...findingsOf("problem", externalCaObjections(meant, facts.certificates)),
+            ...findingsOf("problem", externalCaProblems(meant, facts.certificates)),
             ...problems,
             ...findingsOf("problem", problems.length > 0 ? endedFirst(steps, facts, options) : []),
             ...findingsOf("warning", [
@@ -98,7 +98,7 @@ function endedFirst(steps: readonly PlanStep[], { certificates }: CertsFacts, { 
     const hosts = steps.flatMap((step) => step.hosts);
     const ended = hosts.filter((host) => {
         const found = certificates[host];
-        return Array.isArray(found) && endsBy(found, now);
+        return Array.isArray(found) && expiresBy(found, now);
     });
     if (ended.length === 0 || ended.length === hosts.length) return [];
     const options = ended.map((host) => `--host ${host}`).join(" ");
@@ -116,7 +116,7 @@ export function onlyControlPlane(inventory: ClusterInventory): string | undefine
 function endsWithin(facts: CertsFacts, host: string, now: Date, within: Duration): boolean {
     const found = facts.certificates[host];
     if (found === undefined || typeof found === "string") return true;
-    return endsBy(found, new Date(now.getTime() + within.milliseconds));
+    return expiresBy(found, new Date(now.getTime() + within.milliseconds));
 }
 
 function ordered(hosts: readonly InventoryHost[], facts: DisruptionFacts): PlanStep[] {

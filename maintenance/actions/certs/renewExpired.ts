@@ -43,7 +43,7 @@ export const RENEW_EXPIRED: Action<RenewalContext> = {
     noun: SUBJECT,
     command: "quorate certs renew",
     where: "after certificates have expired",
-    goOn: RESUME,
+    resumeCommand: RESUME,
     sequences: {
         renew: {
             lockstep: true,

@@ -21,7 +21,7 @@ function having(hosts: readonly InventoryHost[], found: HostCertificates, isMean
 }
 
 /** Why no renewal starts if a control plane lacks the key of a CA. */
-export function externalCaObjections(hosts: readonly InventoryHost[], found: HostCertificates): string[] {
+export function externalCaProblems(hosts: readonly InventoryHost[], found: HostCertificates): string[] {
     const controlPlanes = hosts.filter(({ role }) => role === "control-plane");
     const names = having(controlPlanes, found, (path) => isAmong([SHOWN_BY_API], path));
     if (names === "") return [];

@@ -4,7 +4,7 @@ import type { Io } from "../../base/io";
 import { operatorName } from "../../base/operator";
 import { withoutName } from "../../base/withoutName";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
-import { against, type Finding, findingsOf, problem, withSeverity } from "../../checks/check";
+import { blocker, type Finding, findingsOf, problem, withSeverity } from "../../checks/check";
 import { GATE } from "../../checks/checks";
 import { timeoutAdvice } from "../../checks/hostsReachable";
 import { evaluate } from "../../checks/evaluate";
@@ -99,7 +99,7 @@ export function drainJob(cluster: MaintenanceCluster, host: string, options: Hos
             const next = "no other host can take over, so announce the downtime and shut the host down by hand";
             return {
                 ...planned,
-                findings: [...outages.map(({ detail }) => against(detail, next)), ...planned.findings],
+                findings: [...outages.map(({ detail }) => blocker(detail, next)), ...planned.findings],
             };
         },
     );

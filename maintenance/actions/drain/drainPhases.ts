@@ -3,9 +3,9 @@ import { RollbackError } from "../../base/rollbackError";
 import { DeadlineError } from "../../base/until";
 import type { HostSequence, Steps } from "../../engine/action";
 import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
-import { stayAway } from "../../phases/host/rebootHost";
+import { withdrawAgain } from "../../phases/host/rebootHost";
 import type { HostScope } from "../../phases/hostScope";
-import { untilTaken } from "../../phases/untilTaken";
+import { retryUntilAccepted } from "../../phases/retryUntilAccepted";
 import { recordDrain } from "../../rolling/drainRecord";
 
 /** Whether an earlier run has drained the host. A rollback may have no API to query. */
@@ -20,7 +20,7 @@ const readRecord: Phase<HostScope> = {
     async run(scope) {
         const { host, ports, notes, settings } = scope;
         let wasDrained = false;
-        await untilTaken(
+        await retryUntilAccepted(
             scope,
             { what: "the record of drained hosts", deadline: settings.deadlines.ready },
             async () => {
@@ -50,7 +50,7 @@ const hold: Phase<HostScope> = {
         if ([handOverAddress, moveVip].some((phase) => phase.shouldRun?.(scope))) {
             if ((await ports.virtualAddress.owners()).includes(host.name)) await handOverAddress.run(scope);
         }
-        await stayAway(scope);
+        await withdrawAgain(scope);
         await ports.drains.hold(host.name);
         await notes.write(HELD, "true");
     },

@@ -15,7 +15,7 @@ import { proveIngress } from "../../phases/traffic/proveIngress";
 import { restoreApi } from "../../phases/traffic/restoreApi";
 import { restoreIngress } from "../../phases/traffic/restoreIngress";
 import { withdrawDrained } from "../../phases/traffic/withdrawDrained";
-import { untilTaken } from "../../phases/untilTaken";
+import { retryUntilAccepted } from "../../phases/retryUntilAccepted";
 import { forgetDrain, restoreNotes } from "../../rolling/drainRecord";
 
 const awaitHost: Phase<HostScope> = {
@@ -24,8 +24,10 @@ const awaitHost: Phase<HostScope> = {
     title: ({ host }) => `wait for ${host.name} to respond over SSH`,
     deadline: ({ settings }) => settings.deadlines.boot,
     run: (scope) =>
-        untilTaken(scope, { what: `${scope.host.name} to be turned on`, deadline: scope.settings.deadlines.boot }, () =>
-            restoreNotes(scope),
+        retryUntilAccepted(
+            scope,
+            { what: `${scope.host.name} to be turned on`, deadline: scope.settings.deadlines.boot },
+            () => restoreNotes(scope),
         ),
 };
 
@@ -61,7 +63,7 @@ const uncordonDrained: Phase<HostScope> = {
     ...uncordon,
     async run(scope) {
         const { host, ports, progress, settings, runId } = scope;
-        await untilTaken(
+        await retryUntilAccepted(
             scope,
             { what: `${host.name} to be uncordoned`, deadline: settings.deadlines.ready },
             async () => {

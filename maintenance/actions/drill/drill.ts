@@ -12,11 +12,11 @@ import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { settleBefore } from "../../rolling/settle";
 import { gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
-import { sharedHosts } from "../../facts/upAtWork";
+import { sharedHosts } from "../../facts/pulumiActivity";
 import { firstRoute, type Repeatable } from "../../probe/applications";
 import { type Drill, DRILLS } from "./drills";
 import { chooseHosts, type DrillContext, gatherDrillFacts, lifetimeOf, trialSequence } from "./phases";
-import { objections, targetTitle } from "./targets";
+import { drillBlockers, targetTitle } from "./targets";
 import type { Trial } from "./verdict";
 
 /** What the operator asks of `quorate drill`. */
@@ -123,7 +123,7 @@ function routeOf({ probeIngress, probeIngressHost }: DrillRequest): DrillContext
 /** Why the cluster cannot have some drills. @throws RefusedError if it is unhealthy, or if the operator has named one of them */
 async function obstacles(drills: readonly Drill[], context: DrillContext, isNamed: boolean) {
     const facts = await gatherDrillFacts(context);
-    const unhealthy = objections(facts, []);
+    const unhealthy = drillBlockers(facts, []);
     if (unhealthy.length > 0) {
         const advice = skipAdvice(await downWorkers(context.inventory, context.ports));
         throw new RefusedError("drill", unhealthy, `${UNCHANGED}; fix this and run again${advice}`);
@@ -160,7 +160,7 @@ function actionOf(trials: readonly Trial[]): Action<DrillContext> {
         name: "drill",
         noun: "drill",
         command: COMMAND,
-        goOn: COMMAND,
+        resumeCommand: COMMAND,
         sequences: Object.fromEntries(
             trials.map((trial) => [`${trial.drill.name}/${trial.round}`, trialSequence(trial)]),
         ),

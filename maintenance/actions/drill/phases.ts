@@ -10,14 +10,14 @@ import { isRenewed } from "../../checks/leases";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { FaultControl } from "../../cluster/faults";
 import { requireUpdates } from "../../cluster/health";
-import { ownerKey } from "../../cluster/ownerTurns";
+import { ownerKey } from "../../cluster/evictionQueues";
 import { baselineOf } from "../../cluster/runBaseline";
 import type { LockstepSequence } from "../../engine/action";
 import { gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
 import { SETTLE } from "../../phases/gate/gate";
 import type { Scope } from "../../phases/hostScope";
 import type { Drill } from "./drills";
-import { candidates, type DrillFacts, faultOn, objections, targetTitle } from "./targets";
+import { candidates, type DrillFacts, faultOn, drillBlockers, targetTitle } from "./targets";
 import { expectedResponse, type Trial } from "./verdict";
 
 /** What the phases of a drill work with. */
@@ -74,7 +74,7 @@ export async function chooseHosts(
             const why = await faults.obstacle(host, faultOn(host, fault, facts.inventory));
             return why === "" ? [] : [`${host}: ${why}`];
         };
-        const against = objections(facts, losesQuorum ? [] : hosts);
+        const against = drillBlockers(facts, losesQuorum ? [] : hosts);
         const reasons = against.length > 0 ? against : (await Promise.all(hosts.map(obstacle))).flat();
         if (reasons.length === 0) return hosts;
         first ??= reasons.join("; ");
@@ -270,7 +270,7 @@ async function watchPods(
         readyBefore: ready[ownerKey({ namespace, owner })],
     }));
     return async () => {
-        const own = nodes.map((name) => ports.nodes.unreadyWork(name, undefined, unready[name]));
+        const own = nodes.map((name) => ports.nodes.unreadyLocalPods(name, undefined, unready[name]));
         return (await Promise.all([...own, ports.pods.unsettled(workloads)])).flat();
     };
 }
@@ -292,5 +292,5 @@ function unrecovered({ before }: Trial, facts: DrillFacts, pods: readonly string
     const wanted = Math.min(2, before?.application?.nodes.length ?? 0);
     const ready = facts.application?.nodes.length ?? 0;
     const replicas = ready < wanted ? [`Service ${before?.application?.service} has ${ready} ready endpoints`] : [];
-    return [...objections(facts, []), ...pods, ...replicas];
+    return [...drillBlockers(facts, []), ...pods, ...replicas];
 }

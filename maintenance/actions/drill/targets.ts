@@ -87,7 +87,7 @@ export function candidates(name: TargetName, facts: DrillFacts, seed: number): (
 }
 
 /** Why the cluster could not do without these hosts; with none, why it is unhealthy. */
-export function objections(facts: DrillFacts, going: readonly string[]): string[] {
+export function drillBlockers(facts: DrillFacts, going: readonly string[]): string[] {
     return reasons([...HEALTH, healthChecks], { ...facts, going, runId: "" });
 }
 

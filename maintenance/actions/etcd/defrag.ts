@@ -146,7 +146,7 @@ export const DEFRAG: Action<RecoveryContext<DefragResult>> = {
     name: "defrag",
     noun: "defragmentation",
     command: "quorate etcd defrag",
-    goOn: RESUME,
+    resumeCommand: RESUME,
     sequences: {
         member: { away: [[gateMembers], [drainApi]], change: defragment, back: [[undrainApi]], rollback: "always" },
     },
@@ -225,7 +225,7 @@ export const COMPACT: Action<CompactContext> = {
     name: "compact",
     noun: "compaction",
     command: "quorate etcd compact",
-    goOn: RESUME,
+    resumeCommand: RESUME,
     sequences: {
         compact: singlePhase<CompactContext["settings"]>({
             name: "compact",

@@ -49,7 +49,7 @@ function memberJob(
 }
 
 function memberAction(name: string, noun: string, sequence: Sequence<MemberContext>): Action<MemberContext> {
-    return { name, noun, command: `quorate etcd ${name}`, goOn: RESUME, sequences: { [name]: sequence } };
+    return { name, noun, command: `quorate etcd ${name}`, resumeCommand: RESUME, sequences: { [name]: sequence } };
 }
 
 export const MOVE_LEADER = memberAction(
@@ -172,7 +172,7 @@ export const REPLACE: Action<ReplaceContext> = {
     name: "replace",
     noun: "replacement",
     command: "quorate etcd replace",
-    goOn: RESUME,
+    resumeCommand: RESUME,
     sequences: { member: REPLACE_MEMBER },
 };
 

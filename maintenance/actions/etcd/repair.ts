@@ -95,7 +95,7 @@ export const REPAIR: Action<RepairContext> = {
     name: "repair",
     noun: SUBJECT,
     command: "quorate etcd repair",
-    goOn: RESUME,
+    resumeCommand: RESUME,
     sequences: {
         compact: singlePhase(compactAll),
         member: { away: [], change: defragment, back: [[checkSpace]], rollback: "always" },

@@ -13,7 +13,7 @@ import { ClusterLock } from "../../engine/lock/clusterLock";
 import { refuseHostLock } from "../../engine/lock/hostLock";
 import type { HostProgress } from "../../phases/hostScope";
 import { leavingBalancers } from "./leavingBalancers";
-import { type ServingLooks, servingSoon } from "./servingControlPlanes";
+import { type ServingReadings, awaitServing } from "./servingControlPlanes";
 
 /** A cluster as it is reached through its control planes. */
 export interface ChangedCluster {
@@ -25,7 +25,7 @@ export interface ChangedCluster {
 }
 
 /** What is looked at before anything is changed. */
-export interface ChangeLooks extends ServingLooks {
+export interface ChangeReadings extends ServingReadings {
     /** What restores have left on a host with a member of etcd, or an API server. */
     readonly restores: (host: LeavingHost) => Promise<RestoreTraces>;
     reach(serving: readonly [LeavingHost, ...LeavingHost[]]): Promise<ChangedCluster>;
@@ -40,14 +40,14 @@ export interface ChangeLooks extends ServingLooks {
  */
 export async function admitChange(
     request: ChangeRequest,
-    looks: ChangeLooks,
+    looks: ChangeReadings,
     { clock, stop, progress }: { readonly clock: Clock; readonly stop: StopRequest; readonly progress: HostProgress },
     io: Io,
 ): Promise<void> {
     const hosts = [...request.controlPlanes, ...request.etcdHosts];
     const refuse = () => refuseHostLock(hosts, async (host) => (await looks.restores(host)).claim);
     await refuse();
-    const { isNew, serving } = await servingSoon(request, looks, { clock, progress }, (seen) => !seen.isNew);
+    const { isNew, serving } = await awaitServing(request, looks, { clock, progress }, (seen) => !seen.isNew);
     const [first, ...others] = serving;
     if (isNew) return;
     if (first === undefined) {

@@ -10,14 +10,14 @@ import { readInventoryRecord } from "../../adapters/kubernetes/inventoryRecord";
 import { openDrainStore, openRunLease } from "../../adapters/kubernetes/runRecords";
 import { execOk, type Remote, type Tunnels } from "../../adapters/ssh/remote";
 import { systemClock } from "../../base/clock";
-import type { ChangeLooks, ChangedCluster } from "./admitChange";
+import type { ChangeReadings, ChangedCluster } from "./admitChange";
 import type { Traces } from "./hostState";
 import { endpointPorts } from "../../endpoints/endpoint";
 
 const API_TIMEOUT = Duration.seconds(10);
 
 /** A cluster that `pulumi up` is about to change, over SSH alone. */
-export class ChangingCluster implements ChangeLooks {
+export class ChangingCluster implements ChangeReadings {
     private access: AccessOverSsh | undefined;
 
     constructor(
@@ -27,9 +27,9 @@ export class ChangingCluster implements ChangeLooks {
 
     readonly traces: Traces = (host) => openHostTeardown(this.remote).traces(host);
 
-    readonly whyUnready: ChangeLooks["whyUnready"] = (host) => unreadyApiServer(this.remote, host);
+    readonly whyUnready: ChangeReadings["whyUnready"] = (host) => unreadyApiServer(this.remote, host);
 
-    readonly restores: ChangeLooks["restores"] = async (host) =>
+    readonly restores: ChangeReadings["restores"] = async (host) =>
         parseTraces(
             await execOk(this.remote, host, SHOW_RESTORES, { timeout: API_TIMEOUT, what: "looking for restores" }),
             host.name,

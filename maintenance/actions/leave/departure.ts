@@ -1,7 +1,7 @@
 import { isNode } from "../../../model/hosts";
 import type { InventoryHost } from "../../../model/inventory";
 import type { Action, Sequence, Steps } from "../../engine/action";
-import { equipRolling } from "../../rolling/rolling";
+import { withFenceAndMirror } from "../../rolling/rolling";
 import { handOverAddress } from "../../phases/address/handOverAddress";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { forgetBalancer } from "../../phases/departure/forgetBalancer";
@@ -50,9 +50,9 @@ export const LEAVE: Action = {
     name: "leave",
     noun: "removal",
     command: "pulumi up",
-    goOn: "pulumi up",
+    resumeCommand: "pulumi up",
     sequences: {},
-    equip: equipRolling,
+    equip: withFenceAndMirror,
     summary: (outcome) =>
         outcome.kind === "finished"
             ? "the host has left the cluster"

@@ -113,7 +113,7 @@ export const DESTROY: Action<DestroyContext> = {
     name: "destroy",
     noun: "destruction",
     command: "pulumi destroy",
-    goOn: "pulumi destroy",
+    resumeCommand: "pulumi destroy",
     sequences: {
         "all hosts": { lockstep: true, away: [[lookAtOwners]], change: resetNodes, back: [[resetLoadBalancers]] },
     },

@@ -13,12 +13,12 @@ import { withoutHost } from "../../adapters/ssh/withoutHost";
 import { systemClock } from "../../base/clock";
 import { RefusedError } from "../../base/refusedError";
 import { leavingInventory } from "./leavingInventory";
-import type { DepartureLooks, ReachedCluster } from "./prepareDeparture";
+import type { DepartureReadings, ReachedCluster } from "./prepareDeparture";
 
 const API_TIMEOUT = Duration.seconds(10);
 
 /** The cluster that a host leaves, over SSH alone: whoever runs `pulumi up` may have no kubeconfig, and no way to the API. */
-export class LeavingCluster implements DepartureLooks {
+export class LeavingCluster implements DepartureReadings {
     private access: AccessOverSsh | undefined;
 
     constructor(
@@ -27,9 +27,9 @@ export class LeavingCluster implements DepartureLooks {
         private readonly warn: (line: string) => void,
     ) {}
 
-    readonly traces: DepartureLooks["traces"] = (host) => openHostTeardown(this.remote).traces(host);
+    readonly traces: DepartureReadings["traces"] = (host) => openHostTeardown(this.remote).traces(host);
 
-    readonly whyUnready: DepartureLooks["whyUnready"] = (host) => unreadyApiServer(this.remote, host);
+    readonly whyUnready: DepartureReadings["whyUnready"] = (host) => unreadyApiServer(this.remote, host);
 
     async reach(serving: readonly [LeavingHost, ...LeavingHost[]], isOurs: boolean): Promise<ReachedCluster> {
         const { host } = this.request;

@@ -10,7 +10,7 @@ import { DeadlineError, until } from "../../base/until";
 import { departureOf, type Remains } from "./departure";
 import { hostState } from "./hostState";
 import { answers, answersOrIsGone, isReadySoon } from "./hostSoon";
-import { API_DEADLINE, clusterIsGone, type ServingLooks, servingSoon, type Waiting } from "./servingControlPlanes";
+import { API_DEADLINE, clusterIsGone, type ServingReadings, awaitServing, type Waiting } from "./servingControlPlanes";
 
 /** A cluster as it is reached through its control planes. */
 export interface ReachedCluster {
@@ -20,7 +20,7 @@ export interface ReachedCluster {
 }
 
 /** What a departure looks at before anything is changed. */
-export interface DepartureLooks extends ServingLooks {
+export interface DepartureReadings extends ServingReadings {
     /** @param isOurs whether anything may be asked of the host that leaves, or done on it */
     reach(serving: readonly [LeavingHost, ...LeavingHost[]], isOurs: boolean): Promise<ReachedCluster>;
 }
@@ -42,11 +42,11 @@ export interface Departure extends ReachedCluster {
  */
 export async function prepareDeparture(
     request: HostLeaveRequest,
-    looks: DepartureLooks,
+    looks: DepartureReadings,
     watch: Waiting,
 ): Promise<Departure | undefined> {
     const { host } = request;
-    const { serving, seen } = await servingSoon(request, looks, watch, ({ mayServe }) => mayServe);
+    const { serving, seen } = await awaitServing(request, looks, watch, ({ mayServe }) => mayServe);
     const [first, ...others] = serving;
     if (first !== undefined && request.outOfService) {
         const { ports } = await looks.reach([first, ...others], false);

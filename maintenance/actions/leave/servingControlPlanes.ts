@@ -21,7 +21,7 @@ export interface Serving {
 /** Who is asked for control planes that serve. */
 type Request = Pick<HostLeaveRequest, "cluster" | "controlPlanes"> & { readonly host?: LeavingHost };
 
-export interface ServingLooks {
+export interface ServingReadings {
     readonly traces: Traces;
     /** Why a control plane's API server is not ready; empty when it is. */
     readonly whyUnready: (host: LeavingHost) => Promise<string>;
@@ -40,9 +40,9 @@ export const API_DEADLINE = Duration.seconds(60);
  * Asks again for up to a minute while none serves. When the time is over, that is told and what was seen last returned.
  * @param isWorthIt whether one may serve soon, as seen now
  */
-export async function servingSoon(
+export async function awaitServing(
     request: Request,
-    looks: ServingLooks,
+    looks: ServingReadings,
     { clock, progress }: Waiting,
     isWorthIt: (seen: Serving) => boolean,
 ): Promise<Serving> {
@@ -70,7 +70,7 @@ export async function servingSoon(
  */
 async function servingControlPlanes(
     { host: leaving, cluster, controlPlanes }: Request,
-    { traces, whyUnready }: ServingLooks,
+    { traces, whyUnready }: ServingReadings,
 ): Promise<Serving> {
     const asked = controlPlanes.filter(({ name }) => name !== leaving?.name);
     const looks = await Promise.all(

@@ -133,7 +133,7 @@ export const RECONCILE: Action<ReconcileContext> = {
     name: "reconcile",
     noun: "repair",
     command: COMMAND,
-    goOn: COMMAND,
+    resumeCommand: COMMAND,
     sequences: {
         "clean-up": { lockstep: true, away: [], change: undrainApiServers, back: [] },
         host: {

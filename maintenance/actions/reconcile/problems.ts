@@ -2,7 +2,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { errorLine } from "../../base/errorLine";
 import { apiServers } from "../../checks/apiServers";
 import { HEALTH } from "../../checks/checks";
-import { evaluate, sentence } from "../../checks/evaluate";
+import { evaluate, findingText } from "../../checks/evaluate";
 import { virtualAddress } from "../../checks/virtualAddress";
 import type { ServerView } from "../../cluster/balancers";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
@@ -37,7 +37,11 @@ export async function problemsOf(
         return evaluate(HEALTH, { ...facts, balancers: views, runId: "", going: [] }).map((finding) => {
             const { check, subject, host = subject } = finding;
             const named = check === virtualAddress.name ? balancers : [host, subject];
-            return { check, text: sentence(finding), suspects: named.filter((name) => !(name in facts.unreachable)) };
+            return {
+                check,
+                text: findingText(finding),
+                suspects: named.filter((name) => !(name in facts.unreachable)),
+            };
         });
     } catch (error) {
         return [{ check: "", text: `the cluster cannot be queried (${errorLine(error)})`, suspects: [] }];

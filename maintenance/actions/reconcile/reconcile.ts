@@ -9,7 +9,7 @@ import { refuseUnknownHosts } from "../../rolling/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster, SshCluster } from "../../engine/session";
 import { gatherDrift } from "../../facts/gatherDrift";
-import { askEach } from "../../facts/disruption/gatherDisruptionFacts";
+import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
 import { driftText } from "../../report/driftText";
 import { noColours } from "../../report/paint";
 import { RECONCILE, type ReconcileContext } from "./phases";
@@ -84,6 +84,6 @@ export function reconcileJob(
 /** The control planes that an interrupted run has left out of API rotation. */
 async function withdrawnHosts({ inventory, recovery }: SshCluster): Promise<string[]> {
     const names = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
-    const { answers } = await askEach(names, (name) => recovery.restore.traces(name));
+    const { answers } = await queryEach(names, (name) => recovery.restore.traces(name));
     return names.filter((name) => answers[name]?.isDrained);
 }

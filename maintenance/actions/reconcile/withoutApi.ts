@@ -54,7 +54,7 @@ export const RECONCILE_WITHOUT_API: Action<Context> = {
     noun: "repair",
     command: COMMAND,
     where: "while the API is down",
-    goOn: COMMAND,
+    resumeCommand: COMMAND,
     sequences: {
         host: {
             away: [[checkPlan]],

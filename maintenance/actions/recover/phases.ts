@@ -122,7 +122,7 @@ export const RECOVER: Action<RecoverContext> = {
     name: "recover",
     noun: "recovery",
     command: "quorate recover",
-    goOn: RESUME,
+    resumeCommand: RESUME,
     sequences: {
         survivor: {
             lockstep: true,

@@ -3,13 +3,13 @@ import { parses } from "../../../model/storedValues";
 import { Version } from "../../../model/version";
 import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
-import { findSnapshot, type SnapshotCluster, whatIsWrong } from "../../cluster/findSnapshot";
+import { findSnapshot, type SnapshotCluster, snapshotProblems } from "../../cluster/findSnapshot";
 import type { Report } from "../../cluster/report";
 import type { NewerObjects, OtherCluster, RestoreReadings } from "../../cluster/restore";
 import type { OpenedSnapshot, SnapshotManifest, SnapshotPlace } from "../../cluster/snapshots";
 import { distributionOf } from "../../distributions/distribution";
 import { restorePlan, type RestorePlan } from "../../report/restoreText";
-import { objectionsTo, otherCluster, versionObjections } from "./otherCluster";
+import { otherClusterProblems, otherCluster, snapshotVersionProblems } from "./otherCluster";
 
 /** A snapshot that can be restored, and what that would change. */
 export interface SnapshotInspection {
@@ -73,10 +73,10 @@ export async function inspectSnapshot(
             });
             const theirs = isOther ? parseInventory(JSON.parse(opened.inventory), `inventory in ${name}`) : undefined;
             const wrong = [
-                ...whatIsWrong(opened, snapshot),
-                ...(theirs ? objectionsTo(theirs, inventory) : []),
+                ...snapshotProblems(opened, snapshot),
+                ...(theirs ? otherClusterProblems(theirs, inventory) : []),
                 ...(theirs ? distributionOf(theirs).restore.otherClusterObjections : []),
-                ...versionObjections(taken, running),
+                ...snapshotVersionProblems(taken, running),
             ];
             if (wrong.length > 0) throw refuse(...wrong);
             const other = theirs && otherCluster(theirs, inventory);

@@ -15,7 +15,7 @@ const FIXED: Readonly<Record<string, (inventory: ClusterInventory) => string>> =
 };
 
 /** Every reason against giving a cluster the state of another one. */
-export function objectionsTo(theirs: ClusterInventory, own: ClusterInventory): readonly string[] {
+export function otherClusterProblems(theirs: ClusterInventory, own: ClusterInventory): readonly string[] {
     return Object.entries(FIXED).flatMap(([what, read]) =>
         read(theirs) === read(own)
             ? []
@@ -24,7 +24,7 @@ export function objectionsTo(theirs: ClusterInventory, own: ClusterInventory): r
 }
 
 /** API servers read what the minor version before them has written, and nothing newer (kubernetes.io/releases/version-skew-policy). */
-export function versionObjections(snapshot: string, running: string): readonly string[] {
+export function snapshotVersionProblems(snapshot: string, running: string): readonly string[] {
     if ([0, 1].includes(minorDistance(snapshot, running))) return [];
     const [then, now] = [Version.parse(snapshot), Version.parse(running)];
     return [

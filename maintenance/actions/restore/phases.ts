@@ -198,7 +198,7 @@ export const RESTORE: Action<RecoveryContext<RestoreSettings>> = {
     name: "restore",
     noun: "restore",
     command: "quorate restore",
-    goOn: RESUME,
+    resumeCommand: RESUME,
     sequences: {
         restore: {
             lockstep: true,

@@ -15,11 +15,11 @@ import { distributionOf } from "../../distributions/distribution";
 import { releaseAddress } from "../../phases/address/releaseAddress";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { verify } from "../../phases/verify";
-import { runsMember, seeLeaderElsewhere } from "../../phases/etcd/moveLeaderAway";
+import { runsMember, ensureNotLeader } from "../../phases/etcd/moveLeaderAway";
 import { rebootHost } from "../../phases/host/rebootHost";
 import type { StopOptions } from "../../cluster/hosts";
 import type { HostContext, HostScope } from "../../phases/hostScope";
-import { notedOwnWork, noteOwnWork } from "../../phases/node/ownWorkNote";
+import { notedLocalPods, noteLocalPods } from "../../phases/node/localPodsNote";
 import { uncordon } from "../../phases/node/uncordon";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
 import { type HostWork, targetRelease, type UpgradeContext } from "./settings";
@@ -181,7 +181,7 @@ async function withdrawForRollback(scope: Scope, restarts: readonly Service[]): 
         if (error instanceof LockLostError) throw error;
         scope.progress.warn(`${errorLine(error)}; rolling back anyway`);
     };
-    if (restarts.includes("etcd")) await seeLeaderElsewhere(scope).catch(warn);
+    if (restarts.includes("etcd")) await ensureNotLeader(scope).catch(warn);
     if (restarts.includes("control-plane") && withdrawApi.shouldRun?.(scope)) await withdrawApi.run(scope).catch(warn);
 }
 
@@ -261,7 +261,7 @@ export const restartHost: Phase<Scope> = {
         if (restartOf(scope) === "services restarted") return;
         const restarts = servicesToRestart(scope);
         await scope.confirmOut();
-        if (restarts.includes("etcd") || mayRestartMember(scope)) await seeLeaderElsewhere(scope);
+        if (restarts.includes("etcd") || mayRestartMember(scope)) await ensureNotLeader(scope);
         if (restarts.length > 0)
             await ports.releases.restart(host.name, restarts, reportTo(scope)).catch(rethrowAsReleaseFailure(scope));
         // No boot starts the daemon again. One whose VIP needs the API server starts only after the verification.
@@ -269,8 +269,8 @@ export const restartHost: Phase<Scope> = {
         if (distributionOf(scope.inventory).stopsVipDaemon && !needsApi && releaseAddress.shouldRun?.(scope))
             await releaseAddress.run(scope);
         // Without a boot, containers that are still there are not stale.
-        const ownWork = notedOwnWork(scope);
-        if (ownWork !== undefined) await noteOwnWork(scope, { ...ownWork, containers: [] });
+        const nodeLocalPods = notedLocalPods(scope);
+        if (nodeLocalPods !== undefined) await noteLocalPods(scope, { ...nodeLocalPods, containers: [] });
         await notes.write(RESTART, "services restarted");
     },
 };

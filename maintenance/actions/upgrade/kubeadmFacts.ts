@@ -7,24 +7,24 @@ import { findingsOf } from "../../checks/check";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { type KubeadmCluster, type ManualEdit, type NodePreview, tagVersion } from "../../cluster/kubeadm";
 import type { Report } from "../../cluster/report";
-import { askEach } from "../../facts/disruption/gatherDisruptionFacts";
+import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
 import {
     addonTarget,
     etcdTarget,
-    etcdTargetObjections,
+    etcdTargetProblems,
     type NodeVersions,
     runtimeWarnings,
-    targetObjections,
+    targetProblems,
 } from "./kubeadmRules";
 import { onEveryHost, refuseIfAny, withHost } from "./onEveryHost";
-import { apiObstacles, gatherPackageFacts, type UpgradeFacts, type UpgradeWishes } from "./upgradeFacts";
+import { apiObstacles, gatherPackageFacts, type UpgradeFacts, type UpgradeChoices } from "./upgradeFacts";
 
 /** An upgrade of a kubeadm cluster that is being planned. */
 export interface KubeadmQuery {
     readonly inventory: ClusterInventory;
     /** Without a leading `v`. */
     readonly version: string;
-    readonly wishes: UpgradeWishes;
+    readonly wishes: UpgradeChoices;
     readonly ports: ClusterPorts;
     readonly report: Report;
 }
@@ -38,7 +38,7 @@ export async function gatherKubeadmFacts(query: KubeadmQuery): Promise<UpgradeFa
     const { inventory, version, wishes, ports } = query;
     const names = inventoryNodes(inventory).map(({ name }) => name);
     const nodes = [...(await onEveryHost(names, (name) => versionsOf(inventoryHost(inventory, name), ports))).values()];
-    refuseIfAny(targetObjections(nodes, version, wishes.selected));
+    refuseIfAny(targetProblems(nodes, version, wishes.selected));
     // A control plane that has the version may still need another etcd, or have to update kubeadm's objects.
     const involved = nodes
         .filter(({ host, oldest, newest }) =>
@@ -50,7 +50,7 @@ export async function gatherKubeadmFacts(query: KubeadmQuery): Promise<UpgradeFa
     try {
         return await inspect(query, nodes, involved);
     } finally {
-        await askEach(involved, (name) => ports.kubernetesPackages.clean(name, "resolved"));
+        await queryEach(involved, (name) => ports.kubernetesPackages.clean(name, "resolved"));
     }
 }
 
@@ -94,7 +94,7 @@ async function inspect(query: KubeadmQuery, nodes: readonly NodeVersions[], invo
         findings: [
             ...packages.findings,
             ...findingsOf("problem", [
-                ...etcdTargetObjections(nodes, to.etcd),
+                ...etcdTargetProblems(nodes, to.etcd),
                 ...perHost((name) => previews.get(name)?.objections),
                 ...(await apiObstacles(hosts, to, ports).catch((error: unknown) => [errorLine(error)])),
             ]),

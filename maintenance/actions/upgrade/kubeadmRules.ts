@@ -24,11 +24,7 @@ function listed(nodes: readonly NodeVersions[], versionOf: (node: NodeVersions) 
 }
 
 /** Why the selected nodes cannot get this version. A worker that fell behind may catch up in steps. Pure. */
-export function targetObjections(
-    nodes: readonly NodeVersions[],
-    target: string,
-    selected: readonly string[],
-): string[] {
+export function targetProblems(nodes: readonly NodeVersions[], target: string, selected: readonly string[]): string[] {
     if (isOlder(target, OLDEST_TARGET))
         return [`quorate upgrades to Kubernetes ${minorOf(OLDEST_TARGET)} or newer: use kubeadm to reach ${target}`];
     const chosen = nodes.filter(({ host }) => selected.includes(host.name));
@@ -54,7 +50,7 @@ export function etcdTarget(nodes: readonly NodeVersions[], proposed: string | un
 }
 
 /** Why the members cannot get this version of etcd. Pure. */
-export function etcdTargetObjections(nodes: readonly NodeVersions[], target: string): string[] {
+export function etcdTargetProblems(nodes: readonly NodeVersions[], target: string): string[] {
     const needed = ETCD_NEEDS[minorOf(target)];
     const behind = nodes.filter(
         ({ etcd }) => etcd && (needed ? isOlder(etcd.version, needed) : minorDistance(etcd.version, target) > 1),

@@ -1,19 +1,19 @@
 import { type Finding, findingsOf, hostFindings, mergeSubjects } from "../../checks/check";
 import { bootFindings, packageWarnings } from "../../checks/packages";
-import type { HostFacts, UpgradeWishes } from "./upgradeFacts";
+import type { HostFacts, UpgradeChoices } from "./upgradeFacts";
 
 /** With `--packages`, an unfinished installation is finished before the reboot, or the run stops there. */
-function packagesToFinish({ packageState }: HostFacts, { packages }: UpgradeWishes): readonly string[] {
+function packagesToFinish({ packageState }: HostFacts, { packages }: UpgradeChoices): readonly string[] {
     return packages === undefined ? [] : (packageState?.unconfigured ?? []);
 }
 
 /** Names of the packages that the upgrade updates or finishes installing on a host. */
-export function packagesToInstall(facts: HostFacts, wishes: UpgradeWishes): string[] {
+export function packagesToInstall(facts: HostFacts, wishes: UpgradeChoices): string[] {
     return [...new Set([...facts.updates, ...packagesToFinish(facts, wishes)])];
 }
 
 /** What the hosts' repositories and packages mean for the upgrade. A repository is reported once for all hosts. */
-export function packageFindings(hosts: readonly HostFacts[], wishes: UpgradeWishes): Finding[] {
+export function packageFindings(hosts: readonly HostFacts[], wishes: UpgradeChoices): Finding[] {
     const ofRepositories = hosts.flatMap(({ host, updateProblems = [], updateWarnings = [] }) => [
         ...hostFindings("problem", host.name, updateProblems),
         ...hostFindings("warning", host.name, updateWarnings),
@@ -26,14 +26,14 @@ export function packageFindings(hosts: readonly HostFacts[], wishes: UpgradeWish
 }
 
 /** Why a host that the upgrade would reboot must not be rebooted. */
-function rebootFindings(facts: HostFacts, wishes: UpgradeWishes): Finding[] {
+function rebootFindings(facts: HostFacts, wishes: UpgradeChoices): Finding[] {
     const { host, packageState, needsReboot } = facts;
     if (packageState === undefined || !needsReboot || packagesToFinish(facts, wishes).length > 0) return [];
     return bootFindings(host.name, packageState);
 }
 
 /** Warnings for what earlier updates have left on a host that the upgrade does not fix. */
-function remainingFaults(facts: HostFacts, wishes: UpgradeWishes): string[] {
+function remainingFaults(facts: HostFacts, wishes: UpgradeChoices): string[] {
     const { host, packageState, needsReboot } = facts;
     if (packageState === undefined) return [];
     return packageWarnings(host.name, {

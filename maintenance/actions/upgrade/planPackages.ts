@@ -4,10 +4,10 @@ import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import { packageFindings, packagesToInstall } from "./packageRules";
 import { drainedBy, ordered, type PlannedUpgrade, type Turn, type UpgradeOptions } from "./planUpgrade";
 import type { HostWork } from "./settings";
-import type { PackageFacts, UpgradeWishes } from "./upgradeFacts";
+import type { PackageFacts, UpgradeChoices } from "./upgradeFacts";
 
 /** The hosts that have updates or need a reboot. Each is taken out of service completely. Pure. */
-export function packageTurns({ hosts }: PackageFacts, wishes: UpgradeWishes): Turn[] {
+export function packageTurns({ hosts }: PackageFacts, wishes: UpgradeChoices): Turn[] {
     return hosts.flatMap((facts) => {
         const { host, needsReboot } = facts;
         const updates = packagesToInstall(facts, wishes);

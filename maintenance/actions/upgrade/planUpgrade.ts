@@ -18,11 +18,11 @@ import type { Planned } from "../../preflight/check";
 import { packageFindings, packagesToInstall } from "./packageRules";
 import type { HostWork, UpgradeSettings } from "./settings";
 import { kubeadmWork, withStaging } from "./staging";
-import type { HostFacts, UpgradeFacts, UpgradeWishes } from "./upgradeFacts";
-import { stagingObjections, versionObjections, versionWarnings } from "./upgradeRules";
+import type { HostFacts, UpgradeFacts, UpgradeChoices } from "./upgradeFacts";
+import { stagingProblems, versionProblems, versionWarnings } from "./upgradeRules";
 
 /** What decides a plan besides the facts. */
-export interface UpgradeOptions extends UpgradeWishes {
+export interface UpgradeOptions extends UpgradeChoices {
     readonly snapshot: boolean;
     readonly maxParallelWorkers: number;
     readonly policy: DrainPolicy;
@@ -82,7 +82,7 @@ export interface Turn extends HostFacts {
 }
 
 /** The selected hosts that have anything to do, each with the least disruptive sequence that does it. Pure. */
-export function turnsOf(inventory: ClusterInventory, { to, hosts }: UpgradeFacts, wishes: UpgradeWishes): Turn[] {
+export function turnsOf(inventory: ClusterInventory, { to, hosts }: UpgradeFacts, wishes: UpgradeChoices): Turn[] {
     const members = inventoryMembers(inventory);
     return hosts.flatMap((facts) => {
         const { host, from = to, needsReboot } = facts;
@@ -153,10 +153,10 @@ export function planUpgrade(health: DisruptionFacts, facts: UpgradeFacts, option
         ...ordered(turns, cluster.length > 0, judged, { ...options, to }),
     ]);
     const problems = [
-        ...versionObjections(inventory, facts, options.selected),
+        ...versionProblems(inventory, facts, options.selected),
         ...facts.hosts
             .filter(({ host }) => cluster.length > 0 || options.selected.includes(host.name))
-            .flatMap((host) => stagingObjections(host, to)),
+            .flatMap((host) => stagingProblems(host, to)),
         ...(needsSnapshot && options.snapshot ? snapshotObjections(inventory) : []),
     ];
     const inOrder = plannedHosts({ steps }).flatMap((name) => turns.filter(({ host }) => host.name === name));

@@ -29,7 +29,7 @@ import type { MaintenanceCluster } from "../../engine/session";
 import { writeSettings } from "../../phases/runSettings";
 import { settleBefore } from "../../rolling/settle";
 import { longestWaitingFirst, type UnattendedRequest } from "../../rolling/unattendedOrder";
-import { askEach, gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
+import { queryEach, gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
 import { moveServiceAddresses } from "../../phases/address/moveServiceAddresses";
@@ -269,7 +269,7 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
 /** In a pod, quorate would evict itself. On the host itself, it survives everything but a reboot. */
 async function withoutOwnNode(hosts: string[], { ports }: RollingContext, io: Io): Promise<string[]> {
     if (io.environment["KUBERNETES_SERVICE_HOST"] === undefined) return hosts;
-    const { answers } = await askEach(hosts, (name) => ports.hosts.bootId(name));
+    const { answers } = await queryEach(hosts, (name) => ports.hosts.bootId(name));
     const own = hosts.find((name) => isOwnMachine(answers[name]));
     if (own !== undefined)
         io.stderr.write(`quorate: warning: ${own} is skipped: ${ownMachineAdvice(own, "upgrade")}\n`);

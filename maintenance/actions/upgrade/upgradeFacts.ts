@@ -14,14 +14,14 @@ import type { ManualEdit, NodePreview } from "../../cluster/kubeadm";
 import type { PackageOffer } from "../../cluster/kubernetesPackages";
 import type { ClusterRelease, HostReleases } from "../../cluster/releases";
 import type { Report } from "../../cluster/report";
-import { askEach } from "../../facts/disruption/gatherDisruptionFacts";
+import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
 import type { KubeadmWork, RebootMode } from "./settings";
 
 /** Hosts that are asked at once. */
 const PARALLEL = 20;
 
 /** What the operator asks for besides the declared release. */
-export interface UpgradeWishes {
+export interface UpgradeChoices {
     readonly packages?: PackageScope | undefined;
     readonly reboot: RebootMode;
     /** Names of the selected hosts. */
@@ -74,12 +74,12 @@ export type PackageFacts = Pick<UpgradeFacts, "hosts" | "findings">;
 /** Queries the packages of the selected hosts. A failed query becomes a finding. */
 export async function gatherPackageFacts(
     inventory: ClusterInventory,
-    wishes: UpgradeWishes,
+    wishes: UpgradeChoices,
     ports: ClusterPorts,
     report: Report,
 ): Promise<PackageFacts> {
     const query = (name: string) => askPackages(inventoryHost(inventory, name), wishes, ports, report);
-    const { answers, failed } = await askEach(wishes.selected, query);
+    const { answers, failed } = await queryEach(wishes.selected, query);
     return { hosts: wishes.selected.flatMap((name) => answers[name] ?? []), findings: hostFailures(failed) };
 }
 
@@ -91,7 +91,7 @@ function hostFailures(failed: Readonly<Record<string, string>>): Finding[] {
 export async function gatherUpgradeFacts(
     inventory: ClusterInventory,
     to: Release,
-    wishes: UpgradeWishes,
+    wishes: UpgradeChoices,
     ports: ClusterPorts,
     report: Report = () => undefined,
 ): Promise<UpgradeFacts> {
@@ -127,7 +127,7 @@ export async function apiObstacles(
 
 async function askPackages(
     host: InventoryHost,
-    wishes: UpgradeWishes,
+    wishes: UpgradeChoices,
     ports: ClusterPorts,
     report: Report,
 ): Promise<HostFacts> {
@@ -153,7 +153,7 @@ async function askPackages(
 async function askHost(
     host: InventoryHost,
     to: Release,
-    wishes: UpgradeWishes,
+    wishes: UpgradeChoices,
     ports: ClusterPorts,
     report: Report,
 ): Promise<HostFacts> {

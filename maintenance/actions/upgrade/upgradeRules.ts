@@ -31,7 +31,7 @@ function running(hosts: readonly HostFacts[], key: ReportedKey): { version: stri
 }
 
 /** Every version rule that the upgrade of the selected hosts would break. Pure. */
-export function versionObjections(
+export function versionProblems(
     inventory: ClusterInventory,
     facts: UpgradeFacts,
     selected: readonly string[],
@@ -127,7 +127,7 @@ function etcdObjections({ to, hosts }: UpgradeFacts, members: readonly HostFacts
 }
 
 /** Why a host cannot activate the declared release. Pure. */
-export function stagingObjections({ host, releases, from }: HostFacts, to: Release): string[] {
+export function stagingProblems({ host, releases, from }: HostFacts, to: Release): string[] {
     if (releases === undefined) return [];
     const again = (step: string): string => `run \`pulumi up --replace '**:Command::${host.name}-${step}'\``;
     if (from === undefined) return [`${host.name} has not recorded its active release: ${again("prepare")}`];

@@ -7,7 +7,7 @@ import { until } from "../../base/until";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { EtcdViews, hostOfMember } from "./etcdViews";
 import type { Etcd } from "./etcdctl";
-import { leadElsewhere } from "./leadership";
+import { transferLeadershipFrom } from "./leadership";
 
 /** The other members commit a removal immediately. */
 const REMOVAL_DEADLINE = Duration.seconds(10);
@@ -26,7 +26,7 @@ export function openEtcdControl(etcd: Etcd, inventory: ClusterInventory, clock: 
             const { members, leader, alarms } = await views.view();
             return { members, leader, alarms };
         },
-        moveLeaderAway: (host) => leadElsewhere(host, { etcd, inventory, clock }),
+        moveLeaderAway: (host) => transferLeadershipFrom(host, { etcd, inventory, clock }),
         async removeMember(host) {
             const { on, members } = await views.list(host);
             const removed = members.find((member) => hostOfMember(inventory, member) === host);
@@ -38,7 +38,7 @@ export function openEtcdControl(etcd: Etcd, inventory: ClusterInventory, clock: 
 }
 
 /** The dependencies of {@link removeById}. */
-export interface Removing {
+export interface RemovalContext {
     readonly etcd: Etcd;
     readonly views: EtcdViews;
     readonly clock: Clock;
@@ -48,7 +48,7 @@ export interface Removing {
  * Removes a member, and verifies the removal with a linearizable read.
  * @param host the member's host; empty if it is not in the inventory
  */
-export async function removeById({ etcd, views, clock }: Removing, id: string, host: string): Promise<void> {
+export async function removeById({ etcd, views, clock }: RemovalContext, id: string, host: string): Promise<void> {
     const { on } = await views.list(host);
     await etcd.removeMember(on, id);
     await until({

@@ -16,7 +16,7 @@ interface MemberStatus extends EtcdStatus {
 }
 
 /** The own status of every reachable member. It needs no quorum, so a leader with a slow disk cannot delay it. */
-export async function voices(
+export async function memberStatuses(
     etcd: Pick<Etcd, "status">,
     inventory: ClusterInventory,
 ): Promise<readonly MemberStatus[]> {
@@ -42,14 +42,14 @@ function successorsOf(heard: readonly MemberStatus[]): readonly MemberStatus[] {
 }
 
 /** The dependencies of a leadership transfer. */
-export interface Leading {
+export interface LeadershipContext {
     readonly etcd: Etcd;
     readonly inventory: ClusterInventory;
     readonly clock: Clock;
 }
 
 /** Transfers leadership away from this host's member, if it is the leader. Waits for a running election first. */
-export async function leadElsewhere(host: string, context: Leading): Promise<void> {
+export async function transferLeadershipFrom(host: string, context: LeadershipContext): Promise<void> {
     const waitForLeader = (what: string, satisfied: (leader?: string) => boolean, why = "") =>
         until({
             what: `an etcd leader${what}`,
@@ -73,7 +73,7 @@ export async function leadElsewhere(host: string, context: Leading): Promise<voi
  * @throws RemoteError if the member is unreachable
  * @throws DeadlineError if it does not become the leader
  */
-export async function leadAt(host: string, context: Leading): Promise<void> {
+export async function transferLeadershipTo(host: string, context: LeadershipContext): Promise<void> {
     const { etcd, inventory, clock } = context;
     const on = inventoryMembers(inventory).find(({ name }) => name === host);
     if (on === undefined) throw new Error(`${host} has no etcd member in the inventory`);
@@ -93,8 +93,8 @@ export async function leadAt(host: string, context: Leading): Promise<void> {
 /**
  * The leader's host according to any member, because the leader itself may be unreachable. Undefined if there is none.
  */
-async function findLeader({ etcd, inventory }: Leading) {
-    const heard = await voices(etcd, inventory);
+async function findLeader({ etcd, inventory }: LeadershipContext) {
+    const heard = await memberStatuses(etcd, inventory);
     const status = heard.find(({ leaderId }) => leaderId !== undefined);
     const leaderStatus = heard.find(({ id }) => id === status?.leaderId);
     if (status === undefined || leaderStatus !== undefined) return { heard, leader: leaderStatus?.on.name };
@@ -107,7 +107,7 @@ async function findLeader({ etcd, inventory }: Leading) {
  * Asks the leader to transfer leadership to this member. Returns any error instead of throwing it: a leader with a slow
  * disk may complete the transfer and still respond too late.
  */
-async function requestTransfer(to: MemberStatus, { etcd, inventory }: Leading): Promise<string> {
+async function requestTransfer(to: MemberStatus, { etcd, inventory }: LeadershipContext): Promise<string> {
     const members = await etcd.members(to.on, { consistent: false });
     const clientUrls = members.find(({ id }) => id === to.leaderId)?.clientUrls ?? [];
     const writers = inventoryHosts(inventory, "control-plane");

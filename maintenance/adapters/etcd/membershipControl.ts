@@ -7,7 +7,7 @@ import { until } from "../../base/until";
 import { removeById } from "./etcdControl";
 import { EtcdViews, hostOfMember } from "./etcdViews";
 import type { Etcd } from "./etcdctl";
-import { leadAt, leadershipOf, voices } from "./leadership";
+import { transferLeadershipTo, leadershipOf, memberStatuses } from "./leadership";
 
 /** etcd accepts a membership change only if all voting members have been connected for 5 s (its HealthInterval). */
 const ADD_DEADLINE = Duration.seconds(30);
@@ -26,8 +26,8 @@ export function openMembership(
         return { on, members, own: members.find((member) => hostOfMember(inventory, member) === host) };
     };
     return {
-        leadership: async () => leadershipOf(await voices(etcd, inventory)),
-        moveLeaderTo: (host) => leadAt(host, { etcd, inventory, clock }),
+        leadership: async () => leadershipOf(await memberStatuses(etcd, inventory)),
+        moveLeaderTo: (host) => transferLeadershipTo(host, { etcd, inventory, clock }),
         remove: ({ id, host }) => removeById({ etcd, views, clock }, id, host),
         async expect(host) {
             const declared = inventory.etcd.members.find((member) => member.host === host);

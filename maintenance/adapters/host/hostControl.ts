@@ -25,7 +25,7 @@ import { isOnlyControlPlane } from "../../cluster/outages";
 import { readDisk } from "../etcd/memberDisks";
 import type { ApiCaller } from "../kubernetes/apiCaller";
 import { ingressPods } from "../proofs/ingressPods";
-import { closedIngress, ingressDoubt, ingressProof } from "../proofs/ingressProof";
+import { closedIngress, whyIngressInconclusive, ingressProof } from "../proofs/ingressProof";
 import { podNetworkProof, reachable } from "../proofs/podNetworkProof";
 import type { DetachedStep } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
@@ -40,7 +40,7 @@ import type { ClusterMark } from "./hostTraces";
 import { parsePackageState } from "./packageOutput";
 import { parseReleases } from "./releaseOutput";
 import { parseTraces } from "./restoreOutput";
-import { readSnapshotStatus } from "./snapshotLooks";
+import { readSnapshotStatus } from "./snapshotStatus";
 import { readServices } from "./systemd";
 import { linesOf } from "./releaseOutput";
 
@@ -133,7 +133,7 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
         reachable: (host) => reachable(remote, inventory, api, host),
         ingressProof: (host, down): Promise<Proof> => ingressProof(remote, { inventory, route, api, down }, host),
         closedIngress: () => closedIngress(remote, inventory),
-        ingressDoubt: () => ingressDoubt(remote, { inventory, route, api }),
+        whyIngressInconclusive: () => whyIngressInconclusive(remote, { inventory, route, api }),
     };
 }
 

@@ -8,7 +8,7 @@ import {
 } from "../../../steps/members/memberScripts";
 import type { Replacement } from "../../cluster/replacement";
 import { openEtcd } from "../etcd/etcdctl";
-import { voices } from "../etcd/leadership";
+import { memberStatuses } from "../etcd/leadership";
 import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
 
@@ -27,7 +27,7 @@ export function openReplacement(remote: Remote, inventory: ClusterInventory): Re
             return { aside: found.includes("aside"), begun: found.includes("begun") };
         },
         async checkRoom(host) {
-            const others = (await voices(openEtcd(remote), inventory)).filter(({ on }) => on.name !== host);
+            const others = (await memberStatuses(openEtcd(remote), inventory)).filter(({ on }) => on.name !== host);
             const size = Math.max(0, ...others.map(({ databaseBytes }) => databaseBytes));
             await run(host, checkRoomScript(size), "checking disk space for a new etcd member");
         },

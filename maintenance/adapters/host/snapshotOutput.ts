@@ -1,7 +1,7 @@
 import {
     readManifest,
     unreadableManifest,
-    type Judgement,
+    type RetentionDecision,
     type OpenedSnapshot,
     type SnapshotManifest,
     type UnreadableManifest,
@@ -56,7 +56,7 @@ export function parseOpened(stdout: string): OpenedSnapshot {
 }
 
 /** Parses the output of `judged`: the retention decision for each snapshot. */
-export function parseJudgements(stdout: string): Judgement[] {
+export function parseRetentionDecisions(stdout: string): RetentionDecision[] {
     return stdout.split("\n").flatMap((line) => {
         const [, decision, name = "", why = ""] = /^(keep|remove) (\S+) (.*)$/.exec(line) ?? [];
         return decision === "keep" || decision === "remove" ? [{ decision, name, why }] : [];

@@ -14,7 +14,7 @@ import { encryptionProblems } from "./encryptionFiles";
 import { LONG, SnapshotCaller, type SnapshotCallerOptions } from "./snapshotCaller";
 import { withSnapshotOn } from "./snapshotFile";
 import { headerFor } from "./snapshotHeader";
-import { parseJudgements, parseOpened, parseStores } from "./snapshotOutput";
+import { parseRetentionDecisions, parseOpened, parseStores } from "./snapshotOutput";
 
 /** Snapshot operations through the snapshot script on the control planes, over SSH. */
 export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): Snapshots {
@@ -68,7 +68,7 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
             return (await caller.watch(host, ["checksum", store, bundleOf(snapshot)], report)).trim();
         },
         async judged({ host, store }: SnapshotPlace) {
-            return parseJudgements(await caller.ask(host, ["judged", store]));
+            return parseRetentionDecisions(await caller.ask(host, ["judged", store]));
         },
         async prune({ host, store }) {
             await caller.ask(host, ["prune", store], LONG);

@@ -7,11 +7,11 @@ import { createConfiguration } from "@kubernetes/client-node/dist/gen/configurat
 import { Observable } from "@kubernetes/client-node/dist/gen/rxjsStub.js";
 import { ServerConfiguration } from "@kubernetes/client-node/dist/gen/servers.js";
 import { Duration } from "../../../model/duration";
-import { lookFirst } from "../../base/fence";
+import { verifyLock } from "../../base/fence";
 import { useDial } from "./dial";
-import { KeptConnections, type Connection } from "./keptConnections";
+import { KeepAlivePool, type Connection } from "./keepAlivePool";
 import type { ClusterAccess } from "./kubeconfig";
-import { endedNote } from "./ownCertificates";
+import { expiredCertificateHint } from "./ownCertificates";
 
 /** One entry of an error's `details.causes`. */
 export interface ApiCause {
@@ -139,7 +139,7 @@ export function openApiCaller(access: ClusterAccess, servers: readonly string[],
             authMethods: { default: access.authenticationFor(server) },
         }),
     );
-    const connections = new KeptConnections();
+    const connections = new KeepAlivePool();
     const route = (agent: Agent | undefined) => useDial(agent, access.dial, timeout);
     let preferred = 0;
     return {
@@ -156,7 +156,7 @@ export function openApiCaller(access: ClusterAccess, servers: readonly string[],
                 const index = (first + attempt) % configs.length;
                 const config = configs[index];
                 if (config === undefined) break;
-                await lookFirst();
+                await verifyLock();
                 try {
                     const options = requestOptions(limit, contentType, connection, route);
                     const result = await request(new api(config), options);
@@ -188,7 +188,11 @@ export function openApiCaller(access: ClusterAccess, servers: readonly string[],
                     }
                     // The Kubernetes client keeps only the status code of this response.
                     if (isRejected)
-                        throw new ApiError(failure.code, `Unauthorized${endedNote(access, new Date())}`, []);
+                        throw new ApiError(
+                            failure.code,
+                            `Unauthorized${expiredCertificateHint(access, new Date())}`,
+                            [],
+                        );
                     if (failure instanceof ApiError && !UNAVAILABLE.includes(failure.code)) throw failure;
                     if (failure instanceof ApiError) refusals.push(failure);
                     last = failure;

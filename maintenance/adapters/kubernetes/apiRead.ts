@@ -10,7 +10,7 @@ import type { ApiCaller, CallOptions } from "./apiCaller";
 import { stringifyExact } from "./exactJson";
 
 /** A GET request. */
-export interface Question {
+export interface GetRequest {
     /** The absolute path, for example `/api/v1/nodes`. */
     readonly path: string;
     readonly query?: Readonly<Record<string, string>>;
@@ -22,7 +22,7 @@ export interface Question {
 }
 
 /** A request that creates or changes an object. */
-export interface Application {
+export interface WriteRequest {
     /** The path of the object, or of the collection that it is created in. */
     readonly path: string;
     readonly query: Readonly<Record<string, string>>;
@@ -34,7 +34,7 @@ export interface Application {
  * costs several times as much as parsing the JSON.
  * @throws ApiError for an error response; Error if no server responds
  */
-export function readBody(api: ApiCaller, read: Question): Promise<Buffer> {
+export function readBody(api: ApiCaller, read: GetRequest): Promise<Buffer> {
     return api.call(BodyApi, (bodies, options) => bodies.read(read, options));
 }
 
@@ -48,7 +48,7 @@ export async function readJson<T>(api: ApiCaller, path: string): Promise<T> {
  * result. The generated client would drop fields that are newer than it is.
  * @throws ApiError for an error response; Error if no server responds
  */
-export function applyBody(api: ApiCaller, change: Application): Promise<Buffer> {
+export function applyBody(api: ApiCaller, change: WriteRequest): Promise<Buffer> {
     return patchBody(api, "apply", change);
 }
 
@@ -60,7 +60,7 @@ const PATCH_TYPES = {
 } as const;
 
 /** Patches an object and returns the result. @throws ApiError for a refusal; Error when no server responds */
-export function patchBody(api: ApiCaller, type: keyof typeof PATCH_TYPES, change: Application): Promise<Buffer> {
+export function patchBody(api: ApiCaller, type: keyof typeof PATCH_TYPES, change: WriteRequest): Promise<Buffer> {
     const contentType = PATCH_TYPES[type];
     return api.call(BodyApi, (bodies, options) => bodies.send(HttpMethod.PATCH, change, options), {
         contentType,
@@ -72,7 +72,7 @@ export function patchBody(api: ApiCaller, type: keyof typeof PATCH_TYPES, change
  * Creates an object. The generated client costs several times as much, which matters for hundreds of objects.
  * @throws ApiError for an error response; Error if no server responds
  */
-export function createBody(api: ApiCaller, change: Application): Promise<Buffer> {
+export function createBody(api: ApiCaller, change: WriteRequest): Promise<Buffer> {
     const contentType = "application/json";
     return api.call(BodyApi, (bodies, options) => bodies.send(HttpMethod.POST, change, options), {
         contentType,
@@ -91,12 +91,15 @@ export async function writeJson<T>(
     return JSON.parse((await api.call(BodyApi, send, { ...call, contentType: "application/json" })).toString()) as T;
 }
 
-type Write = Pick<Application, "path"> & Partial<Application>;
+type Write = Pick<WriteRequest, "path"> & Partial<WriteRequest>;
 
 class BodyApi {
     constructor(private readonly configuration: Configuration) {}
 
-    read({ path, query = {}, accept = "application/json" }: Question, options: ConfigurationOptions): Promise<Buffer> {
+    read(
+        { path, query = {}, accept = "application/json" }: GetRequest,
+        options: ConfigurationOptions,
+    ): Promise<Buffer> {
         return this.ask(this.configuration.baseServer.makeRequestContext(path, HttpMethod.GET), accept, query, options);
     }
 

@@ -14,7 +14,7 @@ export interface ApiResource {
 }
 
 /** A part of the API that could not be read, and why. */
-export interface Silent {
+export interface UnreadableApi {
     readonly what: string;
     readonly why: string;
 }
@@ -23,7 +23,7 @@ export interface ServedApis {
     /** In every served version, with each group's preferred version first. */
     readonly resources: readonly ApiResource[];
     /** Aggregated APIs, such as metrics.k8s.io, whose server does not respond. */
-    readonly silent: readonly Silent[];
+    readonly silent: readonly UnreadableApi[];
 }
 
 interface Group {
@@ -42,7 +42,7 @@ export async function readApis(api: ApiCaller): Promise<ServedApis> {
         ...all.map(({ groupVersion }) => groupVersion).filter((version) => version !== first),
     ]);
     const results = await readEach(["v1", ...versions], (apiVersion) =>
-        orSilent(apiVersion, () => resourcesOf(api, apiVersion)),
+        orUnreadable(apiVersion, () => resourcesOf(api, apiVersion)),
     );
     return {
         resources: results.flatMap((result) => ("why" in result ? [] : result)),
@@ -82,7 +82,7 @@ export function collectionPath({ apiVersion, name }: ApiResource, namespace?: st
  * The result of a read, or the error response that it got.
  * @throws NoAnswerError if no API server is reachable at all
  */
-export async function orSilent<T extends object>(what: string, read: () => Promise<T>): Promise<T | Silent> {
+export async function orUnreadable<T extends object>(what: string, read: () => Promise<T>): Promise<T | UnreadableApi> {
     try {
         return await read();
     } catch (error) {

@@ -46,7 +46,7 @@ export interface Resources {
 }
 
 /** Selects objects of a resource. Without any key, it selects all. */
-export interface Where {
+export interface ListFilter {
     readonly namespace?: string | undefined;
     readonly name?: string;
     /** For pods only. */
@@ -60,11 +60,11 @@ export interface MetadataOnly {
 
 /** Reads from the Kubernetes API, each in its cheapest form. */
 export interface ClusterReads {
-    list<R extends keyof Resources>(resource: R, where?: Where): Promise<readonly Resources[R][]>;
+    list<R extends keyof Resources>(resource: R, where?: ListFilter): Promise<readonly Resources[R][]>;
     /** Undefined when there is no such object. */
     read<R extends keyof Resources>(resource: R, name: string, namespace?: string): Promise<Resources[R] | undefined>;
     /** Like `list`, but returns only metadata. */
-    listMetadata(resource: keyof Resources, where?: Where): Promise<readonly MetadataOnly[]>;
+    listMetadata(resource: keyof Resources, where?: ListFilter): Promise<readonly MetadataOnly[]>;
 }
 
 /** As in https://kubernetes.io/docs/reference/using-api/api-concepts/ ("Metadata-only fetches"). */
@@ -91,7 +91,7 @@ export async function readEach<T, Result>(
 
 /** Reads without a cache: every call sends a request. */
 export function freshReads(api: ApiCaller): ClusterReads {
-    const items = <T>(resource: keyof Resources, where: Where, accept = "application/json") => {
+    const items = <T>(resource: keyof Resources, where: ListFilter, accept = "application/json") => {
         const selectors = [
             ...(where.name === undefined ? [] : [`metadata.name=${where.name}`]),
             ...(where.node === undefined ? [] : [`spec.nodeName=${where.node}`]),

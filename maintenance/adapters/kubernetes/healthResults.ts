@@ -3,7 +3,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { type ResourceCheck, resourceChecks } from "../../../model/resourceChecks";
 import type { HealthResult } from "../../cluster/health";
 import { type ApiCaller, orUndefined } from "./apiCaller";
-import { collectionPath, orSilent, resourcesOf } from "./apiResources";
+import { collectionPath, orUnreadable, resourcesOf } from "./apiResources";
 import { type MetadataOnly, readEach } from "./clusterReads";
 import { selectorText } from "./labelSelector";
 import { listPages } from "./listPages";
@@ -14,7 +14,7 @@ export async function healthResults(
     declared: ClusterInventory["healthChecks"],
 ): Promise<HealthResult[]> {
     const results = await readEach(resourceChecks(declared), async (check) => {
-        const found = await orSilent(check.name, () => evaluate(api, check));
+        const found = await orUnreadable(check.name, () => evaluate(api, check));
         return "why" in found ? withoutObject(check, `cannot be read (${found.why})`) : found;
     });
     return results.flat();

@@ -5,7 +5,7 @@ import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
 import { until } from "../../base/until";
 import { ApiError, CONFLICT, NoAnswerError, type ApiCaller } from "./apiCaller";
-import { changeInTurn } from "./changeInTurn";
+import { retryOnConflict } from "./retryOnConflict";
 import { k8s } from "./client";
 
 /** The controller manager signs the request, and may first have to elect a new leader. */
@@ -22,7 +22,7 @@ export async function signKubeletRequest(api: ApiCaller, host: string, request: 
     await createOrFind(api, name, request);
     const read = () =>
         api.call(k8s().CertificatesV1Api, (client, options) => client.readCertificateSigningRequest({ name }, options));
-    await changeInTurn(async () => approve(api, await read()));
+    await retryOnConflict(async () => approve(api, await read()));
     const { certificate } = await until({
         what: `a certificate for the kubelet of ${host}`,
         deadline: DEADLINE,

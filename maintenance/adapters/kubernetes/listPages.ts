@@ -1,5 +1,5 @@
 import { ApiError, type ApiCaller } from "./apiCaller";
-import { readBody, type Question } from "./apiRead";
+import { readBody, type GetRequest } from "./apiRead";
 import { parseLean } from "./leanJson";
 
 /** Objects per page, as in client-go (tools/pager). */
@@ -22,10 +22,10 @@ interface Page<T> {
  */
 export async function listPages<T>(
     api: ApiCaller,
-    request: Question,
+    request: GetRequest,
     parse: (body: Buffer) => unknown = parseLean,
 ): Promise<readonly T[]> {
-    const read = async (query: Question["query"]) =>
+    const read = async (query: GetRequest["query"]) =>
         parse(await readBody(api, { ...request, query: { ...request.query, ...query } })) as Page<T>;
     const pages: (readonly T[])[] = [];
     let next = "";

@@ -4,11 +4,11 @@ import { ZONE_LABEL } from "../../../model/spread";
 import { EXCLUSION, type NodeControl, type NodeView, REMEDIATION_EXCLUSION, type Resources } from "../../cluster/nodes";
 import { orUndefined, type ApiCaller } from "./apiCaller";
 import { attachedVolumes } from "./attachedVolumes";
-import { changeInTurn } from "./changeInTurn";
+import { retryOnConflict } from "./retryOnConflict";
 import { k8s } from "./client";
 import { freshReads, type ClusterReads, METADATA_ONLY, type MetadataOnly } from "./clusterReads";
 import { listPages } from "./listPages";
-import { absentWork, ownWork, unreadyWork, workKey } from "./nodeWork";
+import { missingLocalPods, nodeLocalPods, unreadyLocalPods, localPodKey } from "./nodeWork";
 import { type Node, nodeFacts, lacksFlannel } from "./node";
 import { podsOnNodes } from "./podsOnNodes";
 import type { Pod } from "./pod";
@@ -75,7 +75,7 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
      * change.
      */
     const patch = (name: string, change: (node: V1Node) => object | undefined): Promise<void> =>
-        changeInTurn(async () => {
+        retryOnConflict(async () => {
             const node = await api.call(k8s().CoreV1Api, (core, o) => core.readNode({ name }, o));
             const wanted = change(node);
             if (wanted === undefined) return;
@@ -128,11 +128,11 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
         rebooters: () => readRebooters(api, reads),
         remediators: () => readRemediators(api, reads),
         volumesAttached: (name, claims) => attachedVolumes(reads, name, claims),
-        ownWork: async (name) => ownWork(reads, await podsOnNodes(reads, [name])),
-        absentWork: async (name, before) => absentWork(reads, await podsOnNodes(reads, [name]), before),
-        unreadyWork: async (name, before, excused = []) => {
-            const required = (await podsOnNodes(reads, [name])).filter((pod) => !excused.includes(workKey(pod)));
-            return unreadyWork(reads, required, before);
+        nodeLocalPods: async (name) => nodeLocalPods(reads, await podsOnNodes(reads, [name])),
+        missingLocalPods: async (name, before) => missingLocalPods(reads, await podsOnNodes(reads, [name]), before),
+        unreadyLocalPods: async (name, before, excused = []) => {
+            const required = (await podsOnNodes(reads, [name])).filter((pod) => !excused.includes(localPodKey(pod)));
+            return unreadyLocalPods(reads, required, before);
         },
     };
 }

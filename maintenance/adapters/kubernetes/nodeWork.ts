@@ -1,12 +1,12 @@
 import type { V1DaemonSet, V1EndpointSlice } from "@kubernetes/client-node";
-import type { OwnDaemonSet, OwnWork } from "../../cluster/nodes";
+import type { OwnDaemonSet, NodeLocalPods } from "../../cluster/nodes";
 import { readEach, type ClusterReads } from "./clusterReads";
 import type { Pod } from "./pod";
 import { belongsToNode, controllerOf, isFinished, isMirror, isReady } from "./podView";
 import { avoidsExcludedNodes } from "./remediation";
 
 /** A node's DaemonSet pods and static pods. @param pods all pods on the node */
-export async function ownWork(reads: ClusterReads, pods: readonly Pod[]): Promise<OwnWork> {
+export async function nodeLocalPods(reads: ClusterReads, pods: readonly Pod[]): Promise<NodeLocalPods> {
     const own = activeNodePods(pods);
     const uids = new Set(own.map((pod) => controllerOf(pod)?.uid));
     return {
@@ -21,7 +21,11 @@ export async function ownWork(reads: ClusterReads, pods: readonly Pod[]): Promis
  * @param pods all pods on the node
  * @param before what ran there before a reboot
  */
-export async function unreadyWork(reads: ClusterReads, pods: readonly Pod[], before?: OwnWork): Promise<string[]> {
+export async function unreadyLocalPods(
+    reads: ClusterReads,
+    pods: readonly Pod[],
+    before?: NodeLocalPods,
+): Promise<string[]> {
     const own = activeNodePods(pods);
     const unready = unreadyPods(pods, before);
     if (unready.length > 0) return unready;
@@ -32,8 +36,8 @@ export async function unreadyWork(reads: ClusterReads, pods: readonly Pod[], bef
     return unreadyEndpoints(slices, own);
 }
 
-/** Like {@link unreadyWork}, without the endpoints. */
-export function unreadyPods(pods: readonly Pod[], before?: OwnWork): string[] {
+/** Like {@link unreadyLocalPods}, without the endpoints. */
+export function unreadyPods(pods: readonly Pod[], before?: NodeLocalPods): string[] {
     const own = activeNodePods(pods);
     const staleContainerIds = new Set(before?.containers);
     return [...terminatedWithoutReplacement(pods, own), ...own.flatMap((pod) => whyUnready(pod, staleContainerIds))];
@@ -44,7 +48,11 @@ export function unreadyPods(pods: readonly Pod[], before?: OwnWork): string[] {
  * meanwhile is skipped, because it may no longer select the node.
  * @param pods all pods on the node
  */
-export async function absentWork(reads: ClusterReads, pods: readonly Pod[], before: OwnWork): Promise<string[]> {
+export async function missingLocalPods(
+    reads: ClusterReads,
+    pods: readonly Pod[],
+    before: NodeLocalPods,
+): Promise<string[]> {
     const own = activeNodePods(pods);
     const uids = new Set(own.map((pod) => controllerOf(pod)?.uid));
     const gone = before.daemonSets.filter(({ uid }) => !uids.has(uid));
@@ -100,7 +108,7 @@ function replacementKey(pod: Pod): string | undefined {
 }
 
 /** Names a DaemonSet or static pod so that its replacement has the same key. */
-export function workKey(pod: Pod): string {
+export function localPodKey(pod: Pod): string {
     const { namespace, name } = pod.metadata ?? {};
     return isMirror(pod) ? `${namespace}/Pod/${name}` : `${namespace}/DaemonSet/${controllerOf(pod)?.name}`;
 }

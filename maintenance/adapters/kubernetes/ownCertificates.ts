@@ -19,7 +19,10 @@ export function ownCertificates(
 /**
  * Advice for a kubeconfig whose certificate has expired, which the API reports only as "Unauthorized". Otherwise empty.
  */
-export function endedNote(access: Pick<ClusterAccess, "clientCertificate" | "remedies">, now: Date): string {
+export function expiredCertificateHint(
+    access: Pick<ClusterAccess, "clientCertificate" | "remedies">,
+    now: Date,
+): string {
     const notAfter = ownCertificates(access)[0]?.notAfter;
     if (notAfter === undefined || notAfter > now) return "";
     const { renewKubeconfig } = access.remedies ?? QUORATE_REMEDIES;

@@ -1,6 +1,6 @@
 import { errorLine } from "../../base/errorLine";
 import { ApiError } from "./apiCaller";
-import type { ClusterReads, Resources, Where } from "./clusterReads";
+import type { ClusterReads, Resources, ListFilter } from "./clusterReads";
 
 const FORBIDDEN = 403;
 const CLUSTER_SCOPED: readonly (keyof Resources)[] = [
@@ -24,7 +24,7 @@ export interface PartialReads extends ClusterReads {
 /** Treats a resource that cannot be read as empty, and records it. @param namespace limits all lists to this namespace */
 export function partialReads(reads: ClusterReads, namespace?: string): PartialReads {
     const failures = new Map<keyof Resources, string>();
-    const scoped = (resource: keyof Resources, where: Where = {}): Where =>
+    const scoped = (resource: keyof Resources, where: ListFilter = {}): ListFilter =>
         CLUSTER_SCOPED.includes(resource) ? where : { ...where, namespace: where.namespace ?? namespace };
     const attempt = <T>(resource: keyof Resources, verb: string, read: Promise<T>, empty: T): Promise<T> =>
         read.catch((error: unknown) => {

@@ -22,7 +22,7 @@ import { belongsToNode, claimsOf, isFinished, requestsOf, serves, toleratesCordo
 import { podObstacles } from "./podObstacles";
 import { podFaults } from "./podFaults";
 import { controlledPods, ownerNames, shortOwners } from "./podOwners";
-import { lacking } from "./lacking";
+import { missingReplicas } from "./missingReplicas";
 import { podsOnNodes } from "./podsOnNodes";
 import { podRisks } from "./podRisks";
 import { rookLayout } from "./rookLayout";
@@ -66,7 +66,7 @@ export function openPodControl(api: ApiCaller, reads: ClusterReads = freshReads(
             const ready = pods.filter(serves).length;
             return { ready, unready: pods.length - ready };
         },
-        lacking: (pod) => lacking(api, pod),
+        lacking: (pod) => missingReplicas(api, pod),
         async unsettled(evicted) {
             const [named, short] = await Promise.all([endpointsNaming(reads, evicted), shortOwners(reads, evicted)]);
             return [...named, ...short];

@@ -1,9 +1,9 @@
 import { groupBy } from "../../../model/groupBy";
 import { isServingOwner, kindToAwait, ownerLabel } from "../../cluster/awaitedOwners";
-import { ownerKey } from "../../cluster/ownerTurns";
+import { ownerKey } from "../../cluster/evictionQueues";
 import type { PodFault, Workload } from "../../cluster/pods";
 import { type ClusterReads, readEach } from "./clusterReads";
-import { unreadyPods, workKey } from "./nodeWork";
+import { unreadyPods, localPodKey } from "./nodeWork";
 import type { Pod } from "./pod";
 import { controlledPods, ownerNames, readOwner, shortage } from "./podOwners";
 import { podsOnNodes } from "./podsOnNodes";
@@ -17,7 +17,7 @@ const STARTING_MILLISECONDS = 30_000;
 /** The unhealthy DaemonSet and static pods of these nodes, and the workloads on them that lack pods. */
 export async function podFaults(reads: ClusterReads, nodes: readonly string[]): Promise<PodFault[]> {
     const all = await podsOnNodes(reads, nodes);
-    const own = groupBy(all.filter(belongsToNode), (pod) => `${nodeOf(pod)} ${workKey(pod)}`);
+    const own = groupBy(all.filter(belongsToNode), (pod) => `${nodeOf(pod)} ${localPodKey(pod)}`);
     const others = all.filter((pod) => !belongsToNode(pod) && !isFinished(pod));
     const owners = await ownerNames(reads, others);
     const owned = others.map((pod, index) => ({
@@ -40,7 +40,7 @@ function ownFault(pods: readonly Pod[]): PodFault[] {
     const [pod] = pods;
     const [text] = [...unreadyPods(pods), ...justRestarted(pods)];
     if (pod === undefined || text === undefined) return [];
-    return [{ node: nodeOf(pod), key: workKey(pod), text, isRecent: !pods.some(isLongUnready) }];
+    return [{ node: nodeOf(pod), key: localPodKey(pod), text, isRecent: !pods.some(isLongUnready) }];
 }
 
 type WorkloadFault = Omit<PodFault, "node" | "key">;

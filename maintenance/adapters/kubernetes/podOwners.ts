@@ -1,8 +1,8 @@
 import type { V1LabelSelector } from "@kubernetes/client-node";
 import { kindToAwait, ownerLabel, type AwaitedKind } from "../../cluster/awaitedOwners";
-import { ownerKey } from "../../cluster/ownerTurns";
+import { ownerKey } from "../../cluster/evictionQueues";
 import type { Workload } from "../../cluster/pods";
-import { readEach, type ClusterReads, type Resources, type Where } from "./clusterReads";
+import { readEach, type ClusterReads, type Resources, type ListFilter } from "./clusterReads";
 import type { Owner, Pod } from "./pod";
 import { controllerOf, isFinished } from "./podView";
 
@@ -43,7 +43,7 @@ async function parentsOf(reads: ClusterReads, pods: readonly Pod[]): Promise<Par
     const ofSets = pods.filter((pod) => controllerOf(pod)?.kind === "ReplicaSet");
     const sets = new Map(ofSets.map((pod) => [controllerOf(pod)?.uid, pod]));
     if (sets.size > MAX_SINGLE_LOOKUPS) return parentsByName(reads, sets);
-    const where = [...sets.values()].map((pod): Where => {
+    const where = [...sets.values()].map((pod): ListFilter => {
         const { namespace } = pod.metadata ?? {};
         return { namespace, name: controllerOf(pod)?.name ?? "" };
     });

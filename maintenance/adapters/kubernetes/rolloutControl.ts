@@ -1,11 +1,11 @@
 import type { AppsV1Api, ConfigurationOptions } from "@kubernetes/client-node";
 import pLimit from "p-limit";
-import { ownerKey } from "../../cluster/ownerTurns";
+import { ownerKey } from "../../cluster/evictionQueues";
 import type { EvictablePod, EvictedPod } from "../../cluster/pods";
 import type { AbandonedPod, RolloutControl, SinglePod } from "../../cluster/rollouts";
 import { groupBy } from "../../../model/groupBy";
 import type { ApiCaller } from "./apiCaller";
-import { changeInTurn } from "./changeInTurn";
+import { retryOnConflict } from "./retryOnConflict";
 import { k8s } from "./client";
 import { freshReads, type ClusterReads } from "./clusterReads";
 import { RESTARTED_AT, type Deployment } from "./deployment";
@@ -91,7 +91,7 @@ function lacking({ metadata, spec, status }: Deployment): string[] {
 }
 
 function restart(api: ApiCaller, pod: EvictedPod, at: string): Promise<void> {
-    return changeInTurn(async () => {
+    return retryOnConflict(async () => {
         const deployment = await deploymentOf(freshReads(api), pod);
         if (deployment === undefined || lacking(deployment).length > 0) return;
         if (deployment.spec?.template?.metadata?.annotations?.[RESTARTED_AT] === at) return;

@@ -5,7 +5,7 @@ import type { PodIdentity, ServingPod } from "../../cluster/pods";
 import { type ApiCaller, ApiError } from "./apiCaller";
 import { patchBody } from "./apiRead";
 import { type ClusterReads, readEach } from "./clusterReads";
-import { endpointSlices, workKey } from "./nodeWork";
+import { endpointSlices, localPodKey } from "./nodeWork";
 import { orEmpty } from "./optionalList";
 import { isGone } from "./podDeletion";
 import { podsOnNodes } from "./podsOnNodes";
@@ -40,7 +40,7 @@ export async function servingPods(reads: ClusterReads, nodes: readonly string[])
             name,
             uid,
             node: pod.spec?.nodeName ?? "",
-            nodeWorkload: belongsToNode(pod) ? workKey(pod) : undefined,
+            nodeWorkload: belongsToNode(pod) ? localPodKey(pod) : undefined,
             isReplaceable: own.some(({ isReplaceable }) => isReplaceable),
             servesUdp: own.some(({ servesUdp }) => servesUdp),
             hasLocalNodePort: own.some(({ hasLocalNodePort }) => hasLocalNodePort),

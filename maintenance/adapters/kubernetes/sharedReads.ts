@@ -1,5 +1,5 @@
 import type { Pod } from "./pod";
-import type { ClusterReads, MetadataOnly, Resources, Where } from "./clusterReads";
+import type { ClusterReads, MetadataOnly, Resources, ListFilter } from "./clusterReads";
 import { Duration } from "../../../model/duration";
 import { groupBy } from "../../../model/groupBy";
 import type { Clock } from "../../base/clock";
@@ -44,7 +44,7 @@ export function sharedReads(fresh: ClusterReads, clock: Clock): ClusterReads {
     };
     const whole = (resource: keyof Resources) => listed(resource, () => fresh.list(resource));
     return {
-        async list<R extends keyof Resources>(resource: R, where: Where = {}) {
+        async list<R extends keyof Resources>(resource: R, where: ListFilter = {}) {
             const { namespace } = where;
             const isWhole = namespace === undefined || !CACHED_BY_NAMESPACE.includes(resource);
             const list = isWhole
@@ -61,7 +61,7 @@ export function sharedReads(fresh: ClusterReads, clock: Clock): ClusterReads {
     };
 }
 
-/** The field that each key of a {@link Where} is compared with. */
+/** The field that each key of a {@link ListFilter} is compared with. */
 const VALUES = {
     name: ({ metadata }: MetadataOnly) => metadata?.name,
     node: (pod: MetadataOnly) => (pod as Pod).spec?.nodeName,
@@ -69,7 +69,7 @@ const VALUES = {
 } as const;
 type Key = keyof typeof VALUES;
 
-function select({ all, indexes }: CachedList, where: Where): readonly MetadataOnly[] {
+function select({ all, indexes }: CachedList, where: ListFilter): readonly MetadataOnly[] {
     const keys = (Object.keys(VALUES) as Key[]).filter((key) => where[key] !== undefined);
     const [first, ...others] = keys;
     if (first === undefined) return all;

@@ -4,7 +4,7 @@ import { Duration } from "../../../model/duration";
 import { groupBy } from "../../../model/groupBy";
 import { errorLine } from "../../base/errorLine";
 import type { ReplacementResult } from "../../cluster/impact";
-import { ownerKey } from "../../cluster/ownerTurns";
+import { ownerKey } from "../../cluster/evictionQueues";
 import type { EvictablePod } from "../../cluster/pods";
 import { type ApiCaller, ApiError, NoAnswerError } from "./apiCaller";
 import { createBody } from "./apiRead";

@@ -81,7 +81,7 @@ async function optionalProof(remote: Remote, options: IngressProofOptions, host:
 }
 
 /** Why {@link ingressProof} would be inconclusive in the cluster's current state; empty if it would not. */
-export async function ingressDoubt(remote: Remote, options: IngressProofOptions): Promise<string> {
+export async function whyIngressInconclusive(remote: Remote, options: IngressProofOptions): Promise<string> {
     if (options.route !== undefined && !options.route.isOptional) return "";
     const movable = await readMovable(options);
     const servers = ingressBackends(options.inventory, movable).flatMap((backend) => backend.servers);

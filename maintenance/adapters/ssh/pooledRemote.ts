@@ -1,6 +1,6 @@
 import type { Duplex } from "node:stream";
 import { Duration } from "../../../model/duration";
-import { lookFirst } from "../../base/fence";
+import { verifyLock } from "../../base/fence";
 import { handshakeLimit, type Limit } from "../../base/staggered";
 import { type DialAttempt, dialBackoff } from "./dialBackoff";
 import {
@@ -93,7 +93,7 @@ class PooledRemote<C extends Connection> implements Remote, Tunnels {
         const timeout = this.raised(options.timeout ?? DEFAULT_TIMEOUT);
         try {
             return await limit(async () => {
-                await lookFirst();
+                await verifyLock();
                 return runCommand(connection, { host, command, stdin: options.stdin, timeout }, this.options.sudo);
             }, timeout);
         } catch (error) {

@@ -8,8 +8,8 @@ import {
     readAnswer,
     remoteInput,
 } from "../../../steps/remoteCommand";
-import { lookFirst } from "../../base/fence";
-import { patientTimeout } from "../../base/patientTimeout";
+import { verifyLock } from "../../base/fence";
+import { suspendSafeTimeout } from "../../base/suspendSafeTimeout";
 import { BrokenConnectionError, RemoteError, tail, type ExecResult, type RemoteHost } from "./remote";
 import type { SudoPassword, Verdict } from "./sudoPassword";
 
@@ -103,7 +103,7 @@ class Run {
                 reject(new RemoteError(host.name, `timed out after ${timeout} running: ${summary(command)}`));
             const lost = () =>
                 reject(new BrokenConnectionError(host.name, `the connection was lost during: ${summary(command)}`));
-            const endTimeout = patientTimeout(onTimeout, timeout.milliseconds);
+            const endTimeout = suspendSafeTimeout(onTimeout, timeout.milliseconds);
             this.session.exit.finally(endTimeout).then((code) => (code === undefined ? lost() : resolve(code)), reject);
         });
     }
@@ -135,7 +135,7 @@ class Run {
         const { host, command, stdin } = this.request;
         const ready = hasHandshake ? this.output.until(() => this.isReady()) : this.session.opened;
         // Opening a session takes round trips, during which this process may be suspended and lose its lock.
-        if ((await this.beforeEnd(ready)) && (await this.beforeEnd(lookFirst())))
+        if ((await this.beforeEnd(ready)) && (await this.beforeEnd(verifyLock())))
             this.session.end(remoteInput(`${MARK_ERRORS}\n${command}`, stdin));
         const code = await this.ended;
         return commandResult(host, { code, stdout: this.output.text("stdout"), stderr: this.output.text("stderr") });

@@ -1,5 +1,5 @@
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
-import { type Check, stays, warning } from "../check";
+import { type Check, staysUp, warning } from "../check";
 
 /** A warning: the operator may accept failed requests. */
 export const availabilityGaps: Check<DisruptionFacts> = {
@@ -8,7 +8,7 @@ export const availabilityGaps: Check<DisruptionFacts> = {
 
     findings: (view) =>
         (view.gaps ?? [])
-            .filter(({ affects }) => affects.some((host) => !stays(view, host)))
+            .filter(({ affects }) => affects.some((host) => !staysUp(view, host)))
             .map(({ hosts, problem, edits, install, next }) =>
                 warning({
                     subject: hosts.join(", "),

@@ -2,7 +2,7 @@ import { kindToAwait } from "../../cluster/awaitedOwners";
 import type { NodeView, Resources } from "../../cluster/nodes";
 import type { EvictablePod, PodObstacle } from "../../cluster/pods";
 import type { PodFacts, DisruptionFacts } from "../../facts/disruption/disruptionFacts";
-import { against, stays, type Check, type Finding, type Going } from "../check";
+import { blocker, staysUp, type Check, type Finding, type PlannedDisruption } from "../check";
 import { groupedOnce } from "../groupedOnce";
 
 const podsByNode = groupedOnce(({ node }: EvictablePod) => node);
@@ -27,7 +27,7 @@ export const budgetsTogether: Check<DisruptionFacts> = {
             .map((budget) => ({ ...budget, taken: disruptions(budget.pods) }))
             .filter(({ taken, disruptionsAllowed }) => taken > 1 && taken > disruptionsAllowed)
             .map(({ namespace, name, taken, disruptionsAllowed }) =>
-                against(
+                blocker(
                     `PodDisruptionBudget ${namespace}/${name} allows ${disruptionsAllowed} of the ${taken} pods on ${view.going.join(" and ")}`,
                     "reboot them one at a time",
                 ),
@@ -61,14 +61,14 @@ export const capacity: Check<PodFacts> = {
 };
 
 function capacityFindings(
-    view: PodFacts & Going,
+    view: PodFacts & PlannedDisruption,
     pods: readonly EvictablePod[],
     others: readonly NodeView[],
 ): Finding[] {
     const freePodSlots = others.reduce((total, { podRoom }) => total + podRoom, 0);
     if (others.length > 0 && pods.length > freePodSlots) {
         const found = `the pods on ${view.going.join(" and ")} are ${pods.length}, and the other nodes take ${freePodSlots} more (kubelet's maxPods)`;
-        return [against(found, "add a worker")];
+        return [blocker(found, "add a worker")];
     }
     // An extended resource that no node advertises is handled by a scheduler extender.
     const extended = [...new Set(pods.flatMap(({ requests }) => Object.keys(requests.extended ?? {})))];
@@ -82,7 +82,7 @@ function capacityFindings(
     const short = kinds.filter((kind) => needed(kind) > total(kind));
     if (short.length > 0) {
         return short.map((kind) =>
-            against(
+            blocker(
                 `the pods on ${view.going.join(" and ")} request ${formatAmount(kind, needed(kind))} and the other nodes have ${formatAmount(kind, total(kind))} free`,
                 "add a worker, or lower requests",
             ),
@@ -93,7 +93,7 @@ function capacityFindings(
     );
     if (stuck === undefined) return [];
     const pod = `pod ${stuck.namespace}/${stuck.name} of ${stuck.node}`;
-    return [against(`${pod} fits onto no other node`, "add a worker, or lower its requests")];
+    return [blocker(`${pod} fits onto no other node`, "add a worker, or lower its requests")];
 }
 
 /**
@@ -110,7 +110,7 @@ function withoutQueued(pod: EvictablePod): EvictablePod {
     return extended === undefined || kindToAwait(pod.owner) !== undefined ? pod : { ...pod, requests };
 }
 
-function leavingPods(view: PodFacts & Going): EvictablePod[] {
+function leavingPods(view: PodFacts & PlannedDisruption): EvictablePod[] {
     const podsOf = podsByNode(view.pods);
     return view.going.flatMap((host) => podsOf.get(host) ?? []);
 }
@@ -120,8 +120,8 @@ function leavingPods(view: PodFacts & Going): EvictablePod[] {
  * node remains, for the few pods that tolerate the taint, such as CoreDNS. So all workers never go in one batch. Other
  * taints are ignored: pods that fit in total may still be unschedulable, which the drain then reports.
  */
-function remainingNodes(view: PodFacts & Going): readonly NodeView[] {
-    const open = view.nodes.filter(({ name, ready, cordoned }) => ready && !cordoned && stays(view, name));
+function remainingNodes(view: PodFacts & PlannedDisruption): readonly NodeView[] {
+    const open = view.nodes.filter(({ name, ready, cordoned }) => ready && !cordoned && staysUp(view, name));
     const preferred = open.filter(({ reserved }) => !reserved);
     return preferred.length > 0 || view.going.length > 1 ? preferred : open;
 }

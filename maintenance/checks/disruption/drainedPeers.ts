@@ -1,6 +1,6 @@
 import { drainedText, dutiesOf } from "../../cluster/drains";
 import type { SharedFacts } from "../../facts/sharedFacts";
-import { against, type Check } from "../check";
+import { blocker, type Check } from "../check";
 
 /** Applies even if enough hosts would remain, because the cluster must also survive a failure meanwhile. */
 export const drainedPeers: Check<Pick<SharedFacts, "inventory">> = {
@@ -11,7 +11,7 @@ export const drainedPeers: Check<Pick<SharedFacts, "inventory">> = {
         (inventory.drained ?? []).flatMap((drained) => {
             const duty = drained.duties.find((each) => going.some((host) => dutiesOf(inventory, host).includes(each)));
             if (duty === undefined) return [];
-            return against(
+            return blocker(
                 `no second ${duty} can be taken out of service, because ${drained.host} was ${drainedText(drained)}`,
                 `run \`quorate undrain ${drained.host}\` first, or select only other kinds of hosts`,
             );

@@ -1,10 +1,10 @@
 import { groupBy } from "../../../model/groupBy";
 import { shortList } from "../../base/shortList";
 import { kindToAwait } from "../../cluster/awaitedOwners";
-import { ownerKey } from "../../cluster/ownerTurns";
+import { ownerKey } from "../../cluster/evictionQueues";
 import { type EvictablePod, type PodObstacle, settledDisruptions } from "../../cluster/pods";
 import type { BlockedPod, PodFacts, DisruptionFacts } from "../../facts/disruption/disruptionFacts";
-import { against, listed, stays, type Check, type Finding, type Going } from "../check";
+import { blocker, joinWithAnd, staysUp, type Check, type Finding, type PlannedDisruption } from "../check";
 
 /** The kubeconfig has the RBAC permission to evict pods. */
 export const evictionsPermitted: Check<DisruptionFacts> = {
@@ -15,7 +15,7 @@ export const evictionsPermitted: Check<DisruptionFacts> = {
         forbidden === ""
             ? []
             : [
-                  against(
+                  blocker(
                       `this kubeconfig may not evict pods (${forbidden})`,
                       "use one with the RBAC permission to create pods/eviction",
                   ),
@@ -29,7 +29,7 @@ export const podsCanMove: Check<PodFacts> = {
 
     findings: (view) => [
         ...blockedFindings(
-            view.blocked.filter((each) => !stays(view, each.pod.node) && isRefused(each, view)),
+            view.blocked.filter((each) => !staysUp(view, each.pod.node) && isRefused(each, view)),
             (each) => blockedRemedy(each, view),
         ),
         ...oncePerReason(
@@ -41,9 +41,9 @@ export const podsCanMove: Check<PodFacts> = {
 };
 
 /** What would block a drain of these nodes until its timeout. */
-export function decisiveObstacles(view: PodFacts & Going): PodObstacle[] {
+export function decisiveObstacles(view: PodFacts & PlannedDisruption): PodObstacle[] {
     return [
-        ...view.obstacles.filter((each) => !stays(view, each.node) && isDecisive(each, view)),
+        ...view.obstacles.filter((each) => !staysUp(view, each.node) && isDecisive(each, view)),
         ...(view.baseline === undefined || view.forGood ? [] : view.going.flatMap((node) => tooManyBound(node, view))),
     ];
 }
@@ -93,7 +93,7 @@ function tooManyBound(node: string, { obstacles, pods, budgets }: PodFacts): Pod
     });
 }
 
-function isDecisive({ isLasting, isBound, hasLocalData }: PodObstacle, view: PodFacts & Going): boolean {
+function isDecisive({ isLasting, isBound, hasLocalData }: PodObstacle, view: PodFacts & PlannedDisruption): boolean {
     if (view.forGood) return isLasting || hasLocalData === true;
     return isLasting && !(isBound && view.baseline !== undefined);
 }
@@ -105,7 +105,7 @@ export const evictionsAfterCordon: Check<PodFacts> = {
 
     findings: (view) =>
         blockedFindings(
-            view.blocked.filter((each) => !stays(view, each.pod.node) && !isRefused(each, view)),
+            view.blocked.filter((each) => !staysUp(view, each.pod.node) && !isRefused(each, view)),
             ({ budget }) =>
                 `${unfinishedEviction(budget, view) ?? "an operator may lift this after the cordon"}; otherwise --policy applies at --drain-timeout`,
         ),
@@ -117,13 +117,13 @@ export const overriddenBudgets: Check<PodFacts> = {
     title: "no pod can be deleted against its PDB",
 
     findings(view) {
-        const leaving = new Set(view.pods.filter(({ node }) => !stays(view, node)).map(({ uid }) => uid));
+        const leaving = new Set(view.pods.filter(({ node }) => !staysUp(view, node)).map(({ uid }) => uid));
         const names = view.budgets
             .filter(({ pods }) => pods.some((uid) => leaving.has(uid)))
             .map(({ namespace, name }) => `${namespace}/${name}`);
         if (names.length === 0) return [];
         const next = "a pod that is still blocked at --drain-timeout is deleted, which can lose data";
-        return [against(`--policy force may override PodDisruptionBudget ${listed(names)}`, next)];
+        return [blocker(`--policy force may override PodDisruptionBudget ${joinWithAnd(names)}`, next)];
     },
 };
 
@@ -134,7 +134,7 @@ export const podCaveats: Check<DisruptionFacts> = {
 
     findings(view) {
         const caveats = view.obstacles.filter(
-            ({ node, isLasting, isBound, failsJob }) => !isLasting && !isBound && !failsJob && !stays(view, node),
+            ({ node, isLasting, isBound, failsJob }) => !isLasting && !isBound && !failsJob && !staysUp(view, node),
         );
         return [...groupBy(caveats, (one) => one.kin ?? one).values()].flatMap(mergeAlike);
     },
@@ -158,7 +158,7 @@ function blockedFindings(blocked: readonly BlockedPod[], next: (each: BlockedPod
     return oncePerReason(
         blocked,
         ({ pod }) => `${pod.namespace}/${pod.name}`,
-        (each, name) => against(blockedText(each, name), next(each)),
+        (each, name) => blocker(blockedText(each, name), next(each)),
     );
 }
 
@@ -182,7 +182,7 @@ export function budgetRemedy({ namespace, uid, serves }: EvictablePod, { budgets
     if (!serves) return "the pod is not ready: fix it, or set `unhealthyPodEvictionPolicy: AlwaysAllow` in the PDB";
     const unready = budgets.flatMap((budget) => (budget.pods.includes(uid) ? (budget.unready ?? []) : []));
     if (unready.length === 0) return "run more replicas, or let the PDB allow one disruption";
-    const cause = `the PDB is used up by pods that are not ready (${listed(unready.map(({ name, node }) => `${name} on ${node}`))})`;
+    const cause = `the PDB is used up by pods that are not ready (${joinWithAnd(unready.map(({ name, node }) => `${name} on ${node}`))})`;
     const stranded = unready.filter(({ node }) => !nodes.some(({ name, ready }) => ready && name === node));
     if (stranded.length === 0) return `${cause}: fix them, or run more replicas`;
     // Kubernetes does the same once a pod's toleration of an unreachable node has expired.
@@ -191,7 +191,7 @@ export function budgetRemedy({ namespace, uid, serves }: EvictablePod, { budgets
 }
 
 function obstacleFinding({ pod, node, why, next }: PodObstacle): Finding {
-    return against(`pod ${pod} on ${node} ${why}`, next);
+    return blocker(`pod ${pod} on ${node} ${why}`, next);
 }
 
 function mergeAlike([first, ...others]: readonly PodObstacle[]): Finding[] {

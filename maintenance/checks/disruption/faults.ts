@@ -1,8 +1,8 @@
 import { groupBy } from "../../../model/groupBy";
 import { shortList } from "../../base/shortList";
-import { ownerKey } from "../../cluster/ownerTurns";
+import { ownerKey } from "../../cluster/evictionQueues";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
-import { against, type Check, stays } from "../check";
+import { blocker, type Check, staysUp } from "../check";
 
 /** Without a baseline, every pod that a host will wait for must be ready beforehand (TRAPS 32, 64). */
 export const waitsCanEnd: Check<DisruptionFacts> = {
@@ -11,8 +11,8 @@ export const waitsCanEnd: Check<DisruptionFacts> = {
 
     findings: (view) =>
         (view.baseline === undefined ? view.faults : [])
-            .filter(({ node }) => !stays(view, node))
-            .map(({ node, text }) => against(`${text}, and ${node} would wait for that`, "fix it first")),
+            .filter(({ node }) => !staysUp(view, node))
+            .map(({ node, text }) => blocker(`${text}, and ${node} would wait for that`, "fix it first")),
 };
 
 /** What the run's baseline accepts. */
@@ -23,15 +23,15 @@ export const knownFaults: Check<DisruptionFacts> = {
     findings(view) {
         if (view.baseline === undefined || view.going.length === 0) return [];
         const faults = groupBy(
-            view.faults.filter(({ node }) => !stays(view, node)),
+            view.faults.filter(({ node }) => !staysUp(view, node)),
             ({ key }) => key,
         );
         return [
             ...view.baseline.cordoned.map((node) =>
-                against(`${node} is cordoned`, "it stays cordoned, and counts for no capacity"),
+                blocker(`${node} is cordoned`, "it stays cordoned, and counts for no capacity"),
             ),
             ...[...groupBy(view.baseline.downServers ?? [], ({ backend }) => backend)].map(([backend, down]) =>
-                against(
+                blocker(
                     `backend ${backend} is down on ${shortList(down.map(({ host }) => host))}`,
                     "the run requires only the servers that are up now",
                 ),
@@ -41,7 +41,7 @@ export const knownFaults: Check<DisruptionFacts> = {
                 const more = others.length === 0 ? "" : ` (${others.length} more alike)`;
                 const isLast = same.some(({ ready, isDegraded }) => isDegraded && ready === 1);
                 const risk = isLast ? "; it is down if its last ready pod is evicted" : "";
-                return against(`${first}${more}`, `the run requires only what is ready now${risk}`);
+                return blocker(`${first}${more}`, `the run requires only what is ready now${risk}`);
             }),
         ];
     },
@@ -54,7 +54,7 @@ export const degradedData: Check<Pick<DisruptionFacts, "faults" | "pods" | "budg
 
     findings: (view) =>
         view.faults
-            .filter(({ node, isDegraded }) => isDegraded && !stays(view, node))
+            .filter(({ node, isDegraded }) => isDegraded && !staysUp(view, node))
             .flatMap(({ node, key, text }) =>
                 view.pods
                     .filter((pod) => pod.node === node && pod.serves && pod.claims.length > 0 && ownerKey(pod) === key)
@@ -64,7 +64,7 @@ export const degradedData: Check<Pick<DisruptionFacts, "faults" | "pods" | "budg
                             !owner.startsWith("Deployment/") && !view.budgets.some(({ pods }) => pods.includes(uid)),
                     )
                     .map(({ name }) =>
-                        against(
+                        blocker(
                             `${text}, and no PodDisruptionBudget says whether it tolerates the loss of ${name} on ${node}`,
                             "repair it, or give it a PDB",
                         ),

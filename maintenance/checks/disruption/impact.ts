@@ -2,11 +2,11 @@ import { groupBy } from "../../../model/groupBy";
 import { shortList } from "../../base/shortList";
 import { ownerLabel } from "../../cluster/awaitedOwners";
 import type { Impact } from "../../cluster/impact";
-import { ownerKey } from "../../cluster/ownerTurns";
+import { ownerKey } from "../../cluster/evictionQueues";
 import { boundTest } from "../../cluster/pods";
 import type { ImpactFacts } from "../../facts/disruption/gatherImpactFacts";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
-import { against, type Check, stays } from "../check";
+import { blocker, type Check, staysUp } from "../check";
 import { type AffectedPod, IMPACT_RULES, type ImpactRule } from "./impactRules";
 
 /** What users will notice when these nodes are drained: one entry for each rule and workload, the most serious first. Pure. */
@@ -63,12 +63,12 @@ export const replacementsAdmitted: Check<DisruptionFacts> = {
     findings(view) {
         if (view.baseline !== undefined) return [];
         const rejected = (view.replacements ?? []).filter(({ kind }) => kind === "rejected");
-        const going = view.pods.filter(({ node }) => !stays(view, node));
+        const going = view.pods.filter(({ node }) => !staysUp(view, node));
         const labels = new Map(going.map((pod) => [ownerKey(pod), ownerLabel(pod)]));
         return [...groupBy(rejected, ({ reason }) => reason)].flatMap(([reason, same]) => {
             const names = shortList(same.flatMap(({ workload }) => labels.get(workload) ?? []));
             const next = "fix that, or run without --strict";
-            return names === "" ? [] : [against(`new pods of ${names} would be rejected (${reason})`, next)];
+            return names === "" ? [] : [blocker(`new pods of ${names} would be rejected (${reason})`, next)];
         });
     },
 };

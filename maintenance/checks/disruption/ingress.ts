@@ -1,5 +1,5 @@
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
-import { against, stays, type Check, type Going } from "../check";
+import { blocker, staysUp, type Check, type PlannedDisruption } from "../check";
 
 /** Ingress hosts are taken down one at a time. */
 export const oneIngress: Check<Pick<DisruptionFacts, "inventory">> = {
@@ -10,7 +10,7 @@ export const oneIngress: Check<Pick<DisruptionFacts, "inventory">> = {
         const names = goingIngress(view);
         if (names.length < 2) return [];
         return [
-            against(`${names.join(" and ")} would be down at the same time`, "take ingress hosts down one at a time"),
+            blocker(`${names.join(" and ")} would be down at the same time`, "take ingress hosts down one at a time"),
         ];
     },
 };
@@ -24,11 +24,11 @@ export const ingressProof: Check<DisruptionFacts> = {
     title: "there is a route that proves ingress through a host",
 
     findings: (view) =>
-        goingIngress(view).length > 0 && view.ingressDoubt !== ""
-            ? [against("the ingress verification will check no route", view.ingressDoubt)]
+        goingIngress(view).length > 0 && view.whyIngressInconclusive !== ""
+            ? [blocker("the ingress verification will check no route", view.whyIngressInconclusive)]
             : [],
 };
 
-function goingIngress(view: Pick<DisruptionFacts, "inventory"> & Going): string[] {
-    return view.inventory.hosts.filter(({ name, ingress }) => ingress && !stays(view, name)).map(({ name }) => name);
+function goingIngress(view: Pick<DisruptionFacts, "inventory"> & PlannedDisruption): string[] {
+    return view.inventory.hosts.filter(({ name, ingress }) => ingress && !staysUp(view, name)).map(({ name }) => name);
 }

@@ -1,6 +1,6 @@
 import { hasMember } from "../../../model/inventory";
 import type { MemberFacts } from "../../facts/sharedFacts";
-import { against, type Check } from "../check";
+import { blocker, type Check } from "../check";
 
 /** Applies even if a quorum would remain, because etcd must also survive a failure meanwhile. */
 export const oneMember: Check<Pick<MemberFacts, "inventory">> = {
@@ -11,7 +11,7 @@ export const oneMember: Check<Pick<MemberFacts, "inventory">> = {
         const names = going.filter((host) => hasMember(inventory, host));
         if (names.length < 2) return [];
         return [
-            against(`${names.join(" and ")} would be down at the same time`, "take etcd members down one at a time"),
+            blocker(`${names.join(" and ")} would be down at the same time`, "take etcd members down one at a time"),
         ];
     },
 };

@@ -1,5 +1,5 @@
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
-import { against, stays, type Check } from "../check";
+import { blocker, staysUp, type Check } from "../check";
 
 /** With `--only-required`, every selected host can report whether it needs a reboot. */
 export const rebootNeeds: Check<DisruptionFacts> = {
@@ -8,9 +8,9 @@ export const rebootNeeds: Check<DisruptionFacts> = {
 
     findings: (view) =>
         view.rebootUnknown
-            .filter((host) => !stays(view, host))
+            .filter((host) => !staysUp(view, host))
             .map((host) =>
-                against(
+                blocker(
                     `${host} cannot report whether it needs a reboot (its packages write no reboot marker, and the running kernel is not installed on it)`,
                     "name the hosts to reboot with --host, without --only-required",
                 ),

@@ -1,7 +1,7 @@
 import type { Rebooter } from "../../cluster/nodes";
 import { distributionOf } from "../../distributions/distribution";
 import type { SharedFacts } from "../../facts/sharedFacts";
-import { against, type Check, type Finding } from "../check";
+import { blocker, type Check, type Finding } from "../check";
 
 /** Two tools with separate locks can take two control planes down at once. */
 export const otherRebooters: Check<SharedFacts> = {
@@ -21,12 +21,12 @@ export const toleratedRebooters: Check<SharedFacts> = {
 
 function finding({ kind, namespace, name }: Rebooter): Finding {
     if (kind === "system-upgrade-controller")
-        return against(
+        return blocker(
             `system-upgrade-controller is applying the Plan ${namespace}/${name}`,
             `wait until it has finished; see \`kubectl -n ${namespace} get jobs\``,
         );
     const patch = JSON.stringify({ spec: { template: { spec: { nodeSelector: { "quorate.dev/paused": "true" } } } } });
-    return against(
+    return blocker(
         `kured (DaemonSet ${namespace}/${name}) may reboot another node during the run`,
         `while it is rebooting no node, pause it with \`kubectl -n ${namespace} patch daemonset ${name} -p '${patch}'\`; ` +
             `after the run, resume it with \`kubectl -n ${namespace} rollout undo daemonset ${name}\``,

@@ -1,10 +1,10 @@
 import { groupBy } from "../../../model/groupBy";
 import { kindToAwait } from "../../cluster/awaitedOwners";
-import { ownerKey } from "../../cluster/ownerTurns";
+import { ownerKey } from "../../cluster/evictionQueues";
 import type { BudgetView, EvictablePod, PodObstacle } from "../../cluster/pods";
 import { hostZones } from "../../cluster/zones";
 import type { BlockedPod, DisruptionFacts } from "../../facts/disruption/disruptionFacts";
-import { against, type Check, type Going, listed, stays } from "../check";
+import { blocker, type Check, type PlannedDisruption, joinWithAnd, staysUp } from "../check";
 import { groupedOnce } from "../groupedOnce";
 import { isStateless } from "./evictions";
 
@@ -32,13 +32,15 @@ export const oneStatefulHost: Check<DisruptionFacts> = {
         const [zone, ...others] = new Set(view.going.map((host) => zones.get(host)));
         const hasSpareNode = view.nodes.some(
             ({ name, ready, cordoned, reserved }) =>
-                ready && !cordoned && !reserved && zones.get(name) === zone && stays(view, name),
+                ready && !cordoned && !reserved && zones.get(name) === zone && staysUp(view, name),
         );
         const hosts =
             zone === undefined || others.length > 0
                 ? view.going.filter((host) => isStateful(host, view))
                 : conflictingHosts(view, hasSpareNode);
-        return hosts.length < 2 ? [] : [against(`${listed(hosts)} have stateful pods`, "drain them one at a time")];
+        return hosts.length < 2
+            ? []
+            : [blocker(`${joinWithAnd(hosts)} have stateful pods`, "drain them one at a time")];
     },
 };
 
@@ -53,7 +55,7 @@ function isStateful(host: string, { obstacles, blocked }: DisruptionFacts): bool
  * How many pods of a PDB may be down is for `budgetsTogether` to check.
  * @param hasSpareNode whether the zone keeps a node; without one, a pod with a zonal volume is as good as bound
  */
-function conflictingHosts(view: DisruptionFacts & Going, hasSpareNode: boolean): string[] {
+function conflictingHosts(view: DisruptionFacts & PlannedDisruption, hasSpareNode: boolean): string[] {
     const pods = view.going.flatMap((host) => dataPods(host, view));
     // Operators spread the copies of one data set over several owners, such as a Deployment for each disk.
     const tied = pods.filter(({ isBound, isBlocked, domain }) => isBound || isBlocked || domain !== undefined);

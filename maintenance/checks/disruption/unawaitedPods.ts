@@ -1,9 +1,9 @@
 import { groupBy } from "../../../model/groupBy";
 import { isServingOwner, kindToAwait } from "../../cluster/awaitedOwners";
-import { ownerKey } from "../../cluster/ownerTurns";
+import { ownerKey } from "../../cluster/evictionQueues";
 import { boundTest, type EvictablePod } from "../../cluster/pods";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
-import { against, stays, type Check, type Finding } from "../check";
+import { blocker, staysUp, type Check, type Finding } from "../check";
 
 /**
  * Warns about evicted pods whose replacements quorate cannot wait for, so that draining the next host may evict the
@@ -22,7 +22,7 @@ export const unawaitedPods: Check<DisruptionFacts> = {
                 kindToAwait(pod.owner) === undefined &&
                 isServingOwner(pod.owner) &&
                 !(protectedByPdb.has(pod.uid) || isBound(pod)) &&
-                !stays(view, pod.node),
+                !staysUp(view, pod.node),
         );
         return [...groupBy(unawaited, ownerKey).values()].map(ownerFinding);
     },
@@ -32,7 +32,7 @@ function ownerFinding(pods: readonly EvictablePod[]): Finding {
     const [{ namespace = "", name = "", node = "", owner = "" } = {}, ...others] = pods;
     const more = others.length === 0 ? "" : ` and ${others.length} more`;
     const pod = `pod ${namespace}/${name} on ${node}${more}`;
-    return against(
+    return blocker(
         `quorate does not wait for replacements of ${pod}, because ${owner} is of an unknown kind`,
         "a PodDisruptionBudget would make the next host wait",
     );

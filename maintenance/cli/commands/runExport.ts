@@ -5,9 +5,9 @@ import { dataFormat } from "../options/commonOptions";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { withProgress } from "../../report/progressLine";
-import { fillAside } from "../../objects/exportFolder";
+import { writeDirectoryAtomically } from "../../objects/exportFolder";
 import { exportObjects, type ExportChoice } from "../../objects/exportObjects";
-import { SECRETS } from "../../objects/leftOut";
+import { SECRETS } from "../../objects/exclusions";
 import type { ApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { dataText } from "../../report/dataText";
 import { exportText } from "../../report/objectsText";
@@ -28,7 +28,7 @@ export async function exportCluster(api: ApiCaller, folder: string, options: Exp
     const stop = new StopRequest();
     io.onInterrupt?.(() => stop.ask("a signal; nothing was written"));
     const summary = await withProgress(io, (tell) =>
-        fillAside({ folder, marker: marker(choice) }, async (write, isReplacing) => {
+        writeDirectoryAtomically({ folder, marker: marker(choice) }, async (write, isReplacing) => {
             const found = await exportObjects(api, choice, write, (kind) => {
                 stop.check();
                 tell(`exporting objects: ${kind}`);

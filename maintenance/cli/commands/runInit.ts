@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from "node:util";
 import { parseClusterConfig } from "../../../model/clusterConfig";
 import { ConfigError } from "../../../model/configError";
 import { Duration } from "../../../model/duration";
-import { saysYes, type Io } from "../../base/io";
+import { isYes, type Io } from "../../base/io";
 import { clusterOf, hostsOf, type Answers } from "../../init/answers";
 import { HostKeysRefusedError, keysText, withKeys, type KeyedHost, type KeySources } from "../../init/hostKeys";
 import { nextSteps, ownBalancerNotice } from "../../init/nextSteps";
@@ -120,5 +120,5 @@ function answersBehind({ hosts, noneReachable }: HostKeysRefusedError): Round["w
 
 async function agree(question: string, ask: NonNullable<Io["ask"]>): Promise<void> {
     const answer = await ask(`${question} Type "yes" to continue: `);
-    if (!saysYes(answer)) throw new InterruptedError("nothing was written");
+    if (!isYes(answer)) throw new InterruptedError("nothing was written");
 }

@@ -17,7 +17,7 @@ import type { ClusterOptions } from "../options/commonOptions";
 import type { ContinueOptions } from "../options/runOptions";
 import { hasMeasuredApplication } from "../proberProcess";
 import { hasStoppedForBudget } from "../../engine/errorBudget";
-import { carryOut, type Execution, takeBack } from "../../engine/execution";
+import { executePlan, type Execution, rollBackRun } from "../../engine/execution";
 import { findRun } from "../../rolling/findRun";
 import { openJournalFile } from "../../engine/journal/journalFile";
 import { readRun } from "../../engine/journal/runEnded";
@@ -50,7 +50,7 @@ export async function continueRun(
     const survey = await cluster.recovery.survey();
     const lock = options.run === undefined ? firstLock(survey) : hostsLockedBy(survey, options.run)[0]?.[1];
     if (lock === undefined && verb === "resume") warnIfUnmeasured(cluster, options, io);
-    if (lock === undefined) return workOnRun(cluster, options, io, verb === "abort" ? takeBack : carryOut);
+    if (lock === undefined) return workOnRun(cluster, options, io, verb === "abort" ? rollBackRun : executePlan);
     const job = interruptedJob(whole, lock, { abort: verb === "abort", identities });
     return run(job, sessionOf({ ...options, probe: false }, io));
 }

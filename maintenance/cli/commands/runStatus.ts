@@ -7,7 +7,7 @@ import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { ownCertificates } from "../../adapters/kubernetes/ownCertificates";
 import { KUBECONFIG } from "../../cluster/certificates";
-import { answered } from "../../facts/answer";
+import { querySucceeded } from "../../facts/queryResult";
 import { gatherFacts } from "../../facts/gatherFacts";
 import { requiredReboots } from "../../facts/requiredReboots";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
@@ -75,7 +75,7 @@ export async function withStatus<T>(
         const facts = { ...gathered, fileDifferences: differences };
         const certificates = {
             ...facts.certificates,
-            [KUBECONFIG]: answered(ownCertificates(access, inventory)),
+            [KUBECONFIG]: querySucceeded(ownCertificates(access, inventory)),
         };
         return await work(
             statusReport({ inventory, facts: { ...facts, certificates } }),

@@ -3,7 +3,7 @@ import { Duration } from "../../../model/duration";
 import type { InventoryBalancerHook } from "../../../model/inventory";
 import { OWN_BALANCER, type BalancerServer } from "../../cluster/balancers";
 import { systemClock, type Clock } from "../../base/clock";
-import { lookFirst } from "../../base/fence";
+import { verifyLock } from "../../base/fence";
 import { untilOrLast } from "../../base/until";
 import { label, parseStates, serversOf, type Server } from "./hookOutput";
 import { callHook, type CallHook } from "./hookProgram";
@@ -36,7 +36,7 @@ export function openHook(
     const set = async (servers: readonly Server[], state: "ready" | "drain"): Promise<void> => {
         if (servers.length === 0) return;
         await limit(async () => {
-            await lookFirst();
+            await verifyLock();
             await call(state, servers);
         });
         const others = (await states(servers)).filter(({ administrative }) => administrative !== state);

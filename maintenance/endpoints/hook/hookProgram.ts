@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { accessSync, constants, statSync } from "node:fs";
 import { Duration } from "../../../model/duration";
 import type { InventoryBalancerHook } from "../../../model/inventory";
-import { patientTimeout } from "../../base/patientTimeout";
+import { suspendSafeTimeout } from "../../base/suspendSafeTimeout";
 import type { Server } from "./hookOutput";
 
 /** Of the contract in docs/guide/own-balancer.md; raised when what it says changes its meaning. */
@@ -38,7 +38,7 @@ export function callHook({ program }: Pick<InventoryBalancerHook, "program">, li
                 });
             }
             const end = () => endGroup(child.pid);
-            const endTimeout = patientTimeout(() => {
+            const endTimeout = suspendSafeTimeout(() => {
                 end();
                 fail(`timed out after ${limits[verb]}`);
             }, limits[verb].milliseconds);

@@ -11,7 +11,7 @@ import { runsFolder } from "../journal/runFolder";
 import type { Session } from "../session";
 import { bestEffortLease } from "./bestEffortLease";
 import { HostLock, type HostLockRequest, lockState, type LockState, type Operation, refuseHostLock } from "./hostLock";
-import { keepRenewing, seemsLive, takeLock, takeTurn } from "./lease";
+import { keepRenewing, seemsLive, takeLock, lockForPulumiStep } from "./lease";
 import { takeLocalLock } from "./localLock";
 import { RunLock } from "./runLock";
 
@@ -164,7 +164,8 @@ export class ClusterLock {
             runs: () => runsFolder(clusterName, io.environment),
         };
         if (request.kind === "none") return undefined;
-        if (request.kind !== "hosts") return (request.kind === "up" ? takeTurn : takeLock)(request.lease, purpose, io);
+        if (request.kind !== "hosts")
+            return (request.kind === "up" ? lockForPulumiStep : takeLock)(request.lease, purpose, io);
         if (overSsh === undefined) return undefined;
         const store = bestEffortLease(overSsh, this.warnWithout);
         return takeLock(store, { ...purpose, borrows: !request.operation.isRoutine }, io).catch(this.continueWithout);

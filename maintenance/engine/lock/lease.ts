@@ -93,7 +93,7 @@ const NO_API_MILLISECONDS = 60_000;
  * @throws LockHeldError naming another maintenance run
  * @throws InterruptedError if it is stopped while it waits
  */
-export async function takeTurn(store: RunLease, purpose: Purpose, io: Io): Promise<RunLock> {
+export async function lockForPulumiStep(store: RunLease, purpose: Purpose, io: Io): Promise<RunLock> {
     const clock = interruptibleClock(systemClock, purpose.stop, () => true);
     let apiDownSince: number | undefined;
     for (;;) {

@@ -2,7 +2,7 @@ import type { Clock } from "../../base/clock";
 import { LockHeldError } from "../../base/lockErrors";
 import { isPlanning, type LockHolder, parseHolder } from "../../cluster/lockHolder";
 import type { LeaseRecord, RunLease } from "../../cluster/runStore";
-import { type SilenceWatch, staysSilent } from "./silence";
+import { type SilenceWatch, staysUnrenewed } from "./silence";
 
 /** The process that wants the lock, and how it learns about other holders. */
 export interface LockOptions {
@@ -41,7 +41,7 @@ export async function isFree(record: LeaseRecord, options: LockOptions): Promise
     const mayTake = options.borrows === true || lenderOf(record, options) === "";
     if (!mayTake || isDead(record.holder, options)) return mayTake;
     const { store, clock, watch = { clock, report: () => undefined } } = options;
-    return staysSilent(record, { store, ...watch });
+    return staysUnrenewed(record, { store, ...watch });
 }
 
 /**

@@ -18,7 +18,7 @@ export interface SilenceWatch {
  * suspend of this machine, which may be the holder's too, adds at most one.
  * @throws Error if no API server responds, because the holder could not renew the Lease either
  */
-export async function staysSilent(found: LeaseRecord, { store, clock, report }: SilenceWatch): Promise<boolean> {
+export async function staysUnrenewed(found: LeaseRecord, { store, clock, report }: SilenceWatch): Promise<boolean> {
     const { holder, durationSeconds, resourceVersion } = found;
     report(`the lock is held by ${holder}; watching for up to ${durationSeconds} s whether it is still renewed`);
     for (let second = 0; second < durationSeconds; second++) {

@@ -2,7 +2,7 @@ import type { Clock } from "../../base/clock";
 import { RefusedError } from "../../base/refusedError";
 import { parseHolder } from "../../cluster/lockHolder";
 import type { RunLease } from "../../cluster/runStore";
-import { staysSilent } from "./silence";
+import { staysUnrenewed } from "./silence";
 
 export interface UnlockOptions {
     readonly store: RunLease;
@@ -34,7 +34,7 @@ export async function unlock({ store, clock, runId, isDead, report }: UnlockOpti
         );
     }
     const hasStoppedRenewing =
-        (holder !== undefined && isDead(holder)) || (await staysSilent(record, { store, clock, report }));
+        (holder !== undefined && isDead(holder)) || (await staysUnrenewed(record, { store, clock, report }));
     if (!hasStoppedRenewing) {
         throw refused(
             `${record.holder} has just renewed or released the lock`,

@@ -12,7 +12,7 @@ import {
     type Schedule,
     type UnattendedState,
 } from "../../cluster/unattended";
-import { askEach } from "../../facts/disruption/gatherDisruptionFacts";
+import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
 import type { Journal } from "../journal/journal";
 import { hostsIn } from "../journal/runState";
 import { type Plan, plannedHosts } from "../plan";
@@ -136,7 +136,7 @@ export class Supervisor {
         this.checked = this.done();
         const isStillDue = async (host: string) =>
             (await hosts.rebootRequired(host)) === true && !isOwnMachine(await hosts.bootId(host));
-        const { answers } = await askEach(returned, isStillDue);
+        const { answers } = await queryEach(returned, isStillDue);
         const due = returned.find((host) => answers[host]);
         const advice = "check /run/reboot-required and `quorate status`";
         if (due) this.fail(this.run.runId, `${due} still requires a reboot after its maintenance (${advice})`);

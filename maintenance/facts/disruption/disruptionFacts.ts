@@ -73,7 +73,7 @@ export interface DisruptionFacts {
     /** Only before a plan that drains a node. */
     readonly health?: readonly HealthResult[] | undefined;
     /** Why the ingress verification would be inconclusive; empty if it would not, or if it was not queried. */
-    readonly ingressDoubt: string;
+    readonly whyIngressInconclusive: string;
     /** Only before a plan for another installer's cluster. */
     readonly gaps?: readonly AvailabilityGap[];
 }

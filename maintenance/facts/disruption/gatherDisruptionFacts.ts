@@ -6,7 +6,7 @@ import { untilOrLast } from "../../base/until";
 import { distributionOf } from "../../distributions/distribution";
 import type { DisruptionFacts } from "./disruptionFacts";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
-import { ownerKey } from "../../cluster/ownerTurns";
+import { ownerKey } from "../../cluster/evictionQueues";
 import { boundTest, type BudgetView, type EvictablePod, type PodFault } from "../../cluster/pods";
 import { baselineOf } from "../../cluster/runBaseline";
 import type { NodeView } from "../../cluster/nodes";
@@ -55,9 +55,9 @@ export async function gatherDisruptionFacts(
     const queried = inventory.hosts.map(({ name }) => name).filter((name) => !underWay.includes(name));
     const controlPlanes = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
     const [boots, sentinels, apiServers, listed, etcd, balancers, addressOwners, rebooters] = await Promise.all([
-        askEach(queried, (name) => ports.hosts.bootId(name)),
-        askEach(sentinelOf, (name) => ports.hosts.rebootRequired(name)),
-        askEach(controlPlanes, (name) => ports.hosts.unreadyApiServer(name)),
+        queryEach(queried, (name) => ports.hosts.bootId(name)),
+        queryEach(sentinelOf, (name) => ports.hosts.rebootRequired(name)),
+        queryEach(controlPlanes, (name) => ports.hosts.unreadyApiServer(name)),
         // Requests are needed only to check the capacity for evicted pods.
         ports.nodes.list({ withRequests: drained.length > 0 }),
         ports.etcd.view().catch(errorLine),
@@ -70,14 +70,15 @@ export async function gatherDisruptionFacts(
     const faults = beforePlan ? await faultsBeforePlan(nodes, drained, ports, beforePlan) : [];
     const evicted = isSingleNode(inventory) ? [] : drained;
     const pods = evicted.length === 0 ? [] : await ports.pods.evictable(evicted);
-    const podFacts = await askPods(pods, evicted, ports, beforePlan !== undefined);
+    const podFacts = await queryPods(pods, evicted, ports, beforePlan !== undefined);
     const mayShareZone = evicted.length > 1 && hostZones({ inventory, nodes }).size > 0;
     const storageLayout = mayShareZone ? await readStorageLayout(podFacts.budgets, ports) : undefined;
     const singles = beforePlan ? await ports.rollouts.singles(movablePods({ ...podFacts, faults })) : [];
     const risks = beforePlan && (await gatherRisks(pods, ports));
     const health = beforePlan && drained.length > 0 ? await ports.health.results() : undefined;
     const drainsIngress = inventory.hosts.some(({ name, ingress }) => ingress && drained.includes(name));
-    const ingressDoubt = beforePlan && drainsIngress ? await ports.hosts.ingressDoubt().catch(errorLine) : "";
+    const whyIngressInconclusive =
+        beforePlan && drainsIngress ? await ports.hosts.whyIngressInconclusive().catch(errorLine) : "";
     const isIngressDown = balancers
         .flatMap(({ servers }) => servers)
         .some(({ purpose, up, host }) => purpose === "ingress" && !up && isInService(host));
@@ -112,7 +113,7 @@ export async function gatherDisruptionFacts(
         faults,
         health,
         baseline,
-        ingressDoubt,
+        whyIngressInconclusive,
         ...(beforePlan && distributionOf(inventory).hasAvailabilityGaps && { gaps: await ports.balancers.gaps() }),
     };
 }
@@ -167,7 +168,7 @@ async function faultsBeforePlan(
  * while it is short of one.
  * @param pods the pods that would be evicted from the drained nodes
  */
-export async function askPods(
+export async function queryPods(
     pods: readonly EvictablePod[],
     drained: readonly string[],
     ports: ClusterPorts,
@@ -188,7 +189,7 @@ interface Answers<T> {
 }
 
 /** Queries these hosts concurrently. */
-export async function askEach<T>(hosts: readonly string[], ask: (host: string) => Promise<T>): Promise<Answers<T>> {
+export async function queryEach<T>(hosts: readonly string[], ask: (host: string) => Promise<T>): Promise<Answers<T>> {
     const limit = pLimit(PARALLEL);
     const answers: Record<string, T> = {};
     const failed: Record<string, string> = {};

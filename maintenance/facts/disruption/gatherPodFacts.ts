@@ -1,5 +1,5 @@
 import type { ClusterPorts } from "../../cluster/clusterPorts";
-import { askPods } from "./gatherDisruptionFacts";
+import { queryPods } from "./gatherDisruptionFacts";
 import type { PodFacts } from "./disruptionFacts";
 
 /**
@@ -9,7 +9,7 @@ import type { PodFacts } from "./disruptionFacts";
 export async function gatherPodFacts(ports: ClusterPorts, host: string): Promise<PodFacts> {
     const [nodes, podFacts] = await Promise.all([
         ports.nodes.list({ withRequests: true }),
-        ports.pods.evictable([host]).then((pods) => askPods(pods, [host], ports, true)),
+        ports.pods.evictable([host]).then((pods) => queryPods(pods, [host], ports, true)),
     ]);
     const singles = await ports.rollouts.singles(podFacts.pods);
     return { nodes, ...podFacts, singles };

@@ -7,7 +7,7 @@ import { ABANDONED_BY, drainOf } from "../../cluster/drains";
 import type { Disrupted } from "../../cluster/faultRecord";
 import { healthWarnings, newWarnings } from "../../cluster/health";
 import type { Reachable } from "../../cluster/hosts";
-import { ownerKey } from "../../cluster/ownerTurns";
+import { ownerKey } from "../../cluster/evictionQueues";
 import type { PodFault, PodReadings } from "../../cluster/pods";
 import { readDownServers } from "./readDownServers";
 
@@ -65,7 +65,7 @@ async function nodeAndPodFaults(
             if (!ready.has(host)) return [`node ${host} is not Ready`];
             const lost = down.filter((server) => server.host === host && downIn?.includes(server.backend) === false);
             const own = [
-                ...(await limit(() => nodes.unreadyWork(host, undefined, unready))),
+                ...(await limit(() => nodes.unreadyLocalPods(host, undefined, unready))),
                 ...lost.map(({ backend }) => `server ${backend}/${host} is down`),
             ];
             if (reached === undefined || own.length > 0) return own;

@@ -1,7 +1,7 @@
 import pLimit from "p-limit";
 import { groupBy } from "../../../model/groupBy";
 import { alikePods } from "../../cluster/alikePods";
-import { ownerKey } from "../../cluster/ownerTurns";
+import { ownerKey } from "../../cluster/evictionQueues";
 import type { BlockedPod } from "./disruptionFacts";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { BudgetView, EvictablePod, EvictionResult } from "../../cluster/pods";

@@ -5,7 +5,7 @@ import { HAND_OVER_DEADLINE } from "../../endpoints/forwarding";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError } from "../../base/until";
-import { awaitNothingLeft } from "../awaitNothingLeft";
+import { awaitNonePending } from "../awaitNonePending";
 import { type MovePoint, vipOf } from "../../endpoints/design";
 import { withdrawDrained } from "../traffic/withdrawDrained";
 
@@ -63,7 +63,7 @@ async function knownOwner(scope: HostScope): Promise<string | undefined> {
     const words = vipOf(scope.inventory)?.words;
     let owner: string | undefined;
     try {
-        await awaitNothingLeft(scope, {
+        await awaitNonePending(scope, {
             what: `exactly one ${words?.candidate} to hold the virtual IP`,
             deadline: SETTLE,
             missing: async () => {

@@ -1,5 +1,5 @@
 import type { Phase } from "../../base/phase";
-import { awaitNothingLeft } from "../awaitNothingLeft";
+import { awaitNonePending } from "../awaitNonePending";
 import type { HostScope } from "../hostScope";
 import { unrenewed } from "./renewedNotes";
 
@@ -10,7 +10,7 @@ export const proveCertificates: Phase<HostScope> = {
     title: ({ host }) => `verify that every certificate of ${host.name} was renewed`,
     deadline: ({ settings }) => settings.deadlines.ready,
     run: (scope) =>
-        awaitNothingLeft(scope, {
+        awaitNonePending(scope, {
             what: `the certificates of ${scope.host.name} to be renewed`,
             deadline: scope.settings.deadlines.ready,
             missing: async () => unrenewed(scope, await scope.ports.certificates.onHost(scope.host.name)),

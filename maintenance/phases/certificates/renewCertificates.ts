@@ -1,7 +1,7 @@
 import { isNode } from "../../../model/hosts";
 import { RENEWAL_DEADLINE } from "../../../steps/certificates/certificateScripts";
 import type { Phase } from "../../base/phase";
-import { seeLeaderElsewhere } from "../etcd/moveLeaderAway";
+import { ensureNotLeader } from "../etcd/moveLeaderAway";
 import type { HostScope } from "../hostScope";
 import { isRenewed, renewKubeletOnce, renewOnce } from "./renewedNotes";
 
@@ -22,7 +22,7 @@ export const renewCertificates: Phase<HostScope> = {
             if (isNode(host)) await renewKubeletOnce(scope, report);
             if (host.role === "worker") return;
             // Leadership may have returned to this host while its API server stopped.
-            await seeLeaderElsewhere(scope);
+            await ensureNotLeader(scope);
             await scope.confirmOut();
             await ports.certificates.renewServers(host.name, report);
         }),

@@ -9,14 +9,14 @@ import { gatherPodFacts } from "../../facts/disruption/gatherPodFacts";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError } from "../../base/until";
-import { awaitNothingLeft } from "../awaitNothingLeft";
+import { awaitNonePending } from "../awaitNonePending";
 import { SETTLE } from "../gate/gate";
 import type { HostScope } from "../hostScope";
 import { healthFailures } from "../../cluster/health";
 import { baselineOf, type RunBaseline } from "../../cluster/runBaseline";
 import { settledFaults } from "../../facts/disruption/gatherDisruptionFacts";
 import { recordWorkloads } from "../workloadRecord";
-import { untilTaken } from "../untilTaken";
+import { retryUntilAccepted } from "../retryUntilAccepted";
 
 /** Each poll reads all nodes with their pods, and no host is down meanwhile, so it need not be frequent. */
 const INTERVAL = Duration.seconds(5);
@@ -38,14 +38,14 @@ export const gatePods: Phase<HostScope> = {
         let findings: PodFindings = { place: [], all: [] };
         const poll = async (kind: "place" | "all") => (findings = await findPodProblems(scope, baseline))[kind];
         try {
-            await awaitNothingLeft(scope, {
+            await awaitNonePending(scope, {
                 what: `the pods of ${host.name} to fit on other nodes`,
                 deadline: SETTLE,
                 interval: INTERVAL,
                 missing: () => poll("place"),
             });
             if (findings.all.length > 0)
-                await awaitNothingLeft(scope, {
+                await awaitNonePending(scope, {
                     what: `the pods of ${host.name} to be safe to evict`,
                     // A PDB may allow more disruptions later, and the drain would retry for as long.
                     deadline: settings.deadlines.drain,
@@ -54,7 +54,7 @@ export const gatePods: Phase<HostScope> = {
                 });
             const wait = { what: `the workloads of ${host.name} to be listed`, deadline: SETTLE };
             // Faults that an interrupted drain has caused must not become the baseline.
-            if (!findings.isResumed) await untilTaken(scope, wait, () => recordWorkloads(scope, baseline));
+            if (!findings.isResumed) await retryUntilAccepted(scope, wait, () => recordWorkloads(scope, baseline));
         } catch (error) {
             if (!(error instanceof DeadlineError)) throw error;
             const next =

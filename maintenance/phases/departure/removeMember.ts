@@ -1,5 +1,5 @@
 import type { Phase } from "../../base/phase";
-import { seeLeaderElsewhere } from "../etcd/moveLeaderAway";
+import { ensureNotLeader } from "../etcd/moveLeaderAway";
 import type { HostScope } from "../hostScope";
 
 /**
@@ -12,7 +12,7 @@ export const removeMember: Phase<HostScope> = {
     title: ({ host }) => `remove the etcd member of ${host.name}`,
 
     async run(scope) {
-        await seeLeaderElsewhere(scope);
+        await ensureNotLeader(scope);
         await scope.confirmOut();
         await scope.ports.etcd.removeMember(scope.host.name);
     },

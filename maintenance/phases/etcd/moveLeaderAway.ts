@@ -5,7 +5,7 @@ import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError } from "../../base/until";
 import { needsEveryMember } from "../../cluster/outages";
-import { awaitNothingLeft } from "../awaitNothingLeft";
+import { awaitNonePending } from "../awaitNonePending";
 
 /**
  * A single request to etcd may fail if it goes through a control plane that has just booted, so it is retried this
@@ -23,7 +23,7 @@ export const moveLeaderAway: Phase<HostScope> = {
 
     async run(scope) {
         try {
-            await seeLeaderElsewhere(scope);
+            await ensureNotLeader(scope);
         } catch (error) {
             if (!(error instanceof DeadlineError)) throw error;
             const next = "check `quorate etcd members` and the members' disks, then run again";
@@ -49,10 +49,10 @@ function losesQuorum({ outages, inventory }: HostScope): boolean {
  * Transfers leadership if this host's member is the leader.
  * @throws DeadlineError with the last failure, LockLostError
  */
-export function seeLeaderElsewhere(scope: HostScope): Promise<void> {
+export function ensureNotLeader(scope: HostScope): Promise<void> {
     const { host, ports } = scope;
     if (losesQuorum(scope)) return Promise.resolve();
-    return awaitNothingLeft(scope, {
+    return awaitNonePending(scope, {
         what: `etcd leadership to move away from ${host.name}`,
         deadline: DEADLINE,
         missing: async () => {

@@ -4,7 +4,7 @@ import { QUORATE_REMEDIES, type Remedies } from "../../../model/remedies";
 import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
 import { corruptMemberAdvice } from "../../checks/memberWords";
-import { endsBy, type HostCertificates, isAmong, NEEDED_TO_SERVE } from "../../cluster/certificates";
+import { expiresBy, type HostCertificates, isAmong, NEEDED_TO_SERVE } from "../../cluster/certificates";
 import { drainedText, type DrainRecord } from "../../cluster/drains";
 import { type EtcdView, isHealthyVoter, isOrphaned, UNIDENTIFIED_MEMBER } from "../../cluster/etcd";
 import { serverHosts } from "../../cluster/recoveryPorts";
@@ -61,7 +61,7 @@ export function refuseDrained(subject: string, hosts: readonly string[], drains:
 export function expiredHosts(found: HostCertificates, paths: readonly string[], now: Date): string[] {
     return Object.entries(found).flatMap(([host, certificates]) => {
         const needed = typeof certificates === "string" ? [] : certificates.filter(({ path }) => isAmong(paths, path));
-        return endsBy(needed, now) ? [host] : [];
+        return expiresBy(needed, now) ? [host] : [];
     });
 }
 

@@ -11,7 +11,7 @@ import { restartAsBefore, restartMember } from "./swapData";
 /** The phases that replace an etcd member with a new one on the same host. Each reads from the host and from etcd what is left to do. */
 type ReplaceScope = HostScope<RecoveryContext<{ readonly id: string }>>;
 
-export interface ReplacementWish {
+export interface ReplacementOptions {
     readonly host: string;
     /** The replacement has started, or its member may be replaced although it is healthy. */
     readonly evenHealthy: boolean;
@@ -20,7 +20,7 @@ export interface ReplacementWish {
 }
 
 /** Pure. @throws RefusedError with every reason against replacing this host's member */
-export function checkReplacement({ members }: Pick<EtcdView, "members">, wish: ReplacementWish): void {
+export function checkReplacement({ members }: Pick<EtcdView, "members">, wish: ReplacementOptions): void {
     const { host, hasNewMember, evenHealthy } = wish;
     const own = members.find((member) => member.host === host);
     const others = members.filter((member) => member !== own && !isHealthyVoter(member));

@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { podsSinceDrain } from "../pods/podsSinceDrain";
-import { noteOwnWork, ownWorkToNote } from "../node/ownWorkNote";
+import { noteLocalPods, localPodsToNote } from "../node/localPodsNote";
 import { BlockedError } from "../../base/blockedError";
 import { ageOf, readClock, type ClockReading } from "../../base/clockReading";
 import { errorLine } from "../../base/errorLine";
@@ -13,7 +13,7 @@ import { renewalGate, unreadyWorkers } from "../../checks/expiredWorkers";
 import { reasons } from "../../checks/evaluate";
 import { otherBoot, withReady } from "../../checks/nodesReady";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
-import type { OwnWork } from "../../cluster/nodes";
+import type { NodeLocalPods } from "../../cluster/nodes";
 import { isSingleNode } from "../../cluster/outages";
 import { STILL_TRUE, type HostScope } from "../hostScope";
 import { gateFacts } from "./gateFacts";
@@ -29,7 +29,7 @@ interface GateResult {
     /** Pods that the change would terminate. The policy decides whether they block it. */
     readonly pods: readonly string[];
     /** The node's DaemonSet and static pods, to record before the change. */
-    readonly ownWork?: OwnWork | undefined;
+    readonly nodeLocalPods?: NodeLocalPods | undefined;
 }
 
 interface GateOptions {
@@ -72,7 +72,7 @@ export function gate(name: string, options: GateOptions = {}): Phase<HostScope> 
                 if (!(error instanceof DeadlineError)) throw error;
                 throw refusal(scope, last);
             }
-            if (last.ownWork !== undefined) await noteOwnWork(scope, last.ownWork);
+            if (last.nodeLocalPods !== undefined) await noteLocalPods(scope, last.nodeLocalPods);
             if (last.pods.length > 0) scope.progress.warn(`continuing although ${last.pods.join("; ")}`);
         },
     };
@@ -104,12 +104,12 @@ async function evaluateFresh(
 async function evaluateOnce(scope: HostScope, options: GateOptions): Promise<GateResult> {
     const { afterDrain = false } = options;
     try {
-        const [objections, pods, ownWork] = await Promise.all([
+        const [objections, pods, nodeLocalPods] = await Promise.all([
             found(scope, options),
             afterDrain && !isSingleNode(scope.inventory) ? podsSinceDrain(scope) : [],
-            afterDrain ? ownWorkToNote(scope) : undefined,
+            afterDrain ? localPodsToNote(scope) : undefined,
         ]);
-        return { objections, pods, ownWork };
+        return { objections, pods, nodeLocalPods };
     } catch (error) {
         return { objections: [`it is unreachable (${errorLine(error)})`], pods: [] };
     }

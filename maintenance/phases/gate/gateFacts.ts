@@ -3,9 +3,9 @@ import { automaticRebootWarning } from "../../checks/automaticReboots";
 import { hostLocks, lockableHosts } from "../../cluster/recoveryPorts";
 import { lockedCommand } from "../../cluster/restore";
 import { distributionOf } from "../../distributions/distribution";
-import { askEach, gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
+import { queryEach, gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
 import type { GateFacts } from "../../facts/disruption/disruptionFacts";
-import { sharedHosts, upAtWork } from "../../facts/upAtWork";
+import { sharedHosts, pulumiActivity } from "../../facts/pulumiActivity";
 import type { HostScope } from "../hostScope";
 
 /** Queries the host and the cluster, without the other hosts of its batch. @throws when the API or the load balancers cannot be read */
@@ -14,8 +14,8 @@ export async function gateFacts(scope: HostScope): Promise<GateFacts> {
     gates.query ??= coalesced(() => clusterFacts(scope));
     const [{ facts, concurrent }, boot, { step }] = await Promise.all([
         gates.query(),
-        askEach([host.name], (name) => ports.hosts.bootId(name)),
-        upAtWork(ports.hosts, sharedHosts(inventory).includes(host.name) ? [] : [host.name]),
+        queryEach([host.name], (name) => ports.hosts.bootId(name)),
+        pulumiActivity(ports.hosts, sharedHosts(inventory).includes(host.name) ? [] : [host.name]),
     ]);
     return {
         facts: {
@@ -31,7 +31,7 @@ async function clusterFacts(scope: HostScope): Promise<GateFacts> {
     const { inventory, ports, together } = scope;
     const [facts, { step }, [lock], shutdown] = await Promise.all([
         gatherDisruptionFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: together }),
-        upAtWork(ports.hosts, sharedHosts(inventory)),
+        pulumiActivity(ports.hosts, sharedHosts(inventory)),
         // A recovery does not wait for a Lease that it cannot read.
         hostLocks(lockableHosts(inventory), (name) => ports.hosts.hostLock(name)),
         scheduledShutdown(scope),
@@ -47,7 +47,7 @@ async function clusterFacts(scope: HostScope): Promise<GateFacts> {
 async function scheduledShutdown({ inventory, ports, together }: HostScope): Promise<string | undefined> {
     if (distributionOf(inventory).toleratesRebooters) return undefined;
     const others = sharedHosts(inventory).filter((name) => !together.includes(name));
-    const { answers } = await askEach(others, (name) => ports.hosts.automaticReboots(name));
+    const { answers } = await queryEach(others, (name) => ports.hosts.automaticReboots(name));
     const reasons = others.flatMap((name) =>
         (answers[name] ?? [])
             .filter(({ kind }) => kind === "scheduled")

@@ -9,10 +9,10 @@ import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import type { Phase } from "../../base/phase";
 import { DeadlineError, until } from "../../base/until";
 import { RebootInhibitedError } from "../../cluster/hosts";
-import { awaitNothingLeft } from "../awaitNothingLeft";
+import { awaitNonePending } from "../awaitNonePending";
 import { leaveServices, orReconnect } from "../pods/leaveServices";
 import { apiBehindBalancers, leavesIngressRotation } from "../traffic/behindBalancers";
-import { runsMember, seeLeaderElsewhere } from "../etcd/moveLeaderAway";
+import { runsMember, ensureNotLeader } from "../etcd/moveLeaderAway";
 
 /** The journal note with the boot ID before the reboot. Once it exists, the reboot may have been requested. */
 export const BOOT_ID_NOTE = "boot-id";
@@ -87,7 +87,7 @@ async function requestReboot(scope: HostScope, isResumed: boolean): Promise<bool
         const outcome = await leaveServices(scope, isResumed ? { hasRebooted } : {});
         if (outcome === "rebooted") return false;
         if (outcome === "failed") failures++;
-        await stayAway(scope);
+        await withdrawAgain(scope);
         if (!(await scope.confirmOut())) return false;
         if (ageOf(start, ports.clock) < DISCONNECTED.milliseconds) break;
     }
@@ -130,7 +130,7 @@ async function noteBootId(scope: HostScope): Promise<string> {
 /** A wrong SSH destination would reboot a machine that was not drained. @throws DeadlineError */
 function verifyNode(scope: HostScope, bootId: string): Promise<void> {
     const { host, ports } = scope;
-    return awaitNothingLeft(scope, {
+    return awaitNonePending(scope, {
         what: `node ${host.name} to report the boot ID of the machine that SSH reaches, so no reboot was requested`,
         deadline: VERIFICATION,
         async missing() {
@@ -147,11 +147,11 @@ function verifyNode(scope: HostScope, bootId: string): Promise<void> {
  * Takes the host out of rotation and moves etcd's leadership again. A load balancer that was reloaded has lost the
  * server's state (TRAPS 20), and leadership may have returned while the API server stopped (TRAPS 3).
  */
-export async function stayAway(scope: HostScope): Promise<void> {
+export async function withdrawAgain(scope: HostScope): Promise<void> {
     const { host, ports } = scope;
     if (leavesIngressRotation(scope)) await ports.balancers.setIngress(host.name, "maint");
     if (apiBehindBalancers(scope)) await ports.balancers.setApi(host.name, "drain");
-    if (runsMember(scope)) await seeLeaderElsewhere(scope);
+    if (runsMember(scope)) await ensureNotLeader(scope);
 }
 
 async function awaitNewBoot(scope: HostScope, before: string): Promise<void> {

@@ -5,7 +5,7 @@ import type { HostScope } from "../hostScope";
 import { recordWorkloads } from "../workloadRecord";
 import { withdrawOrDefer } from "../traffic/entryPoint";
 import { serviceAddresses } from "../traffic/serviceAddresses";
-import { untilTaken } from "../untilTaken";
+import { retryUntilAccepted } from "../retryUntilAccepted";
 import { requireVerifiableNetwork } from "./proveNetwork";
 import { uncordon } from "./uncordon";
 
@@ -49,7 +49,7 @@ function cordonNode(scope: HostScope): Promise<void> {
 
 function orRollBack(scope: HostScope, what: string, next: string, attempt: () => Promise<void>): Promise<void> {
     const deadline = scope.settings.deadlines.drain;
-    return blockAtTimeout(scope, next, () => untilTaken(scope, { what, deadline }, attempt));
+    return blockAtTimeout(scope, next, () => retryUntilAccepted(scope, { what, deadline }, attempt));
 }
 
 async function blockAtTimeout({ host, action }: HostScope, next: string, wait: () => Promise<void>): Promise<void> {

@@ -4,7 +4,7 @@ import type { Failures, Phase } from "../../base/phase";
 import { notUpText } from "../../cluster/downServers";
 import { memberFailures } from "../etcd/memberBack";
 import { failuresOf, hasNewFailure, verify } from "../verify";
-import { notedOwnWork } from "./ownWorkNote";
+import { notedLocalPods } from "./localPodsNote";
 
 /**
  * Waits until the node's DaemonSet pods, static pods and their endpoints are ready in the current boot, and its
@@ -18,12 +18,12 @@ export const nodeBack: Phase<HostScope> = {
     deadline: ({ settings }) => settings.deadlines.ready,
 
     async run(scope) {
-        const absentWork = watchAbsentWork(scope);
+        const missingLocalPods = watchMissingPods(scope);
         await verify(scope, `node ${scope.host.name} to be back`, async () => {
             await removeEnded(scope);
-            const present = failuresOf([...(await notReadyTaints(scope)), ...(await unreadyWork(scope))]);
+            const present = failuresOf([...(await notReadyTaints(scope)), ...(await unreadyLocalPods(scope))]);
             if (hasNewFailure(scope, present)) return present;
-            const absent = await absentWork();
+            const absent = await missingLocalPods();
             return { ...present, ...(absent.length > 0 ? failuresOf(absent) : await serverFailures(scope)) };
         });
     },
@@ -41,14 +41,14 @@ const POD_CREATION_TIMEOUT = Duration.seconds(60);
  * Returns a poll for pods that ran before the reboot and are missing. After the timeout, it warns once and ignores
  * them.
  */
-function watchAbsentWork(scope: HostScope): () => Promise<readonly string[]> {
+function watchMissingPods(scope: HostScope): () => Promise<readonly string[]> {
     const { host, ports, progress, settings } = scope;
-    const before = notedOwnWork(scope);
+    const before = notedLocalPods(scope);
     const timeoutMs = Math.min(POD_CREATION_TIMEOUT.milliseconds, settings.deadlines.ready.milliseconds / 2);
     const started = ports.clock.monotonic();
     let hasWarned = false;
     return async () => {
-        const absent = before === undefined ? [] : await ports.nodes.absentWork(host.name, before);
+        const absent = before === undefined ? [] : await ports.nodes.missingLocalPods(host.name, before);
         if (absent.length === 0 || ports.clock.monotonic() - started < timeoutMs) return absent;
         if (!hasWarned) progress.warn(`continuing without pods that ran on ${host.name} before: ${absent.join("; ")}`);
         hasWarned = true;
@@ -66,9 +66,9 @@ async function removeEnded({ host, ports, progress }: HostScope): Promise<void> 
     progress.report(`the shutdown terminated ${removed.join(", ")}; deleted, to be recreated`);
 }
 
-function unreadyWork(scope: HostScope): Promise<readonly string[]> {
+function unreadyLocalPods(scope: HostScope): Promise<readonly string[]> {
     const { host, ports, settings } = scope;
-    return ports.nodes.unreadyWork(host.name, notedOwnWork(scope), settings.baseline?.unready[host.name]);
+    return ports.nodes.unreadyLocalPods(host.name, notedLocalPods(scope), settings.baseline?.unready[host.name]);
 }
 
 async function notReadyTaints({ host, ports }: HostContext): Promise<string[]> {

@@ -1,6 +1,6 @@
 import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
-import { awaitNothingLeft } from "../awaitNothingLeft";
+import { awaitNonePending } from "../awaitNonePending";
 
 /**
  * Waits until the node is Ready with the host's current boot ID. Ready alone may be stale from before the reboot (TRAPS
@@ -15,7 +15,7 @@ export const nodeReady: Phase<HostScope> = {
     async run(scope) {
         const { host, ports, settings } = scope;
         let bootId: string | undefined;
-        await awaitNothingLeft(scope, {
+        await awaitNonePending(scope, {
             what: `node ${host.name} to be ready`,
             deadline: settings.deadlines.ready,
             missing: async () => {

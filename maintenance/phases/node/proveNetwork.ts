@@ -2,7 +2,7 @@ import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import type { Proof, Reachable } from "../../cluster/hosts";
-import { awaitProof, doubtOfProof, proofFailures } from "../verify";
+import { awaitProof, awaitVerification, proofFailures } from "../verify";
 
 /** Where older journals, and those of `quorate undrain`, have what a host reached. */
 export const REACHABLE_NOTE = "reachable";
@@ -32,7 +32,7 @@ export const proveNetwork: Phase<HostScope> = {
  */
 export async function requireVerifiableNetwork(scope: HostScope): Promise<void> {
     const { host, action } = scope;
-    const doubt = await doubtOfProof(scope, NETWORK_CHECK, `the pod network of ${host.name}`, () =>
+    const doubt = await awaitVerification(scope, NETWORK_CHECK, `the pod network of ${host.name}`, () =>
         networkProof(scope),
     );
     if (doubt === undefined) return;

@@ -1,6 +1,6 @@
 import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
-import { untilTaken } from "../untilTaken";
+import { retryUntilAccepted } from "../retryUntilAccepted";
 
 /** Uncordons the node, if this run has cordoned it (TRAPS 36). */
 export const uncordon: Phase<HostScope> = {
@@ -11,6 +11,6 @@ export const uncordon: Phase<HostScope> = {
     run(scope) {
         const { host, ports, runId, settings } = scope;
         const wait = { what: `${host.name} to be uncordoned`, deadline: settings.deadlines.ready };
-        return untilTaken(scope, wait, () => ports.nodes.uncordon(host.name, runId));
+        return retryUntilAccepted(scope, wait, () => ports.nodes.uncordon(host.name, runId));
     },
 };

@@ -1,6 +1,6 @@
 import { DeadlineError } from "../../base/until";
 import type { EvictablePod } from "../../cluster/pods";
-import { awaitNothingLeft } from "../awaitNothingLeft";
+import { awaitNonePending } from "../awaitNonePending";
 import type { HostScope } from "../hostScope";
 import { workloadOf } from "../workloadRecord";
 
@@ -14,7 +14,7 @@ export async function awaitSwitchover(scope: HostScope, pod: EvictablePod): Prom
     const budget = workloadOf(scope, pod).primaries?.[pod.uid];
     if (budget === undefined) return;
     try {
-        await awaitNothingLeft(scope, {
+        await awaitNonePending(scope, {
             what: `the switchover from pod ${pod.namespace}/${pod.name}`,
             deadline: settings.deadlines.drain,
             missing: async () =>

@@ -2,11 +2,11 @@ import type { EvictablePod, EvictedPod } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
 import { BlockedError } from "../../base/blockedError";
 import { DeadlineError } from "../../base/until";
-import { awaitNothingLeft } from "../awaitNothingLeft";
+import { awaitNonePending } from "../awaitNonePending";
 import { workloadOf } from "../workloadRecord";
 import { evictedBefore, remember, type EvictionNote } from "./evictedPods";
-import { evictInTurn } from "./evictInTurn";
-import { timeToEnd } from "./timeToEnd";
+import { evictOneAtATime } from "./evictOneAtATime";
+import { terminationTimeout } from "./terminationTimeout";
 
 /** Between two looks for pods that come to the host meanwhile. */
 const LOOK_MILLISECONDS = 2000;
@@ -45,7 +45,7 @@ export async function evictPods(
         previous.push(...leaving);
         await evictAll(scope, leaving);
         // Each pod has had its own time by now.
-        end ??= ports.clock.monotonic() + timeToEnd(scope, leaving).milliseconds;
+        end ??= ports.clock.monotonic() + terminationTimeout(scope, leaving).milliseconds;
         await awaitGone(scope, leaving);
     }
 }
@@ -54,7 +54,7 @@ export async function evictPods(
 export async function podsThere(scope: HostScope): Promise<readonly EvictablePod[]> {
     const { host, ports, settings } = scope;
     let pods: readonly EvictablePod[] = [];
-    await awaitNothingLeft(scope, {
+    await awaitNonePending(scope, {
         what: `an API server to list the pods on ${host.name}`,
         deadline: settings.deadlines.drain,
         missing: async () => {
@@ -96,7 +96,7 @@ function giveUp(scope: HostScope, pods: readonly EvictablePod[]): void {
 }
 
 async function evictAll(scope: HostScope, pods: readonly EvictablePod[]): Promise<void> {
-    const held = await evictInTurn(scope, pods);
+    const held = await evictOneAtATime(scope, pods);
     if (held.length === 0) return;
     throw new BlockedError(
         `${scope.action.noun} of ${scope.host.name}`,
@@ -110,9 +110,9 @@ async function awaitGone(scope: HostScope, pods: readonly EvictablePod[]): Promi
     const { host, ports } = scope;
     const uids = new Set(pods.map(({ uid }) => uid));
     await orBlocked(scope, "check why they do not terminate (`kubectl describe pod`), then run again", () =>
-        awaitNothingLeft(scope, {
+        awaitNonePending(scope, {
             what: `the evicted pods to leave ${host.name}`,
-            deadline: timeToEnd(scope, pods),
+            deadline: terminationTimeout(scope, pods),
             missing: async () => {
                 const left = (await ports.pods.evictable([host.name])).filter(({ uid }) => uids.has(uid));
                 return left.map(({ namespace, name }) => `pod ${namespace}/${name} is terminating`);
@@ -131,7 +131,7 @@ export async function awaitReplacements(scope: HostScope, pods: readonly Evicted
     if (evicted.length === 0) return;
     const next = "check why the replacements are not ready (`kubectl get pods -A -o wide`), and fix that first";
     await orBlocked(scope, next, () =>
-        awaitNothingLeft(scope, {
+        awaitNonePending(scope, {
             what: `the pods evicted from ${host.name} to be replaced`,
             deadline: settings.deadlines.drain,
             missing: () => ports.pods.unsettled(evicted),

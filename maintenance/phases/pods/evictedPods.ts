@@ -1,4 +1,4 @@
-import { ownerKey } from "../../cluster/ownerTurns";
+import { ownerKey } from "../../cluster/evictionQueues";
 import type { EvictablePod, EvictedPod } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
 

@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import { isNode } from "../../../model/hosts";
 import { DeadlineError } from "../../base/until";
 import { podNames, type ServingPod } from "../../cluster/pods";
-import { awaitNothingLeft } from "../awaitNothingLeft";
+import { awaitNonePending } from "../awaitNonePending";
 import type { HostScope } from "../hostScope";
 import { leavesIngressRotation } from "../traffic/behindBalancers";
 
@@ -98,7 +98,7 @@ async function leave(
 async function withdraw(scope: HostScope): Promise<string> {
     const { ports, notes } = scope;
     const refusals = new Map<string, string>();
-    await awaitNothingLeft(scope, {
+    await awaitNonePending(scope, {
         what: "their endpoints to be withdrawn",
         deadline: TIMEOUT,
         interval: POLL,
@@ -125,7 +125,7 @@ async function gainingPods(scope: HostScope): Promise<ServingPod[]> {
 /** @throws DeadlineError */
 async function retried<T>(scope: HostScope, what: string, request: () => Promise<T>): Promise<T> {
     let result: T | undefined;
-    await awaitNothingLeft(scope, { what, deadline: TIMEOUT, missing: async () => ((result = await request()), []) });
+    await awaitNonePending(scope, { what, deadline: TIMEOUT, missing: async () => ((result = await request()), []) });
     return result as T;
 }
 

@@ -1,5 +1,5 @@
 import { ownerLabel } from "../../cluster/awaitedOwners";
-import { ownerKey } from "../../cluster/ownerTurns";
+import { ownerKey } from "../../cluster/evictionQueues";
 import type { Workload } from "../../cluster/pods";
 import { remediesFor } from "../../distributions/distribution";
 import { type Cause, subjectOf } from "../../doctor/diagnosis";

@@ -6,7 +6,7 @@ import { LONGEST_PAUSE, LONGEST_SIGTERM_DELAY, type PauseResult } from "../../cl
 import { type EvictablePod, type EvictionResult, podNames, type ReadyEndpoints, sleepsFor } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
 import { workloadOf } from "../workloadRecord";
-import { timeToEnd } from "./timeToEnd";
+import { terminationTimeout } from "./terminationTimeout";
 
 const POLL = Duration.milliseconds(250);
 /** For kubelet to renew its Lease, or for the pause of a killed run to expire. */
@@ -210,7 +210,7 @@ export class SigtermDelay {
         };
         if ((await observe()).length === 0) return;
         const grace = Duration.seconds(Math.max(...timed.map(({ graceSeconds }) => graceSeconds)));
-        const limit = timeToEnd(this.scope, timed);
+        const limit = terminationTimeout(this.scope, timed);
         await untilOrLast({
             deadline: grace.isLongerThan(limit) ? limit : grace,
             interval: POLL.times(2),

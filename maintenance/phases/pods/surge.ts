@@ -5,13 +5,13 @@ import type { EvictablePod } from "../../cluster/pods";
 import type { AbandonedPod, SinglePod } from "../../cluster/rollouts";
 import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
-import { awaitNothingLeft } from "../awaitNothingLeft";
+import { awaitNonePending } from "../awaitNonePending";
 import { retryWithdrawals } from "./moveTraffic";
-import { untilTaken } from "../untilTaken";
+import { retryUntilAccepted } from "../retryUntilAccepted";
 import { drainStep } from "./drainStep";
 import { orBlocked, podsThere } from "./evictPods";
 import { SigtermDelay } from "./sigtermDelay";
-import { timeToEnd } from "./timeToEnd";
+import { terminationTimeout } from "./terminationTimeout";
 import { workloadOf } from "../workloadRecord";
 
 /** Restarts that are about to be ordered, in the notes. */
@@ -87,7 +87,7 @@ function order(scope: HostScope, pod: Surged): Promise<void> {
         what: `the rollout restart of ${ownerLabel(pod)} to be accepted`,
         deadline: scope.settings.deadlines.drain,
     };
-    return untilTaken(scope, wait, () => scope.ports.rollouts.restart(pod, pod.at));
+    return retryUntilAccepted(scope, wait, () => scope.ports.rollouts.restart(pod, pod.at));
 }
 
 /** A new pod that comes to a host of the same batch would have to move again. */
@@ -96,7 +96,7 @@ async function awaitOthersCordoned(scope: HostScope): Promise<void> {
     const others = together.filter((name) => name !== host.name);
     if (others.length === 0) return;
     try {
-        await awaitNothingLeft(scope, {
+        await awaitNonePending(scope, {
             what: `the other hosts of this step to be cordoned`,
             deadline: OTHERS_CORDONED,
             missing: async () => {
@@ -133,7 +133,7 @@ async function awaitRollouts(
     const { host, ports } = scope;
     const among = (pods: typeof all, there: readonly EvictablePod[]) =>
         there.filter(({ uid }) => pods.some((pod) => pod.uid === uid));
-    const deadline = timeToEnd(scope, among(all, await podsThere(scope)));
+    const deadline = terminationTimeout(scope, among(all, await podsThere(scope)));
     let abandoned: readonly AbandonedPod[] = [];
     const missing = async () => {
         // The rollout stops the old pod as soon as the new one is ready.
@@ -147,6 +147,6 @@ async function awaitRollouts(
         return left.map(({ namespace, name, owner }) => `pod ${namespace}/${name} of ${owner} is still there`);
     };
     const what = `replacements for the single-replica pods on ${host.name}`;
-    await awaitNothingLeft(scope, { what, deadline, missing });
+    await awaitNonePending(scope, { what, deadline, missing });
     return abandoned;
 }

@@ -1,6 +1,6 @@
 import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
-import { awaitNothingLeft } from "../awaitNothingLeft";
+import { awaitNonePending } from "../awaitNonePending";
 import { evictedBefore } from "./evictedPods";
 import { orBlocked } from "./evictPods";
 
@@ -15,7 +15,7 @@ export const volumesDetached: Phase<HostScope> = {
     deadline: ({ settings }) => settings.deadlines.volumes,
     run: (scope) =>
         orBlocked(scope, "check `kubectl get volumeattachments` and the storage driver, then run again", () =>
-            awaitNothingLeft(scope, {
+            awaitNonePending(scope, {
                 what: `volumes to be detached from ${scope.host.name}`,
                 deadline: scope.settings.deadlines.volumes,
                 missing: async () => {

@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { coalesced } from "../../base/coalesced";
-import { ownerKey } from "../../cluster/ownerTurns";
+import { ownerKey } from "../../cluster/evictionQueues";
 import type { Workload } from "../../cluster/pods";
 import type { UnschedulablePod } from "../../cluster/replacementPods";
 import type { HostScope } from "../hostScope";

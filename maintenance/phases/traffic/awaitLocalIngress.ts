@@ -2,7 +2,7 @@ import type { Duration } from "../../../model/duration";
 import { DeadlineError } from "../../base/until";
 import { isAmong, notUpText, type ServerName } from "../../cluster/downServers";
 import { hasNoReadyPod, type IngressPod, type MovableIngress } from "../../cluster/services";
-import { awaitNothingLeft } from "../awaitNothingLeft";
+import { awaitNonePending } from "../awaitNonePending";
 import type { HostScope } from "../hostScope";
 import { failedBefore } from "../verify";
 import { unscheduledBefore } from "../workloadRecord";
@@ -57,7 +57,7 @@ async function waitOrWarn(
     missing: () => Promise<readonly string[]>,
 ): Promise<void> {
     try {
-        await awaitNothingLeft(scope, { what, deadline, missing });
+        await awaitNonePending(scope, { what, deadline, missing });
     } catch (error) {
         if (!(error instanceof DeadlineError)) throw error;
         scope.progress.warn(error.message);

@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { HostScope } from "../hostScope";
-import { untilTaken } from "../untilTaken";
+import { retryUntilAccepted } from "../retryUntilAccepted";
 
 /** For a load balancer's health checks, or MetalLB's speakers, to notice a change. */
 export const CONVERGENCE = Duration.seconds(30);
@@ -26,7 +26,7 @@ export interface EntryPoint {
 export async function dependentsOf(scope: HostScope, entry: EntryPoint): Promise<readonly Dependent[]> {
     let found: readonly Dependent[] = [];
     const wait = { what: `the traffic of ${scope.host.name} to be listed`, deadline: scope.settings.deadlines.drain };
-    await untilTaken(scope, wait, async () => void (found = await entry.dependents(scope)));
+    await retryUntilAccepted(scope, wait, async () => void (found = await entry.dependents(scope)));
     return found;
 }
 

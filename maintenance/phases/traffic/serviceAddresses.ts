@@ -1,7 +1,7 @@
 import { DeadlineError } from "../../base/until";
-import { awaitNothingLeft } from "../awaitNothingLeft";
+import { awaitNonePending } from "../awaitNonePending";
 import type { HostScope } from "../hostScope";
-import { untilTaken } from "../untilTaken";
+import { retryUntilAccepted } from "../retryUntilAccepted";
 import { CONVERGENCE, type EntryPoint } from "./entryPoint";
 
 /** The addresses of Services of type LoadBalancer. The exclusion label moves them, and the uncordon removes it. */
@@ -18,7 +18,7 @@ export const serviceAddresses: EntryPoint = {
         const { host, ports, runId, settings } = scope;
         const moving = new Set<string>();
         const wait = { what: `${host.name} to be excluded from load balancers`, deadline: settings.deadlines.drain };
-        await untilTaken(scope, wait, async () => {
+        await retryUntilAccepted(scope, wait, async () => {
             for (const { name, announcers, eligible } of await ports.services.loadBalanced())
                 if (announcers.includes(host.name) && eligible.some((node) => node !== host.name)) moving.add(name);
             await ports.nodes.cordon(host.name, runId, { exclude: true });
@@ -31,7 +31,7 @@ export const serviceAddresses: EntryPoint = {
 async function awaitNewOwners(scope: HostScope, services: ReadonlySet<string>): Promise<void> {
     const { host, ports, progress } = scope;
     try {
-        await awaitNothingLeft(scope, {
+        await awaitNonePending(scope, {
             what: `MetalLB to move its addresses from ${host.name}`,
             deadline: CONVERGENCE,
             missing: async () =>

@@ -1,6 +1,6 @@
 import { DeadlineError } from "../../base/until";
 import type { HostScope } from "../hostScope";
-import { untilTaken } from "../untilTaken";
+import { retryUntilAccepted } from "../retryUntilAccepted";
 import { CONVERGENCE } from "./entryPoint";
 
 /** Takes drained hosts out of rotation on a load balancer that has restarted. A failure must not keep this host out of service. */
@@ -9,7 +9,7 @@ export async function withdrawDrained(scope: HostScope): Promise<void> {
     if (inventory.drained === undefined) return;
     try {
         const wait = { what: "the drained hosts to be out of rotation", deadline: CONVERGENCE };
-        await untilTaken(scope, wait, async () => ports.drains.withdraw?.());
+        await retryUntilAccepted(scope, wait, async () => ports.drains.withdraw?.());
     } catch (error) {
         if (!(error instanceof DeadlineError)) throw error;
         progress.warn(`${error.message}; see \`quorate status\``);

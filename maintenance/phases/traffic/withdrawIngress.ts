@@ -4,7 +4,7 @@ import { errorLine } from "../../base/errorLine";
 import { AGE_LIMIT_ADVICE } from "../../endpoints/connectionAge";
 import { END_CONNECTIONS_DEADLINE } from "../../endpoints/haproxy/haproxy";
 import { DeadlineError } from "../../base/until";
-import { awaitNothingLeft } from "../awaitNothingLeft";
+import { awaitNonePending } from "../awaitNonePending";
 import { awaitLocalIngress } from "./awaitLocalIngress";
 import { leavesIngressRotation } from "./behindBalancers";
 import { type EntryPoint, withdrawOrDefer } from "./entryPoint";
@@ -35,7 +35,7 @@ export const ingressRotation: EntryPoint = {
         const { host, ports, settings } = scope;
         await ports.balancers.setIngress(host.name, "maint");
         try {
-            await awaitNothingLeft(scope, {
+            await awaitNonePending(scope, {
                 what: `the sessions of ${host.name} to close`,
                 deadline: settings.deadlines.sessions,
                 missing: () => sessions(scope),

@@ -2,7 +2,7 @@ import { groupBy } from "../../../model/groupBy";
 import type { ProbeReport } from "../../probe/reportShape";
 import type { LaneSpan, PhaseSpan } from "../../probe/spans";
 import { hostStates, type HostState } from "./hostStates";
-import { purposeOf, purposes, stateLook } from "./looks";
+import { purposeOf, purposes, stateStyle } from "./looks";
 import type { ValueSpan } from "./mergeLanes";
 import { sideBySide } from "./sideBySide";
 
@@ -63,7 +63,7 @@ function stateRow({ host, name, spans }: HostState, label: string): Row {
 }
 
 function stateBar({ value, start, end }: ValueSpan, what: string): Bar {
-    const look = `state ${stateLook(value)}`;
+    const look = `state ${stateStyle(value)}`;
     return { start, end, text: value, said: `${what}: ${value}`, look, track: 0, tracks: 1 };
 }
 

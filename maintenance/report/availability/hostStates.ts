@@ -1,6 +1,6 @@
 import { groupBy } from "../../../model/groupBy";
 import type { LaneSpan } from "../../probe/spans";
-import { stateLook, type StateLook } from "./looks";
+import { stateStyle, type StateStyle } from "./looks";
 import { mergeLanes, type SourceValue, type ValueSpan } from "./mergeLanes";
 
 /** Something of a host whose state has changed. */
@@ -50,7 +50,7 @@ function balancers(servers: readonly ServerSpan[]): HostState[] {
         name: "balancer",
         spans: mergeLanes(
             groupBy(spans, ({ backend, host: server }) => `${backend}/${server}`),
-            (values) => (values.every(({ value }) => stateLook(value) === "silent") ? "no answer" : "reachable"),
+            (values) => (values.every(({ value }) => stateStyle(value) === "silent") ? "no answer" : "reachable"),
         ),
     }));
 }
@@ -68,18 +68,18 @@ function backends(servers: readonly ServerSpan[]): HostState[] {
     );
 }
 
-const WORST: readonly StateLook[] = ["off", "held", "on", "silent"];
+const WORST: readonly StateStyle[] = ["off", "held", "on", "silent"];
 
 /** The worst state, and where, if not everywhere. A balancer that gives no answer says nothing about its servers. */
 function onBalancers(values: readonly SourceValue[]): string {
     const worst = values.toSorted((left, right) => rank(left) - rank(right))[0]?.value ?? "";
     const there = values.filter(({ value }) => value === worst).map(({ source }) => source);
-    const told = values.filter(({ value }) => stateLook(value) !== "silent");
+    const told = values.filter(({ value }) => stateStyle(value) !== "silent");
     return there.length >= told.length ? worst : `${worst} at ${there.join(", ")}`;
 }
 
 function rank({ value }: SourceValue): number {
-    return WORST.indexOf(stateLook(value));
+    return WORST.indexOf(stateStyle(value));
 }
 
 /** Backends that a host entered and left at the same times are told once. */

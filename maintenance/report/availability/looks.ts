@@ -40,22 +40,22 @@ export function purposes(phases: readonly PhaseSpan[]): ReadonlyMap<string, stri
 }
 
 /** How a state looks: `off` is out of service, `held` was set aside on purpose, `silent` gives no answer. */
-export type StateLook = "on" | "off" | "held" | "silent";
+export type StateStyle = "on" | "off" | "held" | "silent";
 
 /** What is out of service comes before what was set aside: a cordoned node that is not ready is not ready. */
-const STATES: readonly (readonly [StateLook, RegExp])[] = [
+const STATES: readonly (readonly [StateStyle, RegExp])[] = [
     ["silent", /^no answer/i],
     ["off", /^(down|not ?ready|unknown|absent|nobody|none|lost)/i],
     ["held", /^(maint|drain)|cordoned|schedulingdisabled/i],
 ];
 
 /** The look of a lane's value, whoever has written it. */
-export function stateLook(value: string): StateLook {
+export function stateStyle(value: string): StateStyle {
     return STATES.find(([, pattern]) => pattern.test(value))?.[0] ?? "on";
 }
 
 /** In the order of the legend. */
-export const STATE_WORDS: Readonly<Record<Exclude<StateLook, "on">, string>> = {
+export const STATE_WORDS: Readonly<Record<Exclude<StateStyle, "on">, string>> = {
     held: "set aside: maint, drain, cordoned",
     off: "out of service",
     silent: "no answer",

@@ -1,5 +1,5 @@
 import type { ProbeReport, ReportedFailure } from "../../probe/reportShape";
-import { answersInWords } from "../answersInWords";
+import { statusCodesText } from "../statusCodesText";
 import { applicationLines, sessionsInWords } from "../applicationWords";
 import { bursts, tally, type Burst } from "./bursts";
 import { markup, nothing, type Markup } from "./markup";
@@ -91,7 +91,7 @@ export function targetTable({ targets }: ProbeReport): Markup {
             countInWords(target.notJudged),
         ].map((cell) => markup`<td class="n">${cell}</td>`);
         const look = target.counted ? (target.failed > 0 ? "failing" : "") : "uncounted";
-        return markup`<tr class="${look}"><th scope="row">${target.name}</th><td>${target.protocol}</td>${cells}<td>${answersInWords(target)}</td></tr>`;
+        return markup`<tr class="${look}"><th scope="row">${target.name}</th><td>${target.protocol}</td>${cells}<td>${statusCodesText(target)}</td></tr>`;
     });
     const notes = [...applicationLines(targets), sessionsInWords(targets) ?? []].flat();
     return markup`<section aria-labelledby="requests"><h2 id="requests">Requests</h2><div class="scroll"><table><thead><tr>${heads}<th scope="col">Status codes</th></tr></thead><tbody>${rows}</tbody></table></div>

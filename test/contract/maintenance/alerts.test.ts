@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { parse, stringify } from "yaml";
-import { answered } from "../../../maintenance/facts/answer";
+import { querySucceeded } from "../../../maintenance/facts/queryResult";
 import { statusMetrics } from "../../../maintenance/report/statusMetrics";
 import { statusReport } from "../../../maintenance/report/statusReport";
 import { NOW, observation } from "../../fakes/sampleFacts";
@@ -27,7 +27,7 @@ const CASES = {
         ["QuorateApiDown"],
     ],
     "no DNS": [
-        statusReport(observation(() => ({ dnsFailures: { cp1: answered("no address") } }))),
+        statusReport(observation(() => ({ dnsFailures: { cp1: querySucceeded("no address") } }))),
         ["QuorateDnsDown", "QuorateProblem"],
     ],
     "an unreachable host": [

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { answered } from "../../../maintenance/facts/answer";
+import { querySucceeded } from "../../../maintenance/facts/queryResult";
 import { noColours } from "../../../maintenance/report/paint";
 import { statusReport } from "../../../maintenance/report/statusReport";
 import { statusTable } from "../../../maintenance/report/statusTable";
@@ -37,7 +37,7 @@ describe("health checks in a run", () => {
         expect(await cluster.reboot({ dryRun: true }), 0, [0, 0, 0], listed);
         expect(await cluster.reboot({ host: ["w1"], strict: true }), 0, [1, 0, 0]);
         const { inventory, facts } = observation();
-        const health = answered(await cluster.ports.health.results());
+        const health = querySucceeded(await cluster.ports.health.results());
         const report = statusReport({ inventory, facts: { ...facts, health } });
         assert.match(statusTable(report, noColours), /rook-ceph +CephCluster +1 +passes +AUTH_INSECURE/);
     });

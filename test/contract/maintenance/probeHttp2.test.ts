@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { constants, type Http2ServerRequest, type Http2ServerResponse } from "node:http2";
 import { createSecureContext } from "node:tls";
-import { questionOf } from "../../../maintenance/probe/clusterTargets";
+import { parseEndpoint } from "../../../maintenance/probe/clusterTargets";
 import { http2Caller } from "../../../maintenance/probe/http2Caller";
 import { unwatched } from "../../../maintenance/probe/stallWatch";
 import { testAuthority } from "../../fakes/testCertificates";
@@ -41,7 +41,7 @@ describe("the prober's HTTP/2 client", function () {
         };
     }
     async function post(timeout = 20_000) {
-        const ask = { ...questionOf(web.url, undefined), method: "POST", body: "order", secureContext } as const;
+        const ask = { ...parseEndpoint(web.url, undefined), method: "POST", body: "order", secureContext } as const;
         const { error, reused, retriedOnFreshConnection: resent } = await caller.call(ask, 0, timeout);
         return { error, reused, resent };
     }
@@ -148,7 +148,7 @@ describe("the prober's HTTP/2 client", function () {
     it("falls back at a server without HTTP/2, and says so", async () => {
         await web.close();
         web = await startTlsServer(certificate, { http2: false });
-        const ask = { ...questionOf(web.url, undefined), method: "GET", secureContext } as const;
+        const ask = { ...parseEndpoint(web.url, undefined), method: "GET", secureContext } as const;
         const { status, fellBack } = await caller.call(ask, 0, 20_000);
         assert.deepEqual([status, fellBack], [200, true]);
     });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Notifier } from "../../../maintenance/engine/notifier";
-import { answered } from "../../../maintenance/facts/answer";
+import { querySucceeded } from "../../../maintenance/facts/queryResult";
 import { statusReport } from "../../../maintenance/report/statusReport";
 import { fakeIo } from "../../fakes/fakeIo";
 import { sampleInventory } from "../../fakes/sampleCluster";
@@ -71,7 +71,7 @@ describe("unattended runs", () => {
     }
 
     async function status() {
-        const unattended = answered(await host.store.read());
+        const unattended = querySucceeded(await host.store.read());
         const { findings } = statusReport(observation(() => ({ unattended, observedAt: new Date(world.now) })));
         return findings
             .filter(({ check }) => check === "unattended-runs")

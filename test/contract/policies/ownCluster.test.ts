@@ -4,7 +4,7 @@ import { HaCluster } from "../../../components/cluster/haCluster";
 import { type ClusterConfigInput, hostsWithRole } from "../../../model/clusterConfig";
 import { hostTexts } from "../../../policies/graph/commands";
 import { foundingMembers, shutdownDelay } from "../../../policies/graph/controlPlane";
-import { noticedAfter } from "../../../policies/graph/haproxy";
+import { detectionTime } from "../../../policies/graph/haproxy";
 import type { GraphResource } from "../../../policies/graph/resource";
 import type { Value } from "../../../policies/graph/value";
 import { apiBackends } from "../../../policies/rules/apiBackends";
@@ -79,7 +79,7 @@ describe("policy rules on quorate's own cluster", () => {
                 assert.deepEqual(members, [["cp1", "cp2", "cp3"]]);
                 assert.deepEqual(new Set(delays.map(String)), new Set(["10s"]));
                 assert.deepEqual(
-                    backends.map((backend) => [backend.name, String(noticedAfter(backend))]),
+                    backends.map((backend) => [backend.name, String(detectionTime(backend))]),
                     [
                         ["k8s-api", "4s"],
                         ["k8s-api", "4s"],

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { carryOut, takeBack } from "../../../maintenance/engine/execution";
+import { executePlan, rollBackRun } from "../../../maintenance/engine/execution";
 import type { World } from "../maintenance/engine/simulation/world";
 import { releasedJson } from "./released";
 import { afterEachKill, linesOf, storedRuns, vocabulary, worldAt } from "./releasedRuns";
@@ -24,13 +24,13 @@ describe("a run of version 0.3.0 that drains, renews or undrains a host", () => 
         it(`is resumed after a kill in any phase, with the same result: ${name} @simulation`, async () => {
             const expected = serviceState(worldAt(cluster, lines.length - 1));
             await afterEachKill(name, async (world, prefix) => {
-                await continueRun(world, prefix, carryOut);
+                await continueRun(world, prefix, executePlan);
                 assert.deepEqual(serviceState(world), expected);
             });
         });
 
         it(`uses no phase, state or note that has been renamed since: ${name}`, async () => {
-            const today = vocabulary(await continueRun(worldAt(cluster, 0), lines.slice(0, 1), carryOut));
+            const today = vocabulary(await continueRun(worldAt(cluster, 0), lines.slice(0, 1), executePlan));
             assert.deepEqual(
                 vocabulary(lines).filter((word) => !today.includes(word)),
                 [],
@@ -40,7 +40,7 @@ describe("a run of version 0.3.0 that drains, renews or undrains a host", () => 
 
     it("returns the host to service if its drain is aborted before the last phase @simulation", async () => {
         const abort = async (world, prefix) => {
-            await finish(world, prefix, takeBack);
+            await finish(world, prefix, rollBackRun);
             assert.deepEqual(world.drains ?? {}, {});
         };
         await afterEachKill(

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { defragJob } from "../../../maintenance/actions/etcd/defrag";
-import { servingSoon } from "../../../maintenance/actions/leave/servingControlPlanes";
+import { awaitServing } from "../../../maintenance/actions/leave/servingControlPlanes";
 import { openHostTeardown } from "../../../maintenance/adapters/host/hostTeardown";
 import { openRestoreControl } from "../../../maintenance/adapters/host/restoreControl";
-import { readSnapshotStatus } from "../../../maintenance/adapters/host/snapshotLooks";
+import { readSnapshotStatus } from "../../../maintenance/adapters/host/snapshotStatus";
 import { openSnapshots } from "../../../maintenance/adapters/host/snapshotProgram";
 import { openRunLease, openRunMirror } from "../../../maintenance/adapters/kubernetes/runRecords";
 import { listSnapshots } from "../../../maintenance/cli/commands/snapshot/runSnapshotList";
@@ -165,7 +165,7 @@ describe("the version of a stored format", () => {
             const looks = { traces: openHostTeardown(remote()).traces, whyUnready: async () => "" };
             const progress = { report: () => undefined, warn: () => undefined };
             await assert.rejects(
-                servingSoon({ controlPlanes: [cp1] }, looks, { clock, progress }, () => true),
+                awaitServing({ controlPlanes: [cp1] }, looks, { clock, progress }, () => true),
                 refusal(`${MARK} on cp1`, "format"),
             );
         });

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { ROLLING_ACTIONS } from "../../../maintenance/actions/actions";
-import { absentWork } from "../../../maintenance/adapters/kubernetes/nodeWork";
-import { carryOut, takeBack } from "../../../maintenance/engine/execution";
+import { missingLocalPods } from "../../../maintenance/adapters/kubernetes/nodeWork";
+import { executePlan, rollBackRun } from "../../../maintenance/engine/execution";
 import { findRun } from "../../../maintenance/rolling/findRun";
 import { parseJournal } from "../../../maintenance/engine/journal/journal";
 import { openJournalFile } from "../../../maintenance/engine/journal/journalFile";
@@ -41,10 +41,10 @@ describe("a journal of the released version", () => {
 
     it("tells which of a node's own pods have not returned after the reboot", async () => {
         const flannel = { metadata: { name: "flannel", namespace: "kube-system", uid: "d", generation: 3 } };
-        assert.deepEqual(await absentWork({ list: async () => [flannel] }, [], releasedJson("own-work-note.json")), [
-            "DaemonSet kube-system/flannel has no pod on the node",
-            "kube-system/etcd-cp1 is missing",
-        ]);
+        assert.deepEqual(
+            await missingLocalPods({ list: async () => [flannel] }, [], releasedJson("own-work-note.json")),
+            ["DaemonSet kube-system/flannel has no pod on the node", "kube-system/etcd-cp1 is missing"],
+        );
     });
 
     it("exists for every action of that version", () => {
@@ -61,7 +61,7 @@ describe("a journal of the released version", () => {
         it(`is resumed after a kill in any phase, and changes every host once: ${name} @simulation`, async function () {
             this.timeout(0);
             await afterEachKill(name, async (world, prefix) => {
-                await finish(world, prefix, carryOut);
+                await finish(world, prefix, executePlan);
                 for (const host of plannedHosts(plan)) {
                     const { boots, certificatesEnd } = world.hosts.get(host)!;
                     assert.equal(boots, action === "reboot" ? 1 : 0, `boots of ${host}`);
@@ -73,7 +73,7 @@ describe("a journal of the released version", () => {
         it(`is aborted after a kill in any phase: ${name} @simulation`, async function () {
             this.timeout(0);
             await afterEachKill(name, async (world, prefix) => {
-                await finish(world, prefix, takeBack);
+                await finish(world, prefix, rollBackRun);
                 for (const [host, { boots }] of world.hosts) {
                     const hasBegun = prefix.some((line) => JSON.parse(line).host === host);
                     assert.ok(boots <= (hasBegun ? 1 : 0), `boots of ${host}`);
@@ -82,7 +82,7 @@ describe("a journal of the released version", () => {
         });
 
         it(`uses no phase, state or note that has been renamed since: ${name}`, async () => {
-            const today = vocabulary(await finish(worldAt(cluster, 0), lines.slice(0, 1), carryOut));
+            const today = vocabulary(await finish(worldAt(cluster, 0), lines.slice(0, 1), executePlan));
             assert.deepEqual(
                 vocabulary(lines).filter((word) => !today.includes(word)),
                 [],

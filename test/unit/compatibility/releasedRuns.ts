@@ -5,7 +5,7 @@ import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { machineName } from "../../../maintenance/base/machineName";
 import { workOnRun } from "../../../maintenance/cli/commands/runResume";
-import { carryOut } from "../../../maintenance/engine/execution";
+import { executePlan } from "../../../maintenance/engine/execution";
 import { hasEnded } from "../../../maintenance/engine/journal/runEnded";
 import { makeRunFolder } from "../../../maintenance/engine/journal/runFolder";
 import { Duration } from "../../../model/duration";
@@ -101,7 +101,7 @@ export function storedRuns() {
     }
 
     /** `quorate resume` or `quorate abort`, to the end. Returns the journal. */
-    async function continueRun(world: World, lines: readonly string[], work: typeof carryOut): Promise<string[]> {
+    async function continueRun(world: World, lines: readonly string[], work: typeof executePlan): Promise<string[]> {
         const { runs, runId, file } = store(lines);
         const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: home } });
         const ports = simPorts(world, random(1), () => undefined);
@@ -113,7 +113,7 @@ export function storedRuns() {
     }
 
     /** The same, for a run that leaves every host in service. */
-    async function finish(world: World, lines: readonly string[], work: typeof carryOut): Promise<string[]> {
+    async function finish(world: World, lines: readonly string[], work: typeof executePlan): Promise<string[]> {
         const journal = await continueRun(world, lines, work);
         assertNothingLeft(world);
         assert.deepEqual(

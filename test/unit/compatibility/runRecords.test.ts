@@ -8,7 +8,7 @@ import { markDrained } from "../../../maintenance/cluster/drains";
 import { activePause } from "../../../maintenance/cluster/unattended";
 import { takeLocalLock } from "../../../maintenance/engine/lock/localLock";
 import { OwnRuns } from "../../../maintenance/engine/unattended/ownRuns";
-import { OWN_WORK_NOTE } from "../../../maintenance/phases/node/ownWorkNote";
+import { LOCAL_PODS_NOTE } from "../../../maintenance/phases/node/localPodsNote";
 import { REACHABLE_NOTE } from "../../../maintenance/phases/node/proveNetwork";
 import { parseWorkloads, WORKLOADS_NOTE } from "../../../maintenance/phases/workloadRecord";
 import { rollBackScript, showProgressScript } from "../../../steps/kubeadmUpgrade/upgradeScripts";
@@ -49,7 +49,7 @@ describe("what runs of version 0.3.0 stored", () => {
                 notes: { write: async (key, value) => notes.set(key, value) },
                 settings: {},
             });
-            assert.ok(notes.has(OWN_WORK_NOTE) && notes.has(REACHABLE_NOTE));
+            assert.ok(notes.has(LOCAL_PODS_NOTE) && notes.has(REACHABLE_NOTE));
             assert.deepEqual(
                 parseWorkloads(notes.get(WORKLOADS_NOTE)).map(({ owner, bound }) => [owner, bound[0].name]),
                 [["StatefulSet/db", "db-0"]],

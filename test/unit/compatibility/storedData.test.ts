@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { ownership } from "../../../maintenance/actions/leave/ownership";
 import { openHostTeardown } from "../../../maintenance/adapters/host/hostTeardown";
 import { openRestoreControl } from "../../../maintenance/adapters/host/restoreControl";
-import { readSnapshotStatus } from "../../../maintenance/adapters/host/snapshotLooks";
+import { readSnapshotStatus } from "../../../maintenance/adapters/host/snapshotStatus";
 import { readInventoryRecord } from "../../../maintenance/adapters/kubernetes/inventoryRecord";
 import { AVOIDED_TAINT, CORDONED_BY } from "../../../maintenance/adapters/kubernetes/nodeControl";
 import { openRunLease, openRunMirror } from "../../../maintenance/adapters/kubernetes/runRecords";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readInventoryRecord } from "../../../maintenance/adapters/kubernetes/inventoryRecord";
 import { openRunLease } from "../../../maintenance/adapters/kubernetes/runRecords";
-import { carryOut, takeBack } from "../../../maintenance/engine/execution";
+import { executePlan, rollBackRun } from "../../../maintenance/engine/execution";
 import { clusterObjects, stage } from "../maintenance/engine/simulation/simReleases";
 import { assertConsistent, hostsWith } from "../maintenance/engine/simulation/simUpgrade";
 import { quietWorld, type World } from "../maintenance/engine/simulation/world";
@@ -53,13 +53,13 @@ describe("an upgrade that the released version began", function () {
 
         it("is resumed", async () => {
             const world = await stoppedWorld();
-            await finish(world, lines, carryOut);
+            await finish(world, lines, executePlan);
             assertUpgraded(world, begin);
         });
 
         it("is aborted", async () => {
             const world = await stoppedWorld();
-            await finish(world, lines, takeBack);
+            await finish(world, lines, rollBackRun);
             assertConsistent(world);
             assert.deepEqual(hostsWith(world, world.releases!.staged), []);
             assert.ok(Object.values(world.releases!.hosts).every(({ isPrepared }) => !isPrepared));
@@ -74,7 +74,7 @@ describe("an upgrade that the released version began", function () {
 
         it(`uses no phase, state or note that has been renamed since: ${name}`, async () => {
             const world = worldAt(releasedJson(`journals/${name}/cluster.json.br`), 0);
-            const today = vocabulary(await finish(world, lines.slice(0, 1), carryOut));
+            const today = vocabulary(await finish(world, lines.slice(0, 1), executePlan));
             assert.deepEqual(
                 vocabulary(lines).filter((word) => !today.includes(word)),
                 [],
@@ -83,7 +83,7 @@ describe("an upgrade that the released version began", function () {
 
         it(`is resumed after a kill in any phase: ${name} @simulation`, async () => {
             const resume = async (world, prefix) => {
-                await finish(world, prefix, carryOut);
+                await finish(world, prefix, executePlan);
                 assertUpgraded(world, begin);
             };
             await afterEachKill(name, resume, isWanted);
@@ -92,7 +92,7 @@ describe("an upgrade that the released version began", function () {
         it(`is aborted after a kill in any phase, and upgrades no further host: ${name} @simulation`, async () => {
             const abort = async (world, prefix) => {
                 const before = hostsWith(world, world.releases.staged);
-                await finish(world, prefix, takeBack);
+                await finish(world, prefix, rollBackRun);
                 assertConsistent(world);
                 for (const host of hostsWith(world, world.releases.staged)) assert.ok(before.includes(host), host);
             };

@@ -9,7 +9,7 @@ import { withProgress } from "../../../report/progressLine";
 import { dataText } from "../../../report/dataText";
 import { snapshotProof, type Copy, type Opened } from "../../../report/snapshotProof";
 import { errorLine } from "../../../base/errorLine";
-import { findSnapshot, type SnapshotCluster, whatIsWrong } from "../../../cluster/findSnapshot";
+import { findSnapshot, type SnapshotCluster, snapshotProblems } from "../../../cluster/findSnapshot";
 import { withSnapshots } from "../../hostsOfCluster";
 import type { VerifySnapshotOptions } from "./snapshotCommand";
 
@@ -81,7 +81,7 @@ async function open(
     try {
         const opened = await withProgress(io, (tell) => snapshots.open(place, snapshot, how, tell));
         const { objects } = opened;
-        const wrong = whatIsWrong(opened, snapshot);
+        const wrong = snapshotProblems(opened, snapshot);
         return { objects, ...(wrong.length > 0 && { problem: wrong.join("; ") }) };
     } catch (error) {
         return { objects: {}, problem: `verification failed: ${errorLine(error)}` };

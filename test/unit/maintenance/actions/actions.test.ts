@@ -23,7 +23,9 @@ describe("an action", () => {
             .flatMap((file) => Object.values(load(path.join(ROOT, file)) as object))
             .filter(
                 (value) =>
-                    value?.sequences !== undefined && value.goOn === "quorate resume" && !registered.includes(value),
+                    value?.sequences !== undefined &&
+                    value.resumeCommand === "quorate resume" &&
+                    !registered.includes(value),
             );
         assert.deepEqual(missing, [], "add it to maintenance/actions/actions.ts");
         const names = registered.map(({ name }) => name);
@@ -47,9 +49,9 @@ describe("an action", () => {
     });
 
     for (const [what, pattern, file] of [
-        ["prompts", /\b(saysYes\(|io\.ask\b)/, "engine/run.ts"],
+        ["prompts", /\b(isYes\(|io\.ask\b)/, "engine/run.ts"],
         ["reads --dry-run", /\bdryRun\b(?!\?:)/, "engine/run.ts"],
-        ["takes the lock", /\b(HostLock\.acquire|takeTurn : takeLock)\b/, "engine/lock/clusterLock.ts"],
+        ["takes the lock", /\b(HostLock\.acquire|lockForPulumiStep : takeLock)\b/, "engine/lock/clusterLock.ts"],
     ] as const)
         it(`leaves it to the engine, where one place ${what}`, () => {
             const sources = ["actions", "engine"].flatMap((folder) => sourcesIn(`maintenance/${folder}`));

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { answered } from "../../../../maintenance/facts/answer";
+import { querySucceeded } from "../../../../maintenance/facts/queryResult";
 import { CLIENT_CERTIFICATE, KUBECONFIG } from "../../../../maintenance/cluster/certificates";
 import type { ClusterFacts, KubernetesFacts } from "../../../../maintenance/facts/clusterFacts";
 import { NOW, sampleDisk, sampleMember, sampleServer, sampleStatus } from "../../../fakes/sampleFacts";
@@ -32,12 +32,12 @@ export const etcd =
         etcd: { ...facts.etcd, ...change(facts.etcd) },
     });
 export const members = (...list: ReturnType<typeof sampleMember>[]): Change =>
-    etcd(() => ({ members: { cp1: answered(list) } }));
+    etcd(() => ({ members: { cp1: querySucceeded(list) } }));
 export const status = (host: string, change: Parameters<typeof sampleStatus>[1]): Change =>
-    etcd((facts) => ({ status: { ...facts.status, [host]: answered(sampleStatus(host, change)) } }));
+    etcd((facts) => ({ status: { ...facts.status, [host]: querySucceeded(sampleStatus(host, change)) } }));
 export const disk =
     (host: string, change: Parameters<typeof sampleDisk>[0]): Change =>
-    ({ etcdDisks }) => ({ etcdDisks: { ...etcdDisks, [host]: answered(sampleDisk(change)) } });
+    ({ etcdDisks }) => ({ etcdDisks: { ...etcdDisks, [host]: querySucceeded(sampleDisk(change)) } });
 export const api =
     (change: (facts: ClusterFacts["apiServers"]) => Partial<ClusterFacts["apiServers"]>): Change =>
     (facts) => ({
@@ -47,7 +47,7 @@ export const kubernetes =
     (change: (facts: KubernetesFacts) => Partial<KubernetesFacts>): Change =>
     (facts) => {
         assert.ok(facts.kubernetes.answered);
-        return { kubernetes: answered({ ...facts.kubernetes.value, ...change(facts.kubernetes.value) }) };
+        return { kubernetes: querySucceeded({ ...facts.kubernetes.value, ...change(facts.kubernetes.value) }) };
     };
 export const server =
     (host: string, changed: ReturnType<typeof sampleServer>): Change =>
@@ -55,7 +55,7 @@ export const server =
         const before = facts.balancers[host];
         assert.ok(before?.answered);
         const others = before.value.filter(({ backend, name }) => backend !== changed.backend || name !== changed.name);
-        return { balancers: { ...facts.balancers, [host]: answered([...others, changed]) } };
+        return { balancers: { ...facts.balancers, [host]: querySucceeded([...others, changed]) } };
     };
 /** The operator's own certificate ends in so many days. */
 export const kubeconfig =
@@ -63,7 +63,7 @@ export const kubeconfig =
     ({ certificates }) => ({
         certificates: {
             ...certificates,
-            [KUBECONFIG]: answered([{ path: CLIENT_CERTIFICATE, notAfter: days(daysLeft), serial: "01" }]),
+            [KUBECONFIG]: querySucceeded([{ path: CLIENT_CERTIFICATE, notAfter: days(daysLeft), serial: "01" }]),
         },
     });
 export const noServer =
@@ -74,7 +74,7 @@ export const noServer =
         return {
             balancers: {
                 ...facts.balancers,
-                [host]: answered(before.value.filter((one) => one.backend !== backend || one.name !== name)),
+                [host]: querySucceeded(before.value.filter((one) => one.backend !== backend || one.name !== name)),
             },
         };
     };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { STATUS } from "../../../../maintenance/checks/checks";
-import { sentence } from "../../../../maintenance/checks/evaluate";
-import { answered, unanswered } from "../../../../maintenance/facts/answer";
+import { findingText } from "../../../../maintenance/checks/evaluate";
+import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
 import type { ClusterFacts, Observation } from "../../../../maintenance/facts/clusterFacts";
 import { statusFindings } from "../../../../maintenance/report/statusReport";
 import { observation, sampleBackups, sampleServer } from "../../../fakes/sampleFacts";
@@ -25,7 +25,7 @@ describe("the checks", () => {
                 findings.map((finding) => finding.severity),
                 [severity],
             );
-            assert.match(findings.map(sentence).join(), says);
+            assert.match(findings.map(findingText).join(), says);
         });
     }
 
@@ -50,12 +50,14 @@ describe("etcd health", () => {
     const healthOf = (change: Change) =>
         statusFindings(observation(change))
             .filter(({ check }) => check === "etcd-health")
-            .map(sentence);
+            .map(findingText);
     const sick = (...hosts: string[]) =>
         etcd(({ health }) => ({
             health: {
                 ...health,
-                ...Object.fromEntries(hosts.map((host) => [host, answered({ healthy: false, reason: "deadline" })])),
+                ...Object.fromEntries(
+                    hosts.map((host) => [host, querySucceeded({ healthy: false, reason: "deadline" })]),
+                ),
             },
         }));
 
@@ -72,8 +74,8 @@ describe("etcd health", () => {
 
     it("counts the member of a host that does not answer", () => {
         const findings = healthOf((facts) => ({
-            units: { ...facts.units, cp3: unanswered("no SSH") },
-            etcd: { ...facts.etcd, health: { ...facts.etcd.health, cp3: unanswered("no SSH") } },
+            units: { ...facts.units, cp3: queryFailed("no SSH") },
+            etcd: { ...facts.etcd, health: { ...facts.etcd.health, cp3: queryFailed("no SSH") } },
         }));
         assert.equal(findings.length, 1);
         assert.match(findings[0] ?? "", /2 of 3 voters/);
@@ -96,9 +98,9 @@ describe("backups", () => {
 
 describe("a dead host", () => {
     const dead = ({ units, certificates, balancers }: ClusterFacts): Partial<ClusterFacts> => ({
-        units: { ...units, lb1: unanswered("no SSH"), cp1: unanswered("no SSH") },
-        certificates: { ...certificates, cp1: unanswered("no SSH") },
-        balancers: { ...balancers, lb1: unanswered("no SSH") },
+        units: { ...units, lb1: queryFailed("no SSH"), cp1: queryFailed("no SSH") },
+        certificates: { ...certificates, cp1: queryFailed("no SSH") },
+        balancers: { ...balancers, lb1: queryFailed("no SSH") },
     });
 
     it("is told once, not by every question that it left open", () => {
@@ -110,7 +112,7 @@ describe("a dead host", () => {
 });
 
 describe("ingress frontends without a server that is up", () => {
-    const servers = answered([
+    const servers = querySucceeded([
         ...["cp1", "cp2", "cp3"].map((name) => sampleServer("k8s-api", name)),
         ...["cp1", "cp2", "cp3"].map((name) =>
             sampleServer("ingress-http", name, { operational: "down", lastCheck: "L4CON" }),
@@ -124,7 +126,7 @@ describe("ingress frontends without a server that is up", () => {
             ["warning"],
         );
         assert.match(
-            findings.map(sentence).join(),
+            findings.map(findingText).join(),
             /^backend ingress-http: no server is up on lb1 and lb2; expected an ingress controller/,
         );
     });
@@ -148,7 +150,7 @@ describe("findings", () => {
             ),
             certificates: {
                 ...facts.certificates,
-                cp1: answered([{ path: "/x.crt", notAfter: days(-2), serial: "01" }]),
+                cp1: querySucceeded([{ path: "/x.crt", notAfter: days(-2), serial: "01" }]),
             },
         }));
         assert.deepEqual(

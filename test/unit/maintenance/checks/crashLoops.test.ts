@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { componentCrashes } from "../../../../maintenance/adapters/kubernetes/componentCrashes";
 import { leases } from "../../../../maintenance/checks/leases";
-import { answered, unanswered } from "../../../../maintenance/facts/answer";
+import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { healthyFacts, NOW } from "../../../fakes/sampleFacts";
 
@@ -33,7 +33,7 @@ async function found({
         pod(component, node, { state, lastState: { terminated: { exitCode: 1, finishedAt: ago(20), ...exit } } }),
     ]);
     const read = async ({ path }) => Buffer.from(path.endsWith("/log") ? log : JSON.stringify({ items }));
-    return findings(answered(await componentCrashes({ call: (_, request) => request({ read }) })));
+    return findings(querySucceeded(await componentCrashes({ call: (_, request) => request({ read }) })));
 }
 
 describe("a crash loop behind a renewed Lease", () => {
@@ -70,6 +70,6 @@ describe("a crash loop behind a renewed Lease", () => {
         it(`is not reported for ${title}`, async () => assert.deepEqual(await found(given), []));
 
     it("is a warning if it cannot be checked", () => {
-        assert.match(findings(unanswered("forbidden"))[0]?.found ?? "", /cannot check.*forbidden/);
+        assert.match(findings(queryFailed("forbidden"))[0]?.found ?? "", /cannot check.*forbidden/);
     });
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { answered } from "../../../../maintenance/facts/answer";
+import { querySucceeded } from "../../../../maintenance/facts/queryResult";
 import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
 import { gatherInService } from "../../../../maintenance/facts/gatherInService";
 import { noColours } from "../../../../maintenance/report/paint";
@@ -26,7 +26,8 @@ describe("the status of a cluster with a drained host", () => {
         const down = (all, change) => all.map((each) => (off.includes(each.name) ? { ...each, ...change } : each));
         facts.kubernetes.value.nodes = down(facts.kubernetes.value.nodes, { ready: false, cordoned: true });
         for (const [name, { value }] of Object.entries(facts.balancers))
-            if (value) facts.balancers[name] = answered(down(value, { operational: "down", administrative: "maint" }));
+            if (value)
+                facts.balancers[name] = querySucceeded(down(value, { operational: "down", administrative: "maint" }));
         const ports = Object.assign(observationPorts(whole, facts), {
             drains: { read: async () => ({ [drained]: DRAIN }) },
         });

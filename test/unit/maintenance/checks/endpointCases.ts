@@ -1,4 +1,4 @@
-import { answered, unanswered } from "../../../../maintenance/facts/answer";
+import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
 import { sampleServer } from "../../../fakes/sampleFacts";
 import { readiness, api, server, noServer, type Case } from "./changes";
 
@@ -7,7 +7,7 @@ export const endpointCases: readonly Case[] = [
     {
         check: "api-servers",
         when: "an API server does not answer",
-        change: api(({ direct }) => ({ direct: { ...direct, cp1: unanswered("connect ECONNREFUSED") } })),
+        change: api(({ direct }) => ({ direct: { ...direct, cp1: queryFailed("connect ECONNREFUSED") } })),
         severity: "problem",
         says: /^cp1: its API server is not ready \(connect ECONNREFUSED\); expected 200/,
     },
@@ -15,7 +15,7 @@ export const endpointCases: readonly Case[] = [
         check: "api-servers",
         when: "an API server is not ready",
         change: api(({ direct }) => ({
-            direct: { ...direct, cp1: answered({ ...readiness, status: 500, answer: "[-]etcd failed" }) },
+            direct: { ...direct, cp1: querySucceeded({ ...readiness, status: 500, answer: "[-]etcd failed" }) },
         })),
         severity: "problem",
         says: /^cp1: its API server is not ready \(\/readyz says 500 \[-\]etcd failed\)/,
@@ -26,7 +26,7 @@ export const endpointCases: readonly Case[] = [
         change: api(({ throughBalancer }) => ({
             throughBalancer: {
                 ...throughBalancer,
-                lb2: answered({ ...readiness, certificateProblem: "not trusted by the cluster's CA" }),
+                lb2: querySucceeded({ ...readiness, certificateProblem: "not trusted by the cluster's CA" }),
             },
         })),
         severity: "problem",
@@ -35,7 +35,7 @@ export const endpointCases: readonly Case[] = [
     {
         check: "api-endpoint",
         when: "nothing answers at the endpoint",
-        change: api(() => ({ endpoint: unanswered("no answer within 6s") })),
+        change: api(() => ({ endpoint: queryFailed("no answer within 6s") })),
         severity: "problem",
         says: /^endpoint 10\.89\.0\.10:6443: the API is not ready \(no answer within 6s\)/,
     },
@@ -77,21 +77,25 @@ export const endpointCases: readonly Case[] = [
     {
         check: "balancer-servers",
         when: "HAProxy does not answer",
-        change: ({ balancers }) => ({ balancers: { ...balancers, lb1: unanswered("exit status 1") } }),
+        change: ({ balancers }) => ({ balancers: { ...balancers, lb1: queryFailed("exit status 1") } }),
         severity: "problem",
         says: /^lb1: HAProxy's servers are unknown \(exit status 1\); expected a response on its admin socket/,
     },
     {
         check: "virtual-address",
         when: "nobody owns it",
-        change: () => ({ balancerAddresses: { lb1: answered(["10.89.0.11"]), lb2: answered(["10.89.0.12"]) } }),
+        change: () => ({
+            balancerAddresses: { lb1: querySucceeded(["10.89.0.11"]), lb2: querySucceeded(["10.89.0.12"]) },
+        }),
         severity: "problem",
         says: /^address 10\.89\.0\.10: no load balancer owns it; expected one owner; .*keepalived/,
     },
     {
         check: "virtual-address",
         when: "two own it",
-        change: () => ({ balancerAddresses: { lb1: answered(["10.89.0.10"]), lb2: answered(["10.89.0.10"]) } }),
+        change: () => ({
+            balancerAddresses: { lb1: querySucceeded(["10.89.0.10"]), lb2: querySucceeded(["10.89.0.10"]) },
+        }),
         severity: "problem",
         says: /lb1 and lb2 own it at once; .*VRRP/,
     },

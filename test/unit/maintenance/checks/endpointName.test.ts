@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { sentence } from "../../../../maintenance/checks/evaluate";
+import { findingText } from "../../../../maintenance/checks/evaluate";
 import type { Readiness } from "../../../../maintenance/cluster/components";
-import { answered, type Answer, unanswered } from "../../../../maintenance/facts/answer";
+import { querySucceeded, type QueryResult, queryFailed } from "../../../../maintenance/facts/queryResult";
 import type { ClusterFacts, Observation } from "../../../../maintenance/facts/clusterFacts";
 import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
 import { statusFindings } from "../../../../maintenance/report/statusReport";
@@ -15,7 +15,7 @@ import { readiness } from "./changes";
 const NAME = "k8s.example.org";
 
 /** The sample cluster, whose endpoint has a name, after that was asked. */
-async function named(byName: Answer<Readiness>): Promise<Observation> {
+async function named(byName: QueryResult<Readiness>): Promise<Observation> {
     const { inventory: sample, facts } = observation();
     const inventory = { ...sample, endpoint: { ...sample.endpoint, name: NAME } };
     const known: ClusterFacts = { ...facts, apiServers: { ...facts.apiServers, byName } };
@@ -25,7 +25,7 @@ async function named(byName: Answer<Readiness>): Promise<Observation> {
 
 describe("the name of an endpoint", () => {
     it("is asked as people dial it, and shown beside the address", async () => {
-        const view = await named(answered(readiness));
+        const view = await named(querySucceeded(readiness));
         assert.deepEqual(statusFindings(view), []);
         const rows = apiServerRows(view).filter(({ via }) => via === "endpoint");
         assert.deepEqual(
@@ -38,20 +38,20 @@ describe("the name of an endpoint", () => {
     });
 
     it("is found to lead nowhere, with the address that it should lead to", async () => {
-        const found = statusFindings(await named(unanswered(`getaddrinfo ENOTFOUND ${NAME}`)));
+        const found = statusFindings(await named(queryFailed(`getaddrinfo ENOTFOUND ${NAME}`)));
         assert.deepEqual(
             found.map(({ check, severity }) => [check, severity]),
             [["api-endpoint", "problem"]],
         );
         assert.match(
-            found.map(sentence).join(),
+            found.map(findingText).join(),
             /^endpoint k8s\.example\.org:6443: the API is not ready \(getaddrinfo ENOTFOUND .*\); .*point the name to 10\.89\.0\.10 in DNS/,
         );
     });
 
     it("is found missing in a certificate", async () => {
         const certificateProblem = `Host: ${NAME}. is not in the cert's altnames`;
-        const found = statusFindings(await named(answered({ ...readiness, certificateProblem })));
-        assert.match(found.map(sentence).join(), /^endpoint k8s\.example\.org:6443: .*wrong certificate: Host/);
+        const found = statusFindings(await named(querySucceeded({ ...readiness, certificateProblem })));
+        assert.match(found.map(findingText).join(), /^endpoint k8s\.example\.org:6443: .*wrong certificate: Host/);
     });
 });

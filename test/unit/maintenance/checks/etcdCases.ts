@@ -1,4 +1,4 @@
-import { answered, unanswered } from "../../../../maintenance/facts/answer";
+import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
 import { sampleMember, sampleStatus } from "../../../fakes/sampleFacts";
 import { disk, etcd, members, status, type Case } from "./changes";
 
@@ -37,7 +37,7 @@ export const etcdCases: readonly Case[] = [
     {
         check: "etcd-members",
         when: "nobody tells the member list",
-        change: etcd(() => ({ members: { cp1: unanswered("cp1: exit status 1") } })),
+        change: etcd(() => ({ members: { cp1: queryFailed("cp1: exit status 1") } })),
         severity: "problem",
         says: /no member returns the member list \(cp1: exit status 1\); expected 3 members/,
     },
@@ -51,7 +51,7 @@ export const etcdCases: readonly Case[] = [
     {
         check: "etcd-health",
         when: "a member knows no leader",
-        change: etcd(() => ({ status: { cp1: answered(sampleStatus("cp1", { leaderId: undefined })) } })),
+        change: etcd(() => ({ status: { cp1: querySucceeded(sampleStatus("cp1", { leaderId: undefined })) } })),
         severity: "problem",
         says: /the members report no leader, or several/,
     },
@@ -121,7 +121,7 @@ export const etcdCases: readonly Case[] = [
     {
         check: "etcd-alarms",
         when: "a member has raised an alarm",
-        change: etcd(() => ({ alarms: { cp1: answered([{ memberId: "b2", alarm: "NOSPACE" }]) } })),
+        change: etcd(() => ({ alarms: { cp1: querySucceeded([{ memberId: "b2", alarm: "NOSPACE" }]) } })),
         severity: "problem",
         says: /^cp2: etcd alarm NOSPACE; expected no alarm; run `quorate etcd repair`/,
     },

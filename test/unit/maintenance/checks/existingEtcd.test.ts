@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { openEtcdControl } from "../../../../maintenance/adapters/etcd/etcdControl";
 import { openEtcd } from "../../../../maintenance/adapters/etcd/etcdctl";
 import { inventoryHost } from "../../../../maintenance/adapters/ssh/inventoryHost";
-import { answered, unanswered } from "../../../../maintenance/facts/answer";
+import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
 import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
 import { statusFindings } from "../../../../maintenance/report/statusReport";
 import { Duration } from "../../../../model/duration";
@@ -17,7 +17,7 @@ import { bashHost } from "../../steps/bashHost";
 
 const inventory = sampleInventory();
 const healthy = healthyFacts(inventory);
-const late = unanswered("no response within 6s");
+const late = queryFailed("no response within 6s");
 const onAll = (answer) => ({ cp1: answer, cp2: answer, cp3: answer });
 const factsWith = (etcd, others = {}) => ({ ...healthy, ...others, etcd: { ...healthy.etcd, ...etcd } });
 const causes = (facts) =>
@@ -28,7 +28,7 @@ const causes = (facts) =>
 
 describe("the status of etcd with a voter that never started", () => {
     const listWith = (peerUrl = "https://192.0.2.9:2380") =>
-        answered([
+        querySucceeded([
             ...healthy.etcd.members.cp1.value,
             { id: "f00d", name: "", peerUrls: [peerUrl], clientUrls: [], learner: false, started: false },
         ]);
@@ -60,7 +60,7 @@ describe("the status of etcd with a voter that never started", () => {
     it("names the member when it costs the quorum", () => {
         const others = {
             units: { ...healthy.units, cp3: late },
-            etcdData: { ...healthy.etcdData, cp3: answered(false) },
+            etcdData: { ...healthy.etcdData, cp3: querySucceeded(false) },
             apiServers: { ...healthy.apiServers, direct: onAll(late), endpoint: late },
         };
         const text = causes(
@@ -85,7 +85,9 @@ describe("etcd 3.5, whose status has no quota", () => {
         const remote = new FakeRemote({ "endpoint status": { stdout }, "/metrics": metrics });
         return causes(
             factsWith({
-                status: onAll(answered(await openEtcdControl(openEtcd(remote), inventory, fakeClock()).status("cp1"))),
+                status: onAll(
+                    querySucceeded(await openEtcdControl(openEtcd(remote), inventory, fakeClock()).status("cp1")),
+                ),
             }),
         );
     }

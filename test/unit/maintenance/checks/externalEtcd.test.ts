@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { sentence } from "../../../../maintenance/checks/evaluate";
-import { answered, unanswered } from "../../../../maintenance/facts/answer";
+import { findingText } from "../../../../maintenance/checks/evaluate";
+import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
 import { statusFindings } from "../../../../maintenance/report/statusReport";
 import { inventoryWithExternalEtcd } from "../../../fakes/sampleCluster";
 import { NOW, observation, QUIET_SERVICES, sampleDisk } from "../../../fakes/sampleFacts";
@@ -8,7 +8,7 @@ import { etcd, type Change } from "./changes";
 
 describe("the checks of a cluster whose etcd has hosts of its own", () => {
     const findings = (change?: Change) =>
-        statusFindings(observation(change, inventoryWithExternalEtcd())).map(sentence);
+        statusFindings(observation(change, inventoryWithExternalEtcd())).map(findingText);
 
     it("find nothing while all is well", () => {
         assert.deepEqual(findings(), []);
@@ -17,11 +17,11 @@ describe("the checks of a cluster whose etcd has hosts of its own", () => {
     it("mind the service of a member, its disk and its certificates", () => {
         const tomorrow = new Date(NOW.getTime() + 86_400_000);
         const found = findings((facts) => ({
-            units: { ...facts.units, e1: answered({ "quorate-etcd": "failed" }) },
-            etcdDisks: { ...facts.etcdDisks, e2: answered(sampleDisk({ freeBytes: 1 })) },
+            units: { ...facts.units, e1: querySucceeded({ "quorate-etcd": "failed" }) },
+            etcdDisks: { ...facts.etcdDisks, e2: querySucceeded(sampleDisk({ freeBytes: 1 })) },
             certificates: {
                 ...facts.certificates,
-                e3: answered([{ path: "/etc/kubernetes/pki/etcd/peer.crt", notAfter: tomorrow, serial: "01" }]),
+                e3: querySucceeded([{ path: "/etc/kubernetes/pki/etcd/peer.crt", notAfter: tomorrow, serial: "01" }]),
             },
         })).join("\n");
         assert.match(found, /e1: quorate-etcd is failed/);
@@ -30,23 +30,23 @@ describe("the checks of a cluster whose etcd has hosts of its own", () => {
     });
 
     it("name an ejected member once, and fold that under its outage", () => {
-        const ejecting = answered({ ...QUIET_SERVICES, watchdog: "active", ejected: ["10.89.0.16:2379"] });
+        const ejecting = querySucceeded({ ...QUIET_SERVICES, watchdog: "active", ejected: ["10.89.0.16:2379"] });
         const controlPlaneServices = { cp1: ejecting, cp2: ejecting };
         const [found, ...others] = findings(() => ({ controlPlaneServices }));
         assert.match(found ?? "", /^e2: its etcd member is ejected by the watchdog on cp1 and cp2;/);
         assert.deepEqual(others, []);
         const sick = etcd(({ health }) => ({
-            health: { ...health, e2: answered({ healthy: false, reason: "deadline" }) },
+            health: { ...health, e2: querySucceeded({ healthy: false, reason: "deadline" }) },
         }));
         const folded = findings((facts) => ({ ...sick(facts), controlPlaneServices }));
         assert.match(folded.join("\n"), /^e2: its etcd member is ejected.*fix the cause first/m);
     });
 
     it("say where a member's log is, and how members are started", () => {
-        const sick = answered({ healthy: false, reason: "deadline" });
+        const sick = querySucceeded({ healthy: false, reason: "deadline" });
         const one = findings(etcd(({ health }) => ({ health: { ...health, e1: sick } })));
         assert.match(one.join(), /e1: its etcd member fails.*read `journalctl -u quorate-etcd` on the host/);
-        const noList = etcd(() => ({ members: { e1: unanswered("no SSH") } }));
+        const noList = etcd(() => ({ members: { e1: queryFailed("no SSH") } }));
         const none = findings((facts) => ({ ...noList(facts), apiServers: { ...facts.apiServers, direct: {} } }));
         assert.match(none.join(), /no member returns the member list.*start quorate-etcd on the etcd hosts/);
     });

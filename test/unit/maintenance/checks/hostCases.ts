@@ -1,4 +1,4 @@
-import { answered, unanswered } from "../../../../maintenance/facts/answer";
+import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
 import type { ClusterFacts } from "../../../../maintenance/facts/clusterFacts";
 import { QUIET_SERVICES, sampleLook } from "../../../fakes/sampleFacts";
 import { CLEAN_PACKAGES } from "../../../fakes/sampleReleases";
@@ -8,7 +8,10 @@ import { days, kubeconfig, readiness, api, type Case } from "./changes";
 const looks =
     (change: Parameters<typeof sampleLook>[0], hosts = ["cp1", "cp2", "cp3"]) =>
     ({ snapshots }: ClusterFacts) => ({
-        snapshots: { ...snapshots, ...Object.fromEntries(hosts.map((host) => [host, answered(sampleLook(change))])) },
+        snapshots: {
+            ...snapshots,
+            ...Object.fromEntries(hosts.map((host) => [host, querySucceeded(sampleLook(change))])),
+        },
     });
 
 /** One failing case for each finding. */
@@ -44,14 +47,14 @@ export const hostCases: readonly Case[] = [
     {
         check: "snapshots",
         when: "a control plane has never looked",
-        change: ({ snapshots }) => ({ snapshots: { ...snapshots, cp3: answered(undefined) } }),
+        change: ({ snapshots }) => ({ snapshots: { ...snapshots, cp3: querySucceeded(undefined) } }),
         severity: "problem",
         says: /^cp3: its snapshot timer has not run yet; /,
     },
     {
         check: "snapshots",
         when: "a control plane does not tell",
-        change: ({ snapshots }) => ({ snapshots: { ...snapshots, cp1: unanswered("exit status 1") } }),
+        change: ({ snapshots }) => ({ snapshots: { ...snapshots, cp1: queryFailed("exit status 1") } }),
         severity: "warning",
         says: /^cp1: its snapshot status cannot be read \(exit status 1\)/,
     },
@@ -59,7 +62,7 @@ export const hostCases: readonly Case[] = [
         check: "hosts-reachable",
         when: "a host does not answer SSH",
         change: ({ units }) => ({
-            units: { ...units, w2: unanswered("w2: cannot connect to SSH at 10.89.0.32:22: timed out") },
+            units: { ...units, w2: queryFailed("w2: cannot connect to SSH at 10.89.0.32:22: timed out") },
         }),
         severity: "problem",
         says: /^w2: cannot connect to SSH at 10\.89\.0\.32:22: timed out; expected SSH as root/,
@@ -67,7 +70,9 @@ export const hostCases: readonly Case[] = [
     {
         check: "host-services",
         when: "kubelet is stopped",
-        change: ({ units }) => ({ units: { ...units, cp2: answered({ containerd: "active", kubelet: "inactive" }) } }),
+        change: ({ units }) => ({
+            units: { ...units, cp2: querySucceeded({ containerd: "active", kubelet: "inactive" }) },
+        }),
         severity: "problem",
         says: /^cp2: kubelet is inactive; expected kubelet active; read `journalctl -u kubelet`/,
     },
@@ -76,7 +81,7 @@ export const hostCases: readonly Case[] = [
         when: "a backup is next to a manifest",
         change: () => ({
             controlPlaneServices: {
-                cp2: answered({ ...QUIET_SERVICES, manifestCopies: ["/etc/kubernetes/manifests/etcd.bak"] }),
+                cp2: querySucceeded({ ...QUIET_SERVICES, manifestCopies: ["/etc/kubernetes/manifests/etcd.bak"] }),
             },
         }),
         severity: "warning",
@@ -87,8 +92,8 @@ export const hostCases: readonly Case[] = [
         when: "a watchdog is stopped",
         change: () => ({
             controlPlaneServices: {
-                cp1: answered({ ...QUIET_SERVICES, watchdog: "active" }),
-                cp2: answered({ ...QUIET_SERVICES, watchdog: "inactive" }),
+                cp1: querySucceeded({ ...QUIET_SERVICES, watchdog: "active" }),
+                cp2: querySucceeded({ ...QUIET_SERVICES, watchdog: "inactive" }),
             },
         }),
         severity: "warning",
@@ -97,14 +102,14 @@ export const hostCases: readonly Case[] = [
     {
         check: "kubelet-settings",
         when: "some are staged",
-        change: () => ({ stagedKubeletFields: { w1: answered(["maxPods", "systemReserved"]) } }),
+        change: () => ({ stagedKubeletFields: { w1: querySucceeded(["maxPods", "systemReserved"]) } }),
         severity: "warning",
         says: /^w1: kubelet settings are staged: maxPods and systemReserved; .*`quorate upgrade`/,
     },
     {
         check: "deleted-libraries",
         when: "services still map one",
-        change: () => ({ packages: { lb1: answered({ ...CLEAN_PACKAGES, staleServices: ["haproxy", "ssh"] }) } }),
+        change: () => ({ packages: { lb1: querySucceeded({ ...CLEAN_PACKAGES, staleServices: ["haproxy", "ssh"] }) } }),
         severity: "warning",
         says: /^lb1: a deleted library is still mapped by haproxy and ssh; .*`quorate reboot --only-required`/,
     },
@@ -113,7 +118,7 @@ export const hostCases: readonly Case[] = [
         when: "a reboot is scheduled",
         change() {
             const automaticReboots = [{ kind: "scheduled", action: "reboot", at: new Date("2027-01-05T02:00Z") }];
-            return { packages: { cp2: answered({ ...CLEAN_PACKAGES, automaticReboots }) } };
+            return { packages: { cp2: querySucceeded({ ...CLEAN_PACKAGES, automaticReboots }) } };
         },
         severity: "warning",
         says: /^cp2: a reboot is scheduled for 2027-01-05 02:00 UTC; .*`shutdown -c`/,
@@ -121,7 +126,7 @@ export const hostCases: readonly Case[] = [
     {
         check: "package-installation",
         when: "one is unfinished",
-        change: () => ({ packages: { w1: answered({ ...CLEAN_PACKAGES, unconfigured: ["editor"] }) } }),
+        change: () => ({ packages: { w1: querySucceeded({ ...CLEAN_PACKAGES, unconfigured: ["editor"] }) } }),
         severity: "warning",
         says: /^w1: the installation of editor is unfinished; .*dpkg --configure -a/,
     },
@@ -129,7 +134,7 @@ export const hostCases: readonly Case[] = [
         check: "package-installation",
         when: "a kernel has no initramfs",
         change: () => ({
-            packages: { w1: answered({ ...CLEAN_PACKAGES, bootFaults: ["kernel 6 has no initramfs"] }) },
+            packages: { w1: querySucceeded({ ...CLEAN_PACKAGES, bootFaults: ["kernel 6 has no initramfs"] }) },
         }),
         severity: "warning",
         says: /^w1: its next boot may fail: kernel 6 has no initramfs; /,
@@ -140,7 +145,7 @@ export const hostCases: readonly Case[] = [
         change: ({ certificates }) => ({
             certificates: {
                 ...certificates,
-                cp1: answered([{ path: "/etc/kubernetes/admin.conf", notAfter: days(29.5), serial: "01" }]),
+                cp1: querySucceeded([{ path: "/etc/kubernetes/admin.conf", notAfter: days(29.5), serial: "01" }]),
             },
         }),
         severity: "warning",
@@ -152,7 +157,7 @@ export const hostCases: readonly Case[] = [
         change: ({ certificates }) => ({
             certificates: {
                 ...certificates,
-                w1: answered([
+                w1: querySucceeded([
                     { path: "/var/lib/kubelet/pki/kubelet-client-current.pem", notAfter: days(-1), serial: "01" },
                 ]),
             },
@@ -164,7 +169,7 @@ export const hostCases: readonly Case[] = [
         check: "certificates",
         when: "the one that an API server presents ends soon",
         change: api(({ direct }) => ({
-            direct: { ...direct, cp2: answered({ ...readiness, certificateNotAfter: days(7.1) }) },
+            direct: { ...direct, cp2: querySucceeded({ ...readiness, certificateNotAfter: days(7.1) }) },
         })),
         severity: "warning",
         says: /^cp2: https:\/\/10\.89\.0\.22:6443 expires in 7 days/,
@@ -175,7 +180,7 @@ export const hostCases: readonly Case[] = [
         change: ({ certificates }) => ({
             certificates: {
                 ...certificates,
-                cp1: answered([{ path: "/etc/kubernetes/pki/apiserver.crt", notAfter: days(6.9), serial: "01" }]),
+                cp1: querySucceeded([{ path: "/etc/kubernetes/pki/apiserver.crt", notAfter: days(6.9), serial: "01" }]),
             },
         }),
         severity: "problem",
@@ -198,7 +203,7 @@ export const hostCases: readonly Case[] = [
     {
         check: "certificates",
         when: "they cannot be read",
-        change: ({ certificates }) => ({ certificates: { ...certificates, cp1: unanswered("openssl: not found") } }),
+        change: ({ certificates }) => ({ certificates: { ...certificates, cp1: queryFailed("openssl: not found") } }),
         severity: "warning",
         says: /^cp1: its certificates could not be read \(openssl: not found\)/,
     },

@@ -1,4 +1,4 @@
-import { answered, unanswered } from "../../../../maintenance/facts/answer";
+import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
 import { NOW, sampleBackups } from "../../../fakes/sampleFacts";
 import { OLD_RELEASE } from "../../../fakes/sampleReleases";
 import { status, api, kubernetes, type Case } from "./changes";
@@ -26,7 +26,7 @@ export const kubernetesCases: readonly Case[] = [
         check: "health-checks",
         when: "an object fails",
         change: () => ({
-            health: answered([{ check: { name: "longhorn" }, object: "Volume a/b", failure: "is degraded" }]),
+            health: querySucceeded([{ check: { name: "longhorn" }, object: "Volume a/b", failure: "is degraded" }]),
         }),
         severity: "problem",
         says: /^health check longhorn: Volume a\/b is degraded/,
@@ -34,14 +34,14 @@ export const kubernetesCases: readonly Case[] = [
     {
         check: "health-checks-read",
         when: "only their query fails",
-        change: () => ({ health: unanswered("timed out") }),
+        change: () => ({ health: queryFailed("timed out") }),
         severity: "warning",
         says: /^health checks: not evaluated \(timed out\)/,
     },
     {
         check: "cluster-dns",
         when: "no control plane resolves a name",
-        change: () => ({ dnsFailures: { cp1: answered("no address"), cp2: unanswered("timed out") } }),
+        change: () => ({ dnsFailures: { cp1: querySucceeded("no address"), cp2: queryFailed("timed out") } }),
         severity: "problem",
         says: /^DNS: no control plane can resolve a Service's name: no address/,
     },
@@ -113,7 +113,7 @@ export const kubernetesCases: readonly Case[] = [
     {
         check: "nodes",
         when: "no API server answers",
-        change: () => ({ kubernetes: unanswered("connect ETIMEDOUT") }),
+        change: () => ({ kubernetes: queryFailed("connect ETIMEDOUT") }),
         severity: "problem",
         says: /no API server lists the nodes \(connect ETIMEDOUT\)/,
     },
@@ -129,7 +129,7 @@ export const kubernetesCases: readonly Case[] = [
     {
         check: "versions",
         when: "an API server has another version",
-        change: api(({ versions }) => ({ versions: { ...versions, cp3: answered("v1.35.4") } })),
+        change: api(({ versions }) => ({ versions: { ...versions, cp3: querySucceeded("v1.35.4") } })),
         severity: "problem",
         says: /^cp3: kube-apiserver is v1\.35\.4; expected v1\.36\.3/,
     },
@@ -138,7 +138,7 @@ export const kubernetesCases: readonly Case[] = [
         when: "the declared version is only staged",
         change: (facts) => ({
             ...status("cp1", { version: "3.6.8" })(facts),
-            activeReleases: { ...facts.activeReleases, cp1: answered({ ...OLD_RELEASE, etcd: "3.6.8" }) },
+            activeReleases: { ...facts.activeReleases, cp1: querySucceeded({ ...OLD_RELEASE, etcd: "3.6.8" }) },
         }),
         severity: "warning",
         says: /^cp1: etcd is 3\.6\.8; expected 3\.6\.16; run `quorate upgrade`/,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { sentence } from "../../../../maintenance/checks/evaluate";
+import { findingText } from "../../../../maintenance/checks/evaluate";
 import { OWN_BALANCER, type BalancerServer } from "../../../../maintenance/cluster/balancers";
-import { answered, unanswered, type Answer } from "../../../../maintenance/facts/answer";
+import { querySucceeded, queryFailed, type QueryResult } from "../../../../maintenance/facts/queryResult";
 import type { Observation } from "../../../../maintenance/facts/clusterFacts";
 import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
 import { serversOf } from "../../../../maintenance/endpoints/hook/hookOutput";
@@ -18,7 +18,7 @@ const inventory = inventoryWithHook("/usr/local/bin/own-balancer");
 const SERVERS = serversOf(inventory.balancerHook!).map(({ backend, name }) => sampleServer(backend, name));
 
 /** The sample cluster behind a balancer of the user's own, whose hook says this. */
-async function observed(servers: Answer<readonly BalancerServer[]>): Promise<Observation> {
+async function observed(servers: QueryResult<readonly BalancerServer[]>): Promise<Observation> {
     const known = { ...healthyFacts(inventory), balancers: { [OWN_BALANCER]: servers } };
     const options = { timeout: Duration.seconds(1), clock: fakeClock() };
     return { inventory, facts: await gatherFacts(inventory, observationPorts(inventory, known), options) };
@@ -26,7 +26,7 @@ async function observed(servers: Answer<readonly BalancerServer[]>): Promise<Obs
 
 describe("the status of a cluster behind a balancer of the user's own", () => {
     it("shows what the hook says", async () => {
-        const report = statusReport(await observed(answered(SERVERS)));
+        const report = statusReport(await observed(querySucceeded(SERVERS)));
         assert.deepEqual(report.findings, []);
         const table = statusTable(report, noColours);
         assert.match(table, /server +own balancer\n +k8s-api\/cp1 +up, 3 sessions\n/);
@@ -34,15 +34,15 @@ describe("the status of a cluster behind a balancer of the user's own", () => {
 
     it("finds a server that was left drained", async () => {
         const drained = sampleServer("k8s-api", "cp1", { administrative: "drain" });
-        const found = statusFindings(await observed(answered([drained, ...SERVERS.slice(1)])));
-        assert.deepEqual(found.map(sentence), [
+        const found = statusFindings(await observed(querySucceeded([drained, ...SERVERS.slice(1)])));
+        assert.deepEqual(found.map(findingText), [
             "own balancer: server k8s-api/cp1 is set to drain; expected ready, unless its host is under maintenance; if no maintenance is running, return it to rotation there",
         ]);
     });
 
     it("is not healthy when the hook says nothing", async () => {
-        const found = statusFindings(await observed(unanswered("own-balancer 1 state cannot be run")));
-        assert.deepEqual(found.map(sentence), [
+        const found = statusFindings(await observed(queryFailed("own-balancer 1 state cannot be run")));
+        assert.deepEqual(found.map(findingText), [
             "own balancer: its servers are unknown (own-balancer 1 state cannot be run); expected a response from endpoint.balancerHook; run the hook manually with the arguments 1 and state",
         ]);
     });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { sentence } from "../../../../maintenance/checks/evaluate";
-import { answered, unanswered } from "../../../../maintenance/facts/answer";
+import { findingText } from "../../../../maintenance/checks/evaluate";
+import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
 import { statusFindings } from "../../../../maintenance/report/statusReport";
 import { inventoryWithPound } from "../../../fakes/sampleCluster";
 import { healthyFacts, sampleServer } from "../../../fakes/sampleFacts";
@@ -10,7 +10,7 @@ import { api, noServer, readiness, server, type Change } from "./changes";
 function told(change: Change): readonly string[] {
     const inventory = inventoryWithPound();
     const facts = healthyFacts(inventory);
-    return statusFindings({ inventory, facts: { ...facts, ...change(facts) } }).map(sentence);
+    return statusFindings({ inventory, facts: { ...facts, ...change(facts) } }).map(findingText);
 }
 
 describe("the status of a cluster with Pound", () => {
@@ -32,12 +32,12 @@ describe("the status of a cluster with Pound", () => {
 
     it("leads to the logs of both when one of them does not answer", () => {
         const silent: Change = ({ balancers }) => ({
-            balancers: { ...balancers, lb1: unanswered('Pound "list" failed') },
+            balancers: { ...balancers, lb1: queryFailed('Pound "list" failed') },
         });
         assert.deepEqual(told(silent), [
             'lb1: its servers are unknown (Pound "list" failed); expected a response from both Pound and HAProxy; read `journalctl -u pound -u haproxy` on the host',
         ]);
-        const unready = answered({ ...readiness, status: 503, answer: "" });
+        const unready = querySucceeded({ ...readiness, status: 503, answer: "" });
         const api503 = api(({ throughBalancer }) => ({ throughBalancer: { ...throughBalancer, lb1: unready } }));
         assert.match(told(api503).join("\n"), /and read `journalctl -u pound -u haproxy` on the host/);
     });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { lockedCommand } from "../../../../maintenance/cluster/restore";
-import { answered, unanswered } from "../../../../maintenance/facts/answer";
+import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
 import type { ClusterFacts } from "../../../../maintenance/facts/clusterFacts";
 import { noColours } from "../../../../maintenance/report/paint";
 import { statusReport } from "../../../../maintenance/report/statusReport";
@@ -18,7 +18,7 @@ const set =
     (key: keyof ClusterFacts, host: string, answer: unknown): Change =>
     (facts) => ({ [key]: { ...facts[key], [host]: answer } });
 const failing = <T extends object>(answers: T, host: string, why: string): T =>
-    host in answers ? { ...answers, [host]: unanswered(why) } : answers;
+    host in answers ? { ...answers, [host]: queryFailed(why) } : answers;
 
 const memberDown = (host: string) =>
     etcd((facts) => ({
@@ -38,13 +38,13 @@ const CONTROL_PLANES = ["cp1", "cp2", "cp3"];
 const apiDown = all(
     (facts) => each(Object.keys(facts.apiServers.direct), apiServerDown)(facts),
     api(() => ({
-        endpoint: unanswered("socket hang up"),
-        throughBalancer: { lb1: unanswered("socket hang up"), lb2: unanswered("socket hang up") },
+        endpoint: queryFailed("socket hang up"),
+        throughBalancer: { lb1: queryFailed("socket hang up"), lb2: queryFailed("socket hang up") },
     })),
     () => ({
-        kubernetes: unanswered("socket hang up"),
-        lease: unanswered("socket hang up"),
-        sandboxFailures: unanswered("socket hang up"),
+        kubernetes: queryFailed("socket hang up"),
+        lease: queryFailed("socket hang up"),
+        sandboxFailures: queryFailed("socket hang up"),
     }),
 );
 const notReady = (host: string) =>
@@ -60,24 +60,28 @@ const withoutSsh =
                 (key) => [key, failing(facts[key] ?? {}, host, `${host}: ${why}`)],
             ),
         );
-const dataLost = (host: string) => all(memberDown(host), set("etcdData", host, answered(false)));
+const dataLost = (host: string) => all(memberDown(host), set("etcdData", host, querySucceeded(false)));
 const off = (host: string) => all(withoutSsh(host, "no SSH"), dataLost(host));
 const leaderless = (host: string) =>
     all(
         status(host, { leaderId: undefined }),
         etcd(({ health, alarms }) => ({
-            health: { ...health, [host]: answered({ healthy: false, reason: "context deadline exceeded" }) },
+            health: { ...health, [host]: querySucceeded({ healthy: false, reason: "context deadline exceeded" }) },
             alarms: failing(alarms, host, "context deadline exceeded"),
         })),
     );
 const expired = (host: string, ...paths: string[]) =>
-    set("certificates", host, answered(paths.map((path) => ({ path, notAfter: days(-1), serial: "01" }))));
+    set("certificates", host, querySucceeded(paths.map((path) => ({ path, notAfter: days(-1), serial: "01" }))));
 const alarms = (...raised: [memberId: string, alarm: string][]) =>
-    etcd(() => ({ alarms: { cp1: answered(raised.map(([memberId, alarm]) => ({ memberId, alarm }))) } }));
+    etcd(() => ({ alarms: { cp1: querySucceeded(raised.map(([memberId, alarm]) => ({ memberId, alarm }))) } }));
 const HOLDER = "ann@bastion pid 4711 run 20261121-115500-9f3a";
 const locked = (snapshot: string, ...hosts: string[]) =>
     each(hosts, (host) =>
-        set("hostLocks", host, answered({ id: "1", snapshot, holder: HOLDER, since: "2026-11-21T11:55:00.000Z" })),
+        set(
+            "hostLocks",
+            host,
+            querySucceeded({ id: "1", snapshot, holder: HOLDER, since: "2026-11-21T11:55:00.000Z" }),
+        ),
     );
 
 function diagnosed(changes: Change[], inventory = sampleInventory()) {
@@ -123,7 +127,7 @@ describe("status after quorum loss", () => {
     });
 
     it("keeps an unrelated problem visible, and postpones a command that needs quorum", () => {
-        const soon = answered([{ path: "/etc/kubernetes/admin.conf", notAfter: days(2), serial: "01" }]);
+        const soon = querySucceeded([{ path: "/etc/kubernetes/admin.conf", notAfter: days(2), serial: "01" }]);
         const { problems } = diagnosed([...lost, set("certificates", "cp1", soon), withoutSsh("w1", "no SSH")]);
         assert.equal(problems.length, 3);
         assert.match(problems[1]!, /^PROBLEM w1: no SSH/);
@@ -170,7 +174,7 @@ describe("status after quorum loss", () => {
     });
 
     it("is not reported while the API is ready, or a member has a leader", () => {
-        const slow = etcd(() => ({ health: { cp1: unanswered("timeout") } }));
+        const slow = etcd(() => ({ health: { cp1: queryFailed("timeout") } }));
         for (const changes of [[each(CONTROL_PLANES, off)], [slow, apiDown]]) {
             const { advice, text } = diagnosed(changes);
             assert.doesNotMatch(text, /quorum is lost/);
@@ -200,7 +204,7 @@ describe("status with one host in trouble", () => {
     });
 
     it("names the leader's slow disk, not the members that wait for it", () => {
-        const waiting = etcd(() => ({ health: { cp1: unanswered("timeout") } }));
+        const waiting = etcd(() => ({ health: { cp1: queryFailed("timeout") } }));
         assert.match(onlyProblem([disk("cp1", { nowSeconds: 4 }), waiting]), /`quorate etcd move-leader cp2`/);
     });
 
@@ -274,14 +278,14 @@ describe("status with expired certificates", () => {
     });
 
     it("blames an expired kubeconfig for the API's refusal", () => {
-        const refused = () => ({ kubernetes: unanswered("the API server says 401") });
+        const refused = () => ({ kubernetes: queryFailed("the API server says 401") });
         assert.match(onlyProblem([kubeconfig(-1), refused]), /^PROBLEM \(kubeconfig\)/);
     });
 });
 
 describe("status with a cluster lock", () => {
     const stopped = (host: string) =>
-        all(memberDown(host), set("units", host, answered({ containerd: "active", kubelet: "inactive" })));
+        all(memberDown(host), set("units", host, querySucceeded({ containerd: "active", kubelet: "inactive" })));
 
     it("names an interrupted restore as the cause of stopped members and API servers", () => {
         const changes = [locked("nightly-1", ...CONTROL_PLANES), each(CONTROL_PLANES, stopped), apiDown];
@@ -310,8 +314,8 @@ describe("status with a cluster lock", () => {
     });
 
     it("is unhealthy with a damaged lock file, and warns if the file cannot be checked", () => {
-        assert.match(onlyProblem([set("hostLocks", "cp1", answered("is damaged"))]), /is damaged/);
-        const { report } = diagnosed([set("hostLocks", "cp1", unanswered("timed out"))]);
+        assert.match(onlyProblem([set("hostLocks", "cp1", querySucceeded("is damaged"))]), /is damaged/);
+        const { report } = diagnosed([set("hostLocks", "cp1", queryFailed("timed out"))]);
         assert.deepEqual([report.healthy, report.findings.length], [true, 1]);
     });
 
@@ -325,7 +329,7 @@ describe("status with a cluster lock", () => {
     ] as const) {
         it(`shows the Lease of ${when}, and stays healthy`, () => {
             const { report, text } = diagnosed([
-                () => ({ lease: answered(sampleLease({ holder: HOLDER, ...change })) }),
+                () => ({ lease: querySucceeded(sampleLease({ holder: HOLDER, ...change })) }),
             ]);
             assert.equal(report.healthy, true);
             assert.match(text, /^WARNING Lease kube-system\/quorate-maintenance: /m);
@@ -335,7 +339,7 @@ describe("status with a cluster lock", () => {
 
     it("does not show a released Lease", () => {
         const released = sampleLease({ holder: "", renewedAt: NOW });
-        assert.deepEqual(diagnosed([() => ({ lease: answered(released) })]).report.findings, []);
+        assert.deepEqual(diagnosed([() => ({ lease: querySucceeded(released) })]).report.findings, []);
     });
 
     it("reads the command from both forms of a lock", () => {
@@ -348,11 +352,11 @@ describe("status with a node where pods cannot start", () => {
     const stuck = (minutes: number, ...pods: string[]): Change => {
         const since = new Date(NOW.getTime() - minutes * 60_000);
         const failure = { node: "w2", since, failedAt: NOW, message: "no IP addresses available in range" };
-        return () => ({ sandboxFailures: answered(pods.map((pod) => ({ ...failure, pod }))) });
+        return () => ({ sandboxFailures: querySucceeded(pods.map((pod) => ({ ...failure, pod }))) });
     };
 
     it("names a bridge outside of the node's podCIDR, even without a stuck pod", () => {
-        const bridge = set("podBridges", "w2", answered(["10.244.9.1"]));
+        const bridge = set("podBridges", "w2", querySucceeded(["10.244.9.1"]));
         for (const changes of [[bridge], [bridge, stuck(2, "shop/web-1")]])
             assert.match(onlyProblem(changes), /^PROBLEM w2: .*cni0 has 10\.244\.9\.1.*podCIDR 10\.244\.\d\.0\/24/);
     });
@@ -370,13 +374,13 @@ describe("status with a node where pods cannot start", () => {
 
     it("ignores a pod in its first minute, an old event and a node without a bridge", () => {
         const old = { node: "w2", pod: "a/b", since: days(-1), failedAt: days(-0.02), message: "" };
-        const quiet = [stuck(0.5, "a/b"), () => ({ sandboxFailures: answered([old]) })];
-        for (const change of [...quiet, set("podBridges", "w2", answered([]))])
+        const quiet = [stuck(0.5, "a/b"), () => ({ sandboxFailures: querySucceeded([old]) })];
+        for (const change of [...quiet, set("podBridges", "w2", querySucceeded([]))])
             assert.deepEqual(diagnosed([change]).report.findings, []);
     });
 
     it("warns if the kubeconfig cannot list pods", () => {
-        const { report, text } = diagnosed([() => ({ sandboxFailures: unanswered("pods is forbidden") })]);
+        const { report, text } = diagnosed([() => ({ sandboxFailures: queryFailed("pods is forbidden") })]);
         assert.equal(report.healthy, true);
         assert.match(text, /^WARNING .*pods is forbidden/m);
     });

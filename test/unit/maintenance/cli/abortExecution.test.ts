@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { EXIT, exitCodeOf } from "../../../../maintenance/base/exitCodes";
 import { holderText } from "../../../../maintenance/cluster/lockHolder";
-import { carryOut, takeBack } from "../../../../maintenance/engine/execution";
+import { executePlan, rollBackRun } from "../../../../maintenance/engine/execution";
 import type { RunPlan } from "../../../../maintenance/engine/plan";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { simExecution } from "./simExecution";
@@ -32,14 +32,14 @@ describe("an abort with everything around it", () => {
         folder = mkdtempSync(join(tmpdir(), "run-"));
         world = quietWorld(sampleInventory());
         world.hosts.get("w1")!.trouble = "never-back";
-        await assert.rejects(carryOut(await open()), /w1 failed in phase reboot/);
+        await assert.rejects(executePlan(await open()), /w1 failed in phase reboot/);
     });
     afterEach(() => rmSync(folder, { recursive: true }));
 
     it("of a run with a dead host leaves no taint, records the host as drained, and releases the lock", async () => {
         assert.deepEqual(tainted(world), ["cp1", "w1", "w2", "w3"]);
         const { execution, printed } = await simExecution(world, folder, PLAN);
-        assert.equal(await takeBack(execution), EXIT.failed);
+        assert.equal(await rollBackRun(execution), EXIT.failed);
         assert.match(printed().err, /its lock is released; w1 failed in phase reboot: .*`quorate undrain w1`/);
         assert.deepEqual(tainted(world), []);
         assert.deepEqual([Object.keys(world.drains), world.lease?.holder], [["w1"], ""]);
@@ -48,7 +48,7 @@ describe("an abort with everything around it", () => {
     it("by a timer keeps the lock for a dead host, and says what to do when that is permanently lost", async () => {
         const execution = await open();
         await assert.rejects(
-            takeBack({ ...execution, session: { ...execution.session, supervisor: { fail() {} } } }),
+            rollBackRun({ ...execution, session: { ...execution.session, supervisor: { fail() {} } } }),
             /w1 failed in phase reboot: .*keeps its lock: fix w1, then run `quorate abort` again; if w1 is permanently lost, first remove it from the configuration .*`quorate unlock --run run-1`/,
         );
         assert.deepEqual([tainted(world), world.drains], [[], undefined]);
@@ -58,7 +58,7 @@ describe("an abort with everything around it", () => {
     it("continues if its prober cannot start", async () => {
         const { execution, printed } = await simExecution(world, folder, PLAN);
         const startProber = () => Promise.reject(new Error("the route is down"));
-        await takeBack({ ...execution, session: { ...execution.session, startProber } });
+        await rollBackRun({ ...execution, session: { ...execution.session, startProber } });
         assert.match(printed().err, /aborting without the prober: the route is down/);
         assert.equal(world.lease?.holder, "");
     });
@@ -68,7 +68,7 @@ describe("an abort with everything around it", () => {
         const hosts = inventory.hosts.filter(({ name }) => name !== "w1");
         world = { ...world, inventory: { ...inventory, hosts } };
         const { execution, printed } = await simExecution(world, folder, PLAN);
-        assert.equal(await takeBack(execution), EXIT.ok);
+        assert.equal(await rollBackRun(execution), EXIT.ok);
         assert.match(printed().err, /w1: skipped: it is no longer in the configuration\n[^]*run run-1 is aborted/);
         world.hosts.delete("w1");
         assertNothingLeft(world);
@@ -80,7 +80,7 @@ describe("an abort with everything around it", () => {
         world.now += 200_000;
         const holder = holderText({ user: "bob", machine: "laptop", pid: 12, runId: "run-2" });
         world.lease = { ...world.lease!, holder, resourceVersion: "thief" };
-        const error: unknown = await takeBack(execution).catch((thrown: unknown) => thrown);
+        const error: unknown = await rollBackRun(execution).catch((thrown: unknown) => thrown);
         assert.match(String(error), /bob@laptop pid 12 run run-2 has it now/);
         assert.equal(exitCodeOf(error), EXIT.locked);
         assert.doesNotMatch(printed().err, /the lock was lost/);

@@ -7,7 +7,7 @@ import { LockHeldError, LockLostError } from "../../../../maintenance/base/lockE
 import { continueRun, workOnRun } from "../../../../maintenance/cli/commands/runResume";
 import { rebootCluster, renewCerts, upgradeCluster } from "../../../../maintenance/cli/session";
 import { holderText } from "../../../../maintenance/cluster/lockHolder";
-import { carryOut } from "../../../../maintenance/engine/execution";
+import { executePlan } from "../../../../maintenance/engine/execution";
 import { runIds, runsFolder } from "../../../../maintenance/engine/journal/runFolder";
 import { ownHolder } from "../../../../maintenance/engine/lock/lease";
 import { RunLock } from "../../../../maintenance/engine/lock/runLock";
@@ -173,7 +173,7 @@ describe("--accept-downtime", () => {
                 assert.ok(!isApiDown(world) && world.hosts.get("lb2")!.boots === 0);
                 return { stop: async () => ({ code: 1, summary: "", report: "" }) };
             };
-            const work = (execution) => carryOut({ ...execution, session: { ...execution.session, startProber } });
+            const work = (execution) => executePlan({ ...execution, session: { ...execution.session, startProber } });
             assert.equal(await workOnRun(cluster, ALL, io, work), 5);
         });
 

@@ -10,7 +10,7 @@ import { outputsSource, userKubeconfig } from "../../../../maintenance/cli/clust
 import { admitCommand } from "../../../../maintenance/cli/admitCommand";
 import { program, run } from "../../../../maintenance/cli/main";
 import { commandLine } from "../../../../maintenance/cli/proberProcess";
-import { answered } from "../../../../maintenance/facts/answer";
+import { querySucceeded } from "../../../../maintenance/facts/queryResult";
 import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
 import { statusReport } from "../../../../maintenance/report/statusReport";
 import { systemClock } from "../../../../maintenance/base/clock";
@@ -160,7 +160,7 @@ describe("--cluster", () => {
             ];
             const withoutMembers = ({ etcd }) => ({
                 fileDifferences,
-                etcd: { ...etcd, members: { cp1: answered([sampleMember("cp1")]) } },
+                etcd: { ...etcd, members: { cp1: querySucceeded([sampleMember("cp1")]) } },
             });
             const advice = (of) => JSON.stringify(statusReport(observation(withoutMembers, of)).findings);
             assert.match(advice(sampleInventory()), /pulumi up/);
@@ -172,7 +172,7 @@ describe("--cluster", () => {
             const found = "this control-plane node is not in the file";
             const change = ({ etcd }) => ({
                 fileDifferences: [{ subject: "cp9", found, affectsData: true }],
-                etcd: { ...etcd, members: { cp1: answered([sampleMember("cp1")]) } },
+                etcd: { ...etcd, members: { cp1: querySucceeded([sampleMember("cp1")]) } },
             });
             const [first, ...others] = statusReport(observation(change, inventory)).findings;
             const ofEtcd = others.filter(({ check }) => check.startsWith("etcd-"));

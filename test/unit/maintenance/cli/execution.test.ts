@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { UPGRADE } from "../../../../maintenance/actions/upgrade/upgrade";
-import { carryOut, type Execution } from "../../../../maintenance/engine/execution";
+import { executePlan, type Execution } from "../../../../maintenance/engine/execution";
 import { plannedHosts, type RunPlan } from "../../../../maintenance/engine/plan";
 import { readSettings, writeSettings } from "../../../../maintenance/phases/runSettings";
 import { parseEvents } from "../../../../maintenance/probe/maintenanceEvents";
@@ -47,7 +47,7 @@ describe("a run with everything around it", () => {
         world.hosts.get("cp1")!.upAt = Infinity;
         const plan = { steps: [{ sequence: "cluster", hosts: [] }] };
         await assert.rejects(
-            carryOut({ ...execution, action: UPGRADE, plan }),
+            executePlan({ ...execution, action: UPGRADE, plan }),
             /keeps its lock: fix the cause, then run/,
         );
     });
@@ -55,7 +55,7 @@ describe("a run with everything around it", () => {
     it("ends with 0, the lock free, and its events where the prober finds them", async () => {
         const world = quietWorld(sampleInventory());
         const { execution, printed } = await start(world);
-        assert.equal(await carryOut(execution), 0);
+        assert.equal(await executePlan(execution), 0);
         assert.equal(world.lease?.holder, "");
         assertNothingLeft(world);
         const { phases, unreadableLines } = parseEvents(readFileSync(join(folder, "events.ndjson"), "utf8"));
@@ -69,21 +69,21 @@ describe("a run with everything around it", () => {
 
     it("says that it measured nothing without a prober", async () => {
         const { execution, printed } = await start(quietWorld(sampleInventory()));
-        await carryOut(execution);
+        await executePlan(execution);
         assert.match(printed().err, /availability was not measured \(--no-probe\)\n$/);
     });
 
     it("prints the verdict on standard error when standard output is JSON", async () => {
         const { execution, printed } = await start(quietWorld(sampleInventory()), { json: true });
         const startProber = async () => ({ stop: async () => ({ code: 1, summary: "Verdict\n", report: "r.html" }) });
-        assert.equal(await carryOut({ ...execution, session: { ...execution.session, startProber } }), 5);
+        assert.equal(await executePlan({ ...execution, session: { ...execution.session, startProber } }), 5);
         assert.match(printed().err, /\nVerdict\nquorate: the error budget is exceeded; the report is r.html\n$/);
         assert.doesNotMatch(printed().out, /Verdict/);
     });
 
     it("resumes with a stored window whose zone is ambiguous, and says which zone applies", async () => {
         const { execution, printed } = await start(quietWorld(sampleInventory()), { window: "daily 00:00-24:00 BST" });
-        assert.equal(await carryOut(execution), 0);
+        assert.equal(await executePlan(execution), 0);
         assert.match(printed().err, /warning: .*BST.*Asia\/Dhaka/);
     });
 
@@ -91,7 +91,7 @@ describe("a run with everything around it", () => {
         const world = quietWorld(sampleInventory());
         const { execution, printed } = await start(world);
         atLastReboot(execution, () => (world.hosts.get("w2")!.readyAt = Infinity));
-        assert.equal(await carryOut(execution), 4);
+        assert.equal(await executePlan(execution), 4);
         assert.match(
             printed().err,
             /all hosts of the plan are rebooted; the cluster is not healthy afterwards: w2: the node is not Ready .*see `quorate status`/,
@@ -106,7 +106,7 @@ describe("a run with everything around it", () => {
             world.hosts.get("w2")!.readyAt = Infinity;
             execution.session.stop.ask("a signal");
         });
-        assert.equal(await carryOut(execution), 130);
+        assert.equal(await executePlan(execution), 130);
         assert.match(
             printed().err,
             /a signal ended the wait for a healthy cluster \(w2: the node is not Ready .*\); nothing is left half done; `quorate resume` continues/,
@@ -116,13 +116,13 @@ describe("a run with everything around it", () => {
 
         world.hosts.get("w2")!.readyAt = 0;
         const resumed = await start(world);
-        assert.equal(await carryOut(resumed.execution), 0);
+        assert.equal(await executePlan(resumed.execution), 0);
         assert.equal(world.hosts.get("lb1")!.boots, 1);
     });
 
     it("writes among its events what it sees of the cluster meanwhile", async () => {
         const { execution } = await start(quietWorld(sampleInventory()));
-        await carryOut(execution);
+        await executePlan(execution);
         const { lanes, unreadableLines } = parseEvents(readFileSync(join(folder, "events.ndjson"), "utf8"));
         assert.equal(unreadableLines, 0);
         const seen = lanes.map(({ lane, subject, value }) => `${lane} ${subject}: ${value}`);
@@ -135,14 +135,14 @@ describe("a run with everything around it", () => {
     it("goes on when nothing can be seen of the cluster", async () => {
         const world = quietWorld(sampleInventory());
         const { execution } = await start(world, { cluster: { laneSources: () => blindLaneSources } });
-        assert.equal(await carryOut(execution), 0);
+        assert.equal(await executePlan(execution), 0);
         const { lanes } = parseEvents(readFileSync(join(folder, "events.ndjson"), "utf8"));
         assert.ok(lanes.length > 0 && lanes.every(({ value }) => value === "no answer"));
     });
 
     it("prints the same events for programs", async () => {
         const { execution, printed } = await start(quietWorld(sampleInventory()), { json: true });
-        await carryOut(execution);
+        await executePlan(execution);
         assert.equal(printed().out, readFileSync(join(folder, "events.ndjson"), "utf8"));
     });
 
@@ -151,7 +151,7 @@ describe("a run with everything around it", () => {
         world.hosts.get("w1")!.trouble = "never-back";
         const { execution } = await start(world);
         await assert.rejects(
-            carryOut(execution),
+            executePlan(execution),
             /w1 failed in phase reboot: .*keeps its lock: fix w1.*quorate resume.*quorate abort.*if w1 is permanently lost, first remove it from the configuration .*quorate unlock --run run-1/,
         );
         assert.match(world.lease?.holder ?? "", /run run-1/);
@@ -161,7 +161,7 @@ describe("a run with everything around it", () => {
     it("gives the lock up when a hook before a host fails: nothing is left on any host", async () => {
         const world = quietWorld(sampleInventory());
         const { execution, printed } = await start(world, { hookBefore: "exit 3" });
-        assert.equal(await carryOut(execution), 4);
+        assert.equal(await executePlan(execution), 4);
         assert.match(
             printed().err,
             /reboot of w1 refused: --hook-before: the command exited with exit status 3; expected 0; .*not rebooted: w1, lb1/,
@@ -174,7 +174,7 @@ describe("a run with everything around it", () => {
         const world = quietWorld(sampleInventory());
         const hookAfter = `echo "$HOST" >>${folder}/hooks; test "$(wc -l <${folder}/hooks)" != 1 || kill -INT $$`;
         const { execution } = await start(world, { hookAfter });
-        assert.equal(await carryOut(execution), 0);
+        assert.equal(await executePlan(execution), 0);
         assert.equal(readFileSync(join(folder, "hooks"), "utf8"), "w1\nw1\nlb1\n");
         assert.equal(world.lease?.holder, "");
     });
@@ -182,7 +182,7 @@ describe("a run with everything around it", () => {
     it("ends with 130 and nothing half done when it is interrupted", async () => {
         const world = quietWorld(sampleInventory());
         const { execution, printed } = await start(world, { interrupt: true });
-        assert.equal(await carryOut(execution), 130);
+        assert.equal(await executePlan(execution), 130);
         assert.match(printed().err, /nothing is left half done; not rebooted: w1, lb1; `quorate resume` continues/);
         assert.equal(world.lease?.holder, "");
     });
@@ -192,7 +192,7 @@ describe("a run with everything around it", () => {
         world.hosts.get("w1")!.avoided = true;
         world.mirror = "{}";
         const { execution } = await start(world, { probe: true });
-        await assert.rejects(carryOut(execution), /^Error: the prober exited with status/);
+        await assert.rejects(executePlan(execution), /^Error: the prober exited with status/);
         assertNothingLeft(world);
         assert.equal(world.lease?.holder, "");
         assert.deepEqual(

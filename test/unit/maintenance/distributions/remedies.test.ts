@@ -8,7 +8,7 @@ import { healthChecks } from "../../../../maintenance/checks/healthChecks";
 import { evaluate } from "../../../../maintenance/checks/evaluate";
 import { run } from "../../../../maintenance/cli/main";
 import { remediesFor } from "../../../../maintenance/distributions/distribution";
-import { answered } from "../../../../maintenance/facts/answer";
+import { querySucceeded } from "../../../../maintenance/facts/queryResult";
 import { LIMITS } from "../../../../model/installers";
 import { CLUSTER_FILE } from "../../../fakes/existingCluster";
 import { fakeIo } from "../../../fakes/fakeIo";
@@ -46,7 +46,7 @@ const MANAGED_ONLY = [
     /^actions\/upgrade\/(planUpgrade|upgrade|upgradeRules)\.ts/,
     /^(adapters\/pulumi|bundle|init|phases\/departure)\//,
     /^cli\/(accept|main|commands\/(\w+Command|run(Diff|Leave|Versions)|snapshot\/runSnapshotCreate))\.ts/,
-    /\/(quorate|gatherDrift|mergeKubeconfig|replaceMember|snapshotAge|upAtWork)\.ts/,
+    /\/(quorate|gatherDrift|mergeKubeconfig|replaceMember|snapshotAge|pulumiActivity)\.ts/,
 ];
 
 /** The same for single lines: each needs a stack's output, lock, load balancer or pod network. */
@@ -77,7 +77,7 @@ describe("remedies on an existing cluster", () => {
 
     it("advise defragmenting a database that is nearly full", () => {
         const facts = healthyFacts(inventory);
-        const cp1 = answered({ ...facts.etcd.status.cp1.value, databaseBytes: 90, databaseQuotaBytes: 100 });
+        const cp1 = querySucceeded({ ...facts.etcd.status.cp1.value, databaseBytes: 90, databaseQuotaBytes: 100 });
         const etcd = { ...facts.etcd, status: { ...facts.etcd.status, cp1 } };
         const [{ next }] = evaluate([etcdDatabase], { inventory, facts: { ...facts, etcd }, going: [] });
         assert.match(next, /`quorate etcd defrag`/);

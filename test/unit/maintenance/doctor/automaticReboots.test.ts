@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { automaticRebootWarnings } from "../../../../maintenance/doctor/automaticReboots";
-import { answered } from "../../../../maintenance/facts/answer";
+import { querySucceeded } from "../../../../maintenance/facts/queryResult";
 import { statusReport } from "../../../../maintenance/report/statusReport";
 import { observation } from "../../../fakes/sampleFacts";
 import { CLEAN_PACKAGES } from "../../../fakes/sampleReleases";
@@ -8,7 +8,7 @@ import { CLEAN_PACKAGES } from "../../../fakes/sampleReleases";
 describe("hosts that reboot themselves", () => {
     const enabled = { kind: "enabled", program: "unattended-upgrades", file: "/etc/apt/apt.conf" };
     const scheduled = { kind: "scheduled", action: "reboot", at: new Date("2027-01-05T02:00Z") };
-    const state = (...automaticReboots) => answered({ ...CLEAN_PACKAGES, automaticReboots });
+    const state = (...automaticReboots) => querySucceeded({ ...CLEAN_PACKAGES, automaticReboots });
 
     it("leave the status healthy, and are one warning of doctor for each cause", () => {
         const { inventory, facts } = observation();

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { LockLostError } from "../../../../maintenance/base/lockErrors";
 import { RefusedError } from "../../../../maintenance/base/refusedError";
 import { RollbackError } from "../../../../maintenance/base/rollbackError";
-import { tellAll } from "../../../../maintenance/base/runReporter";
+import { combineReporters } from "../../../../maintenance/base/runReporter";
 import { StopRequest } from "../../../../maintenance/base/stopRequest";
 import { memoryJournal } from "../../../../maintenance/engine/journal/journalFile";
 import { runState } from "../../../../maintenance/engine/journal/runState";
@@ -40,7 +40,7 @@ async function runWith(
         journal,
     };
     const plan = { steps: [{ sequence: "test", hosts: [] }] };
-    const end = await work({ ...run, plan, reporter: tellAll([]), stop: new StopRequest() } as never).then(
+    const end = await work({ ...run, plan, reporter: combineReporters([]), stop: new StopRequest() } as never).then(
         (outcome) => ("kind" in outcome ? outcome.kind : outcome),
         String,
     );

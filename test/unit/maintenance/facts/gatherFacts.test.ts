@@ -3,7 +3,7 @@ import { parseTraces } from "../../../../maintenance/adapters/host/restoreOutput
 import { balancerServers } from "../../../../maintenance/checks/balancerServers";
 import { hostsReachable } from "../../../../maintenance/checks/hostsReachable";
 import { sharedFacts } from "../../../../maintenance/facts/sharedFacts";
-import { ask, unanswered } from "../../../../maintenance/facts/answer";
+import { tryQuery, queryFailed } from "../../../../maintenance/facts/queryResult";
 import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
 import { Duration } from "../../../../model/duration";
 import { fakeClock } from "../../../fakes/fakeClock";
@@ -51,9 +51,9 @@ describe("gathering facts", () => {
 
     it("keeps why a question stayed open", async () => {
         const { facts } = observation(({ units, controlPlaneServices, etcd }) => ({
-            controlPlaneServices: { ...controlPlaneServices, w1: unanswered("no SSH") },
-            units: { ...units, w1: unanswered("no SSH") },
-            etcd: { ...etcd, health: { ...etcd.health, cp2: unanswered("exit status 1") } },
+            controlPlaneServices: { ...controlPlaneServices, w1: queryFailed("no SSH") },
+            units: { ...units, w1: queryFailed("no SSH") },
+            etcd: { ...etcd, health: { ...etcd.health, cp2: queryFailed("exit status 1") } },
         }));
         assert.deepEqual(await gather(observationPorts(inventory, facts)), facts);
     });
@@ -71,9 +71,9 @@ describe("gathering facts", () => {
         const started = Date.now();
         const facts = await gather(stuck);
         assert.ok(Date.now() - started < 5000);
-        assert.deepEqual(facts.units.cp1, unanswered("no response within 200ms"));
+        assert.deepEqual(facts.units.cp1, queryFailed("no response within 200ms"));
         assert.equal(facts.units.cp2?.answered, true);
-        assert.deepEqual(facts.kubernetes, unanswered("no response within 200ms"));
+        assert.deepEqual(facts.kubernetes, queryFailed("no response within 200ms"));
     });
 
     it("does not call a busy host unreachable because one of its queries was late", async () => {
@@ -111,7 +111,7 @@ describe("gathering facts", () => {
     });
 
     it("does not wait a second time for API servers that are not ready", async () => {
-        const down = unanswered<never>("timed out");
+        const down = queryFailed<never>("timed out");
         const { facts } = observation(({ apiServers }) => ({
             apiServers: { ...apiServers, direct: { cp1: down, cp2: down, cp3: down } },
         }));
@@ -124,7 +124,7 @@ describe("gathering facts", () => {
     it("tells why the endpoint failed when no control plane answers either", async () => {
         const ports = observationPorts(inventory, healthyFacts(inventory));
         const facts = await gather(withNodes(ports, (server) => Promise.reject(new Error(`refused by ${server}`))));
-        assert.deepEqual(facts.kubernetes, unanswered("refused by https://10.89.0.10:6443"));
+        assert.deepEqual(facts.kubernetes, queryFailed("refused by https://10.89.0.10:6443"));
     });
 });
 
@@ -132,8 +132,8 @@ describe("asking", () => {
     it("tells every cause of an error that has several", async () => {
         const several = new AggregateError([new Error("::1 refused"), new Error("127.0.0.1 refused")]);
         assert.deepEqual(
-            await ask(() => Promise.reject(several), TIMEOUT),
-            unanswered("::1 refused; 127.0.0.1 refused"),
+            await tryQuery(() => Promise.reject(several), TIMEOUT),
+            queryFailed("::1 refused; 127.0.0.1 refused"),
         );
     });
 
@@ -142,8 +142,8 @@ describe("asking", () => {
             'cp1: etcdctl member list failed with exit status 1:\n{"level":"warn"}\nError: context deadline exceeded',
         );
         assert.deepEqual(
-            await ask(() => Promise.reject(failed), TIMEOUT),
-            unanswered("cp1: etcdctl member list failed with exit status 1: Error: context deadline exceeded"),
+            await tryQuery(() => Promise.reject(failed), TIMEOUT),
+            queryFailed("cp1: etcdctl member list failed with exit status 1: Error: context deadline exceeded"),
         );
     });
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { answered, unanswered } from "../../../../maintenance/facts/answer";
+import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
 import { newestSnapshots } from "../../../../maintenance/facts/newestSnapshots";
 import { observation, sampleLook } from "../../../fakes/sampleFacts";
 import { days } from "../checks/changes";
@@ -9,7 +9,7 @@ describe("the newest snapshots", () => {
         snapshots: Object.fromEntries(
             newest.map((known, index) => [
                 `cp${index + 1}`,
-                known === undefined ? unanswered<undefined>("no SSH") : answered(sampleLook({ newest: known })),
+                known === undefined ? queryFailed<undefined>("no SSH") : querySucceeded(sampleLook({ newest: known })),
             ]),
         ),
     });

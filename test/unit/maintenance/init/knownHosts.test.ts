@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { acquaintance } from "../../../../maintenance/init/knownHosts";
+import { knownHostStatus } from "../../../../maintenance/init/knownHosts";
 import { HOST_KEY, OTHER_HOST_KEY } from "../../model/sampleConfig";
 
 const HASHED_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAILuDgZFGfcOYCCJSiFTebT/+ABL4na81gwm+kDCNFf7B";
@@ -21,6 +21,6 @@ describe("the key of a host", () => {
         ["new", "another key is revoked", `@revoked 10.0.0.11 ${OTHER_HOST_KEY}\n`, "10.0.0.11", 22, HOST_KEY],
         ["changed", "another key is known", `10.0.0.11 ${OTHER_HOST_KEY}\n`, "10.0.0.11", 22, HOST_KEY],
     ] as const) {
-        it(`is ${judged} when ${when}`, () => assert.equal(acquaintance(text, address, port, key), judged));
+        it(`is ${judged} when ${when}`, () => assert.equal(knownHostStatus(text, address, port, key), judged));
     }
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { networksBeside } from "../../../../maintenance/init/networks";
+import { networksFor } from "../../../../maintenance/init/networks";
 import { problemsOf } from "../../../../maintenance/init/problems";
 
 describe("the networks of a new cluster", () => {
@@ -14,18 +14,18 @@ describe("the networks of a new cluster", () => {
     ] as const) {
         const said = Object.entries(beside).map(([name, network]) => `${network} for ${name}`);
         it(`beside hosts in ${hosts} are ${said.join(" and ") || "the default ones"}`, () => {
-            assert.deepEqual(networksBeside(hosts, 6), { hosts, ...beside });
+            assert.deepEqual(networksFor(hosts, 6), { hosts, ...beside });
         });
     }
 
     it("have a pod network with a /24 for each node", () => {
-        assert.equal(networksBeside("10.0.0.0/22", 256).pods, undefined);
-        assert.equal(networksBeside("10.0.0.0/22", 257).pods, "10.244.0.0/15");
-        assert.equal(networksBeside("10.245.0.0/22", 300).pods, "10.246.0.0/15");
+        assert.equal(networksFor("10.0.0.0/22", 256).pods, undefined);
+        assert.equal(networksFor("10.0.0.0/22", 257).pods, "10.244.0.0/15");
+        assert.equal(networksFor("10.245.0.0/22", 300).pods, "10.246.0.0/15");
     });
 
     it("are left to the rules where the hosts' is wrong or leaves no room", () => {
-        for (const hosts of ["", "10.0.0.1/24", "0.0.0.0/0"]) assert.deepEqual(networksBeside(hosts, 6), { hosts });
+        for (const hosts of ["", "10.0.0.1/24", "0.0.0.0/0"]) assert.deepEqual(networksFor(hosts, 6), { hosts });
     });
 
     for (const [place, network, [first, second, third, endpoint]] of [

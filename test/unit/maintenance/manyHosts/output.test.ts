@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { REBOOT } from "../../../../maintenance/actions/reboot/reboot";
 import { upgradeText } from "../../../../maintenance/actions/upgrade/upgradeText";
 import { planText } from "../../../../maintenance/rolling/planText";
-import { answered, unanswered } from "../../../../maintenance/facts/answer";
+import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
 import { noColours } from "../../../../maintenance/report/paint";
 import { statusReport } from "../../../../maintenance/report/statusReport";
 import { statusTable } from "../../../../maintenance/report/statusTable";
@@ -31,7 +31,7 @@ describe("the status of many workers", () => {
         const text = lines(24, ({ units, kubernetes }) => {
             const nodes = kubernetes.value.nodes.map((node) => ({ ...node, cordoned: node.name === "w9" }));
             return {
-                units: { ...units, w7: unanswered("no SSH") },
+                units: { ...units, w7: queryFailed("no SSH") },
                 kubernetes: { ...kubernetes, value: { ...kubernetes.value, nodes } },
             };
         }).join("\n");
@@ -40,8 +40,10 @@ describe("the status of many workers", () => {
     });
 
     it("has one line for a finding that many workers share", () => {
-        const staged = Object.fromEntries(names(24).map((name) => [name, answered(["maxPods"])]));
-        const text = lines(24, () => ({ stagedKubeletFields: { ...staged, cp1: answered(["cpuManagerPolicy"]) } }));
+        const staged = Object.fromEntries(names(24).map((name) => [name, querySucceeded(["maxPods"])]));
+        const text = lines(24, () => ({
+            stagedKubeletFields: { ...staged, cp1: querySucceeded(["cpuManagerPolicy"]) },
+        }));
         assert.deepEqual(text.join("\n").match(/^WARNING .*(?=: kubelet settings are staged)/gm), [
             "WARNING w1, w2, w3, w4, w5, w6, w7, w8, w9, w10 and 14 more",
             "WARNING cp1",

@@ -12,7 +12,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { fillAside } from "../../../../maintenance/objects/exportFolder";
+import { writeDirectoryAtomically } from "../../../../maintenance/objects/exportFolder";
 import { RefusedError } from "../../../../maintenance/base/refusedError";
 
 describe("an export's folder", () => {
@@ -22,7 +22,7 @@ describe("an export's folder", () => {
     afterEach(() => rmSync(parent, { recursive: true }));
 
     const write = (files: Readonly<Record<string, string>>, marker = "all") =>
-        fillAside({ folder: folder(), marker }, async (one) => {
+        writeDirectoryAtomically({ folder: folder(), marker }, async (one) => {
             for (const [name, text] of Object.entries(files)) await one({ path: name, text }, name.includes("secrets"));
         });
     const files = () =>
@@ -38,7 +38,7 @@ describe("an export's folder", () => {
 
     it("keeps the earlier export when the new one breaks off", async () => {
         await write({ "shop/pods/a.yaml": "1" });
-        const broken = fillAside({ folder: folder(), marker: "all" }, async (one) => {
+        const broken = writeDirectoryAtomically({ folder: folder(), marker: "all" }, async (one) => {
             await one({ path: "shop/pods/b.yaml", text: "2" }, false);
             throw new Error("the API is gone");
         });

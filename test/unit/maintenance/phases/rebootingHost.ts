@@ -1,8 +1,8 @@
 import { REBOOT } from "../../../../maintenance/actions/reboot/reboot";
-import { OwnerTurns } from "../../../../maintenance/cluster/ownerTurns";
+import { EvictionQueues } from "../../../../maintenance/cluster/evictionQueues";
 import type { ServerView } from "../../../../maintenance/cluster/balancers";
 import type { ClusterPorts } from "../../../../maintenance/cluster/clusterPorts";
-import type { OwnWork } from "../../../../maintenance/cluster/nodes";
+import type { NodeLocalPods } from "../../../../maintenance/cluster/nodes";
 import type { EvictablePod, EvictionResult } from "../../../../maintenance/cluster/pods";
 import type { StopOptions } from "../../../../maintenance/cluster/hosts";
 import type { Report } from "../../../../maintenance/cluster/report";
@@ -22,7 +22,7 @@ export class RebootingHost {
     clock: Clock = fakeClock();
     policy: DrainPolicy = "block";
     /** Shared with hosts that go at the same time. */
-    ownerTurns = new OwnerTurns();
+    ownerTurns = new EvictionQueues();
     takeAddressBack = false;
     isOut = true;
     /** Whether it says that it has taken the next orders to reboot; the last stays. An error stands for an order that fails. */
@@ -55,9 +55,9 @@ export class RebootingHost {
     ended: (string[] | Error)[] = [[]];
     /** What ran before and does not, at the next looks; the last stay. */
     absent: string[][] = [[]];
-    ownWork: OwnWork = { daemonSets: [], staticPods: [], containers: [] };
+    nodeLocalPods: NodeLocalPods = { daemonSets: [], staticPods: [], containers: [] };
     /** What was to be there again, by the last question for what is not ready. */
-    askedFor: OwnWork | undefined;
+    askedFor: NodeLocalPods | undefined;
     unready: string[][] = [[]];
     /** Of the next questions to etcd about its leader. */
     readonly etcdFailures: Error[] = [];
@@ -169,7 +169,7 @@ export class RebootingHost {
                     const ended = next(this.ended);
                     return ended instanceof Error ? Promise.reject(ended) : Promise.resolve(ended);
                 },
-                ownWork: () => Promise.resolve(this.ownWork),
+                nodeLocalPods: () => Promise.resolve(this.nodeLocalPods),
                 node: () =>
                     Promise.resolve({
                         bootId: this.nodeBootId,
@@ -177,8 +177,8 @@ export class RebootingHost {
                         notReadyReason: "starting",
                         notReadyTaints: next(this.taints),
                     }),
-                absentWork: () => Promise.resolve(next(this.absent)),
-                unreadyWork: (_: string, before: OwnWork | undefined) => {
+                missingLocalPods: () => Promise.resolve(next(this.absent)),
+                unreadyLocalPods: (_: string, before: NodeLocalPods | undefined) => {
                     this.askedFor = before;
                     return Promise.resolve(next(this.unready));
                 },

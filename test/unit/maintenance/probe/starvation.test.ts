@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { TICK } from "../../../../maintenance/probe/standstill";
+import { TICK } from "../../../../maintenance/probe/stallTracker";
 import { INTERVAL, PATIENCE, type Span, starvedProber } from "./starvedProber";
 
 /** Standstills of up to `longest` milliseconds, with at least `apart` milliseconds between them. */

@@ -1,6 +1,6 @@
-import { isJudged } from "../../../../maintenance/probe/judgement";
+import { isConclusive } from "../../../../maintenance/probe/conclusive";
 import type { Sample } from "../../../../maintenance/probe/sample";
-import { type Moment, standstill, stalledBetween, TICK } from "../../../../maintenance/probe/standstill";
+import { type Moment, stallTracker, stalledBetween, TICK } from "../../../../maintenance/probe/stallTracker";
 import { sample } from "./probeSamples";
 
 /** From and to, in milliseconds. */
@@ -42,7 +42,7 @@ const within = (time: number, [from, to]: Span) => time >= from && time < to;
  * before its own clock, and its own clock before answers.
  */
 export function starvedProber({ stalls, outage, latency }: World): Found {
-    const watch = standstill(0);
+    const watch = stallTracker(0);
     const samples: Sample[] = [];
     let underWay: UnderWay[] = [];
     let [next, lastTick, missed, unanswered] = [0, 0, 0, 0];
@@ -50,7 +50,7 @@ export function starvedProber({ stalls, outage, latency }: World): Found {
         const end = watch.moment(now);
         const [start, stalled] = [request.start.at, stalledBetween(request.start, end)];
         const outcome = { start, end: now, stalled, ok, error: ok ? null : ("timeout" as const) };
-        samples.push(sample({ planned: request.planned, ...outcome, judged: isJudged(outcome, PATIENCE) }));
+        samples.push(sample({ planned: request.planned, ...outcome, judged: isConclusive(outcome, PATIENCE) }));
         underWay = underWay.filter((other) => other !== request);
     };
     for (let now = 0; now < RUN || underWay.length > 0; now += STEP) {

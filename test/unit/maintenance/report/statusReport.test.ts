@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { BackupSchedule } from "../../../../maintenance/cluster/components";
-import { answered, unanswered } from "../../../../maintenance/facts/answer";
+import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
 import type { ClusterFacts } from "../../../../maintenance/facts/clusterFacts";
 import { colours, noColours, paintFor } from "../../../../maintenance/report/paint";
 import { statusReport } from "../../../../maintenance/report/statusReport";
@@ -11,13 +11,13 @@ import { NOW, observation, sampleBackups, sampleMember, sampleServer } from "../
 import { kubeconfig, kubernetes } from "../checks/changes";
 
 const withDeadHost = ({ units, etcd, apiServers }: ClusterFacts): Partial<ClusterFacts> => ({
-    units: { ...units, cp2: unanswered("cp2: cannot connect to SSH at 10.89.0.22:22: timed out") },
+    units: { ...units, cp2: queryFailed("cp2: cannot connect to SSH at 10.89.0.22:22: timed out") },
     etcd: {
         ...etcd,
-        health: { ...etcd.health, cp2: unanswered("no SSH") },
-        status: { ...etcd.status, cp2: unanswered("no SSH") },
+        health: { ...etcd.health, cp2: queryFailed("no SSH") },
+        status: { ...etcd.status, cp2: queryFailed("no SSH") },
     },
-    apiServers: { ...apiServers, direct: { ...apiServers.direct, cp2: unanswered("no answer within 6s") } },
+    apiServers: { ...apiServers, direct: { ...apiServers.direct, cp2: queryFailed("no answer within 6s") } },
 });
 
 function lineOf(text: string, start: string): string {
@@ -86,10 +86,10 @@ describe("the status report", () => {
     });
 
     for (const [when, balancerAddresses, holder] of [
-        ["no host has it", { lb1: answered([]), lb2: answered([]) }, "none"],
-        ["an unreachable host may have it", { lb1: unanswered("timed out"), lb2: answered([]) }, "unknown"],
+        ["no host has it", { lb1: querySucceeded([]), lb2: querySucceeded([]) }, "none"],
+        ["an unreachable host may have it", { lb1: queryFailed("timed out"), lb2: querySucceeded([]) }, "unknown"],
         ["no managed host can have it", {}, "unknown"],
-        ["a reachable host has it", { lb1: unanswered("timed out"), lb2: answered(["10.89.0.10"]) }, "lb2"],
+        ["a reachable host has it", { lb1: queryFailed("timed out"), lb2: querySucceeded(["10.89.0.10"]) }, "lb2"],
     ])
         it(`shows the VIP's holder as ${holder} if ${when}`, () => {
             const report = statusReport(observation(() => ({ balancerAddresses })));
@@ -108,7 +108,7 @@ describe("the status report", () => {
     });
 
     it("stays healthy with warnings alone", () => {
-        const servers = answered([
+        const servers = querySucceeded([
             ...["cp1", "cp2", "cp3"].map((name) => sampleServer("k8s-api", name)),
             ...["cp1", "cp2", "cp3"].map((name) => sampleServer("ingress-http", name, { operational: "down" })),
         ]);
@@ -119,7 +119,7 @@ describe("the status report", () => {
 
     it("tells the declared members when nobody tells the live ones", () => {
         const report = statusReport(
-            observation(({ etcd }) => ({ etcd: { ...etcd, members: { cp1: unanswered("exit status 1") } } })),
+            observation(({ etcd }) => ({ etcd: { ...etcd, members: { cp1: queryFailed("exit status 1") } } })),
         );
         assert.deepEqual(
             report.etcd.map(({ host, role }) => [host, role]),
@@ -136,8 +136,8 @@ describe("the status report", () => {
             observation(({ etcd, kubernetes }) => {
                 assert.ok(kubernetes.answered);
                 return {
-                    etcd: { ...etcd, members: { cp1: answered([sampleMember("cp1"), sampleMember("cp9")]) } },
-                    kubernetes: answered({ ...kubernetes.value, nodes: kubernetes.value.nodes.slice(1) }),
+                    etcd: { ...etcd, members: { cp1: querySucceeded([sampleMember("cp1"), sampleMember("cp9")]) } },
+                    kubernetes: querySucceeded({ ...kubernetes.value, nodes: kubernetes.value.nodes.slice(1) }),
                 };
             }),
         );
@@ -230,7 +230,7 @@ describe("the status tables", () => {
                 observation(({ balancers }) => ({
                     balancers: {
                         ...balancers,
-                        lb2: answered([
+                        lb2: querySucceeded([
                             sampleServer("k8s-api", "cp1", { operational: "down", lastCheck: "L4TOUT" }),
                             sampleServer("k8s-api", "cp2", {
                                 administrative: "maint",
@@ -252,7 +252,7 @@ describe("the status tables", () => {
         const text = statusTable(
             statusReport(
                 observation(({ apiServers }) => ({
-                    apiServers: { ...apiServers, versions: { ...apiServers.versions, cp3: answered("v1.35.4") } },
+                    apiServers: { ...apiServers, versions: { ...apiServers.versions, cp3: querySucceeded("v1.35.4") } },
                 })),
             ),
             noColours,
@@ -266,7 +266,7 @@ describe("the status tables", () => {
     });
 
     it("print who renews a certificate in standard terms, while JSON keeps the released values", () => {
-        const foreign = answered([{ path: "/etc/kubernetes/pki/own.crt", notAfter: NOW, serial: "01" }]);
+        const foreign = querySucceeded([{ path: "/etc/kubernetes/pki/own.crt", notAfter: NOW, serial: "01" }]);
         const report = statusReport(
             observation(({ certificates }) => ({ certificates: { ...certificates, w1: foreign } })),
         );

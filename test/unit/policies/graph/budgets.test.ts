@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { evictable, grantsNothing } from "../../../../policies/graph/budgets";
+import { evictable, allowsNoEviction } from "../../../../policies/graph/budgets";
 
 const replicas = fc.integer({ min: 1, max: 300 });
 const percentage = fc.integer({ min: 0, max: 100 });
@@ -33,7 +33,7 @@ describe("what a budget lets go", () => {
         fc.assert(
             fc.property(replicas, field, percentage, (all, of, percent) => {
                 const allowance = { field: of, value: `${percent}%` };
-                if (grantsNothing(allowance)) assert.equal(evictable(allowance, all), 0);
+                if (allowsNoEviction(allowance)) assert.equal(evictable(allowance, all), 0);
             }),
         );
     });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { haproxyBackends, leadsToApiServers, noticedAfter } from "../../../../policies/graph/haproxy";
+import { haproxyBackends, leadsToApiServers, detectionTime } from "../../../../policies/graph/haproxy";
 import { command } from "../sample";
 
 const read = (text: string) => haproxyBackends({ resource: command("lb1", {}), place: "create", text });
@@ -79,7 +79,7 @@ backend spare
             const [backend] = read(
                 `backend a\n server x 192.0.2.1:6443 check inter 1s\n server y 192.0.2.2:6443 ${options}\n`,
             );
-            return backend && noticedAfter(backend)?.toString();
+            return backend && detectionTime(backend)?.toString();
         };
         assert.equal(noticed("check inter 1500 fall 4"), "12s");
         assert.equal(noticed("check inter 100ms fall 1"), "6s");

@@ -354,7 +354,7 @@ describe("quorate drain and undrain", function () {
         await succeeds("drain w1");
         tamper = ({ nodes, pods }) => {
             pods.faults = async () => [{ node: "w1", key: "agent" }];
-            nodes.unreadyWork = async (_host, _before, excused) => (excused?.includes("agent") ? [] : ["agent"]);
+            nodes.unreadyLocalPods = async (_host, _before, excused) => (excused?.includes("agent") ? [] : ["agent"]);
         };
         const { text } = await quorate("undrain w1");
         assert.match(text, /still drained/);
@@ -364,7 +364,7 @@ describe("quorate drain and undrain", function () {
 
     it("requires new containers only after a boot", async () => {
         let before;
-        tamper = ({ nodes }) => (nodes.unreadyWork = async (_host, noted) => ((before = noted), []));
+        tamper = ({ nodes }) => (nodes.unreadyLocalPods = async (_host, noted) => ((before = noted), []));
         for (const boots of [false, true]) {
             await succeeds("drain w1");
             if (boots) await powerOff(world, "w1").then(() => repairHosts(world));

@@ -121,10 +121,10 @@ describe("quorate drill", () => {
     it("waits for the pods that the fault made unready, but not for those that were unready before", async () => {
         const { drill, calls, ports } = setUp();
         ports.pods.faults = async ([node]) => (calls.length === 0 ? [{ node, key: "default/broken" }] : []);
-        ports.nodes.unreadyWork = async (_node, _before, excused) =>
+        ports.nodes.unreadyLocalPods = async (_node, _before, excused) =>
             excused?.includes("default/broken") ? [] : ["default/broken"];
         assert.equal(await drill(["memory-pressure"]), 0);
-        ports.nodes.unreadyWork = async () => (calls.length > 2 ? ["default/broken"] : []);
+        ports.nodes.unreadyLocalPods = async () => (calls.length > 2 ? ["default/broken"] : []);
         assert.equal(await drill(["memory-pressure"]), 1);
     });
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { planRemoval, replaceJob } from "../../../../../maintenance/actions/etcd/members";
 import type { EtcdMemberView, EtcdView } from "../../../../../maintenance/cluster/etcd";
 import { alarmAdvice } from "../../../../../maintenance/phases/etcd/preflight";
-import { checkReplacement, type ReplacementWish } from "../../../../../maintenance/phases/etcd/replaceMember";
+import { checkReplacement, type ReplacementOptions } from "../../../../../maintenance/phases/etcd/replaceMember";
 import { inventoryWithExternalEtcd } from "../../../../fakes/sampleCluster";
 import { EtcdWorld, killAt } from "../../engine/simulation/etcdWorld";
 
@@ -51,7 +51,7 @@ describe("the removal of an etcd member", () => {
 
 describe("the replacement of an etcd member", () => {
     const plan =
-        (all: EtcdView, change: Partial<ReplacementWish> = {}) =>
+        (all: EtcdView, change: Partial<ReplacementOptions> = {}) =>
         () => {
             checkReplacement(all, {
                 host: "cp3",

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type ChangeLooks, admitChange } from "../../../../../maintenance/actions/leave/admitChange";
+import { type ChangeReadings, admitChange } from "../../../../../maintenance/actions/leave/admitChange";
 import { systemClock } from "../../../../../maintenance/base/clock";
 import type { Io } from "../../../../../maintenance/base/io";
 import { LockHeldError } from "../../../../../maintenance/base/lockErrors";
@@ -35,7 +35,7 @@ class ChangedSample {
     private apiBackAt = 0;
     private isRenewed = false;
     private readonly world = quietWorld(sampleInventory());
-    private readonly looks: ChangeLooks = {
+    private readonly looks: ChangeReadings = {
         ...this.hosts.looks,
         restores: async ({ name }) => ({ claim: this.restoring.has(name) ? RESTORE : undefined, made: [], kept: [] }),
         reach: async () => ({

@@ -1,13 +1,17 @@
 import assert from "node:assert/strict";
-import { objectionsTo, otherCluster, versionObjections } from "../../../../../maintenance/actions/restore/otherCluster";
+import {
+    otherClusterProblems,
+    otherCluster,
+    snapshotVersionProblems,
+} from "../../../../../maintenance/actions/restore/otherCluster";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 
 describe("another cluster's state", () => {
     const own = sampleInventory();
 
     it("fits where addresses and networks are the same", () => {
-        assert.deepEqual(objectionsTo(own, own), []);
-        assert.deepEqual(objectionsTo({ ...own, network: { ...own.network, mode: "vxlan" } }, own), []);
+        assert.deepEqual(otherClusterProblems(own, own), []);
+        assert.deepEqual(otherClusterProblems({ ...own, network: { ...own.network, mode: "vxlan" } }, own), []);
     });
 
     it("is refused with every reason at once", () => {
@@ -16,7 +20,7 @@ describe("another cluster's state", () => {
             endpoint: { ...own.endpoint, address: "10.1.1.1" },
             network: { ...own.network, pods: "10.9.0.0/16", mode: "none" as const },
         };
-        const [endpoint, pods, network, ...others] = objectionsTo(theirs, own);
+        const [endpoint, pods, network, ...others] = otherClusterProblems(theirs, own);
         assert.match(endpoint ?? "", /^its endpoint was 10\.1\.1\.1:6443, here it is 10\.89\.0\.10:6443/);
         assert.match(pods ?? "", /^its pod CIDR was 10\.9\.0\.0\/16/);
         assert.match(network ?? "", /^its pod network was the operator's own, here it is quorate's/);
@@ -24,10 +28,10 @@ describe("another cluster's state", () => {
     });
 
     it("is read by API servers of its minor version and the next one", () => {
-        assert.deepEqual(versionObjections("v1.36.9", "v1.36.3"), []);
-        assert.deepEqual(versionObjections("v1.35.0", "v1.36.3"), []);
-        assert.match(versionObjections("v1.34.0", "v1.36.3")[0] ?? "", /create a cluster with v1\.34\.0/);
-        assert.equal(versionObjections("v1.37.0", "v1.36.3").length, 1);
+        assert.deepEqual(snapshotVersionProblems("v1.36.9", "v1.36.3"), []);
+        assert.deepEqual(snapshotVersionProblems("v1.35.0", "v1.36.3"), []);
+        assert.match(snapshotVersionProblems("v1.34.0", "v1.36.3")[0] ?? "", /create a cluster with v1\.34\.0/);
+        assert.equal(snapshotVersionProblems("v1.37.0", "v1.36.3").length, 1);
     });
 
     it("names the nodes that are there again, and those that are not", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { leadershipOf, voices } from "../../../../../maintenance/adapters/etcd/leadership";
+import { leadershipOf, memberStatuses } from "../../../../../maintenance/adapters/etcd/leadership";
 import type { EtcdStatus } from "../../../../../maintenance/cluster/etcd";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 
@@ -14,7 +14,7 @@ async function leadership(answers: Readonly<Record<string, EtcdStatus>>) {
         const answer = answers[name];
         return answer === undefined ? Promise.reject(new Error("context deadline exceeded")) : Promise.resolve(answer);
     };
-    return leadershipOf(await voices({ status }, sampleInventory()));
+    return leadershipOf(await memberStatuses({ status }, sampleInventory()));
 }
 
 describe("who leads etcd, by what its members say of themselves", () => {

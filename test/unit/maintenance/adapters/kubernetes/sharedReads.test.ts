@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { ClusterReads, Where } from "../../../../../maintenance/adapters/kubernetes/clusterReads";
+import type { ClusterReads, ListFilter } from "../../../../../maintenance/adapters/kubernetes/clusterReads";
 import { sharedReads } from "../../../../../maintenance/adapters/kubernetes/sharedReads";
 import { fakeClock } from "../../../../fakes/fakeClock";
 
@@ -12,7 +12,7 @@ describe("reads that are shared by many questions", () => {
     let pods = [pod("a", "w1")];
     let asked: string[] = [];
     let failures = 0;
-    const answer = (resource: string, where: Where = {}) => {
+    const answer = (resource: string, where: ListFilter = {}) => {
         asked.push([resource, ...Object.values(where)].join(" "));
         return failures-- > 0 ? Promise.reject(new Error("no answer")) : Promise.resolve(pods);
     };

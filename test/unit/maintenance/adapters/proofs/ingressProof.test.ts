@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { V1Ingress } from "@kubernetes/client-node";
-import { ingressDoubt, ingressProof } from "../../../../../maintenance/adapters/proofs/ingressProof";
+import { whyIngressInconclusive, ingressProof } from "../../../../../maintenance/adapters/proofs/ingressProof";
 import { drainSettings } from "../../../../../maintenance/rolling/draining";
 import { FakeRemote } from "../../../../fakes/fakeRemote";
 import { inventoryWithHook, sampleInventory } from "../../../../fakes/sampleCluster";
@@ -296,6 +296,6 @@ describe("the proof of a host's ingress without a given route @slow", () => {
 
     it("is not asked for where there is no ingress behind balancers", async () => {
         const inventory = { ...sampleInventory(), loadBalancers: [] };
-        assert.equal(await ingressDoubt(LOCAL_SHELL, { inventory, route: undefined, api: apiWith([]) }), "");
+        assert.equal(await whyIngressInconclusive(LOCAL_SHELL, { inventory, route: undefined, api: apiWith([]) }), "");
     });
 });

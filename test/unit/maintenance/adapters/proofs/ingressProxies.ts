@@ -6,7 +6,7 @@ import type { TLSSocket } from "node:tls";
 import type { V1Ingress } from "@kubernetes/client-node";
 import type { IngressRoute } from "../../../../../maintenance/cluster/hosts";
 import { ApiError, type ApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
-import { ingressDoubt, ingressProof } from "../../../../../maintenance/adapters/proofs/ingressProof";
+import { whyIngressInconclusive, ingressProof } from "../../../../../maintenance/adapters/proofs/ingressProof";
 import type { Remote } from "../../../../../maintenance/adapters/ssh/remote";
 import type { ClusterInventory } from "../../../../../model/inventory";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
@@ -35,7 +35,7 @@ export class Proxies {
 
     async doubt(ingresses: readonly V1Ingress[], route?: IngressRoute, hosts: readonly ("cp1" | "cp2")[] = BOTH) {
         const options = { inventory: await this.inventory(hosts), route, api: apiWith(ingresses) };
-        return ingressDoubt(LOCAL_SHELL, options);
+        return whyIngressInconclusive(LOCAL_SHELL, options);
     }
 
     async inventory(hosts: readonly ("cp1" | "cp2")[] = BOTH): Promise<ClusterInventory> {

@@ -13,7 +13,7 @@ describe("an ingress proof that would prove no route", () => {
     const warnings = (hosts: readonly string[]) => {
         const selection = { hosts, roles: [], onlyRequired: false };
         const options = { selection, maxParallelWorkers: 1, policy: "block", surge: false, runId: "run-1" } as const;
-        const planned = checkedReboot(sampleDisruptionFacts({ ingressDoubt: DOUBT }), options);
+        const planned = checkedReboot(sampleDisruptionFacts({ whyIngressInconclusive: DOUBT }), options);
         assert.ok(planned.kind === "plan");
         return planned.warnings;
     };
@@ -32,12 +32,16 @@ describe("an ingress proof that would prove no route", () => {
         const gather = (wanted = {}) =>
             gatherDisruptionFacts(world.inventory, ports, { drained: [], sentinelOf: [], underWay: [], ...wanted });
         const beforePlan = { report: () => undefined };
-        ports.hosts.ingressDoubt = () => Promise.resolve(DOUBT);
+        ports.hosts.whyIngressInconclusive = () => Promise.resolve(DOUBT);
         const drained = ["cp1"];
-        assert.equal((await gather({ drained })).ingressDoubt, "");
-        assert.equal((await gather({ drained, beforePlan })).ingressDoubt, DOUBT);
-        assert.equal((await gather({ drained: ["w1"], beforePlan })).ingressDoubt, "", "no ingress host goes");
-        ports.hosts.ingressDoubt = () => Promise.reject(new Error("no load balancer can probe"));
-        assert.equal((await gather({ drained, beforePlan })).ingressDoubt, "no load balancer can probe");
+        assert.equal((await gather({ drained })).whyIngressInconclusive, "");
+        assert.equal((await gather({ drained, beforePlan })).whyIngressInconclusive, DOUBT);
+        assert.equal(
+            (await gather({ drained: ["w1"], beforePlan })).whyIngressInconclusive,
+            "",
+            "no ingress host goes",
+        );
+        ports.hosts.whyIngressInconclusive = () => Promise.reject(new Error("no load balancer can probe"));
+        assert.equal((await gather({ drained, beforePlan })).whyIngressInconclusive, "no load balancer can probe");
     });
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Remote } from "../../../../../maintenance/adapters/ssh/remote";
-import { fenced, lookFirst } from "../../../../../maintenance/base/fence";
+import { fenced, verifyLock } from "../../../../../maintenance/base/fence";
 import { DetachedHost } from "../../../../fakes/detachedHost";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
@@ -11,7 +11,7 @@ import { openVirtualAddress } from "../../../../fakes/endpoint";
 function looking(remote: Remote, sent: string[]): Remote {
     return {
         async exec(host, command, options) {
-            await lookFirst();
+            await verifyLock();
             const [line = ""] = command.trim().split("\n", 1);
             sent.push(`${host.name}: ${line}`);
             return remote.exec(host, command, options);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { lookFirst } from "../../../../../maintenance/base/fence";
+import { verifyLock } from "../../../../../maintenance/base/fence";
 import { LockHeldError, LockLostError } from "../../../../../maintenance/base/lockErrors";
 import { holderText, parseHolder, planningText } from "../../../../../maintenance/cluster/lockHolder";
 import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
@@ -43,7 +43,7 @@ describe("the lock of a run", () => {
                 await replace({ ...renewed!, holder: holderText(BOB) });
                 return renewed;
             };
-            await lookFirst();
+            await verifyLock();
         });
         await assert.rejects(change, LockLostError);
     });
@@ -185,7 +185,7 @@ describe("the lock of a run", () => {
         const lock = await RunLock.acquire(options(ANN));
         const sent: string[] = [];
         const send = async (command: string) => {
-            await lookFirst();
+            await verifyLock();
             sent.push(command);
         };
         const change = async () => {
@@ -206,7 +206,7 @@ describe("the lock of a run", () => {
         const change = async () => {
             await clock.pause(40 * SECONDS);
             store.record = { ...store.record!, holder: "", resourceVersion: "77" };
-            await lookFirst().catch(() => assert.fail("no balancer answers"));
+            await verifyLock().catch(() => assert.fail("no balancer answers"));
         };
         await assert.rejects(lock.guard(change), LockLostError);
     });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { LockHeldError } from "../../../../../maintenance/base/lockErrors";
 import { StopRequest } from "../../../../../maintenance/base/stopRequest";
 import { departureRun } from "../../../../../maintenance/cluster/upRun";
-import { takeTurn } from "../../../../../maintenance/engine/lock/lease";
+import { lockForPulumiStep } from "../../../../../maintenance/engine/lock/lease";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { leaseHeldBy } from "../../../../fakes/heldLease";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
@@ -20,7 +20,11 @@ function whileHeld(holder: { readonly runId: string; readonly pid: number }) {
     world.lease = leaseHeldBy(holder);
     const { lease } = simPorts(world, random(1), () => undefined);
     const stop = new StopRequest();
-    const turn = takeTurn(lease, { runId: departureRun("w3"), runs: () => "/nowhere", isNew: true, stop }, fakeIo().io);
+    const turn = lockForPulumiStep(
+        lease,
+        { runId: departureRun("w3"), runs: () => "/nowhere", isNew: true, stop },
+        fakeIo().io,
+    );
     return { world, turn, stop };
 }
 

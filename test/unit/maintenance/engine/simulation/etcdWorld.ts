@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
 import { RemoteError, UnreachableError } from "../../../../../maintenance/adapters/ssh/remote";
 import { exitCodeOf } from "../../../../../maintenance/base/exitCodes";
-import { lookFirst } from "../../../../../maintenance/base/fence";
+import { verifyLock } from "../../../../../maintenance/base/fence";
 import type { Io } from "../../../../../maintenance/base/io";
 import { onAllHosts } from "../../../../../maintenance/base/onAllHosts";
 import { continueRun } from "../../../../../maintenance/cli/commands/runResume";
@@ -222,7 +222,7 @@ export class EtcdWorld {
             if (life.isDead) throw new Killed("killed");
             if (this.hosts.get(name as string)?.isReachable === false)
                 throw new UnreachableError(name as string, "no SSH");
-            await lookFirst();
+            await verifyLock();
             if (life.isDead) throw new Killed("killed");
             await this.clock.pause(700);
         };

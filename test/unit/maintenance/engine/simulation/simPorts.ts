@@ -293,10 +293,10 @@ function nodes(world: World, request: Request): ClusterPorts["nodes"] {
         rebooters: () => Promise.resolve([]),
         remediators: () => Promise.resolve({ healthChecks: [], machines: [] }),
         removeEnded: request(() => []),
-        absentWork: request(() => []),
-        ownWork: request(() => ({ daemonSets: [], staticPods: [], containers: [] })),
+        missingLocalPods: request(() => []),
+        nodeLocalPods: request(() => ({ daemonSets: [], staticPods: [], containers: [] })),
         volumesAttached: request(() => []),
-        unreadyWork: request((name: string) =>
+        unreadyLocalPods: request((name: string) =>
             isReady(world, world.hosts.get(name)!) ? [] : ["DaemonSet kube-proxy"],
         ),
     };
@@ -358,7 +358,7 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
         reachable: request(() => ({ pods: [], dns: true })),
         ingressProof: request((name: string) => ({ passed: isIngressReady(world, host(name)), seen: "asked" })),
         closedIngress: () => Promise.resolve([]),
-        ingressDoubt: request(() => ""),
+        whyIngressInconclusive: request(() => ""),
     };
 }
 

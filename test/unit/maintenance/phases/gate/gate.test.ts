@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
 import { gate } from "../../../../../maintenance/phases/gate/gate";
-import { OwnerTurns } from "../../../../../maintenance/cluster/ownerTurns";
+import { EvictionQueues } from "../../../../../maintenance/cluster/evictionQueues";
 import type { DrainPolicy, HostScope } from "../../../../../maintenance/phases/hostScope";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { samplePod } from "../../checks/disruption/sampleDisruptionFacts";
@@ -19,7 +19,7 @@ function setUp(name: string, policy: DrainPolicy = "block") {
     const scope: HostScope = {
         host: world.hosts.get(name)!.host,
         together: [name],
-        owners: new OwnerTurns(),
+        owners: new EvictionQueues(),
         gates: {},
         inventory: world.inventory,
         runId: RUN_ID,
@@ -186,7 +186,7 @@ describe("the gate after a host's drain", () => {
         const { ports, notes, scope } = drained("w1");
         const work = (...containers: string[]) => ({ daemonSets: [], staticPods: [], containers });
         const looks = [new Error("no API server answers"), work("c-1"), work("c-2"), work("c-3")];
-        ports.nodes.ownWork = () => {
+        ports.nodes.nodeLocalPods = () => {
             const look = looks.shift()!;
             return look instanceof Error ? Promise.reject(look) : Promise.resolve(look);
         };

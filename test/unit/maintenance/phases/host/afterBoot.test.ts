@@ -39,10 +39,10 @@ describe("a host that has booted", () => {
 
     it("has again what ran on it before, or goes on with a warning when its DaemonSet does not want it any more", async () => {
         const host = new RebootingHost("w1");
-        host.notes.set("own-work", JSON.stringify(host.ownWork));
+        host.notes.set("own-work", JSON.stringify(host.nodeLocalPods));
         host.absent = [["DaemonSet kube-system/flannel has no pod there"], []];
         await nodeBack.run(host.scope);
-        assert.deepEqual([host.askedFor, host.absent, host.warnings], [host.ownWork, [[]], []]);
+        assert.deepEqual([host.askedFor, host.absent, host.warnings], [host.nodeLocalPods, [[]], []]);
         host.absent = [["DaemonSet kube-system/driver has no pod there"]];
         await nodeBack.run(host.scope);
         assert.match(

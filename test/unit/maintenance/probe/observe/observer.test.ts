@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { LaneSources } from "../../../../../maintenance/cluster/laneSources";
 import { laneChanges, type LaneValue } from "../../../../../maintenance/probe/observe/laneChanges";
-import { laneQuestions, type LaneQuestion } from "../../../../../maintenance/probe/observe/laneQuestions";
+import { laneQueries, type LaneQuery } from "../../../../../maintenance/probe/observe/laneQueries";
 import { nodeValues, serverValues } from "../../../../../maintenance/probe/observe/laneWords";
 import { observeLanes } from "../../../../../maintenance/probe/observe/observer";
 import type { LaneEvent } from "../../../../../maintenance/probe/maintenanceEvents";
@@ -38,7 +38,7 @@ class HandClock {
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
 /** A question whose answer is what `state` says at that moment. */
-function question(state: () => Promise<string>, subjects = ["w1"]): LaneQuestion {
+function question(state: () => Promise<string>, subjects = ["w1"]): LaneQuery {
     return {
         lane: "node",
         pause: Duration.seconds(1),
@@ -148,7 +148,7 @@ describe("the observer of a run", () => {
 
 describe("what is looked at during a run", () => {
     const asked = async (sources: LaneSources) => {
-        const answers = laneQuestions(inventory, sources).map(async (one) => [one.lane, await one.ask()] as const);
+        const answers = laneQueries(inventory, sources).map(async (one) => [one.lane, await one.ask()] as const);
         return new Map(await Promise.all(answers));
     };
 
@@ -166,7 +166,7 @@ describe("what is looked at during a run", () => {
 
     it("is no balancer and no address where the cluster has none of its own", () => {
         const external = { ...inventory, loadBalancers: [] };
-        const lanes = laneQuestions(external, blindLaneSources).map(({ lane }) => lane);
+        const lanes = laneQueries(external, blindLaneSources).map(({ lane }) => lane);
         assert.deepEqual(lanes, ["etcd-leader", "node"]);
     });
 

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import type { LaneSpan, PhaseSpan } from "../../../../../maintenance/probe/spans";
 import { chartRows } from "../../../../../maintenance/report/availability/chartRows";
 import { hostStates } from "../../../../../maintenance/report/availability/hostStates";
-import { purposeOf, purposes, stateLook } from "../../../../../maintenance/report/availability/looks";
+import { purposeOf, purposes, stateStyle } from "../../../../../maintenance/report/availability/looks";
 import { mergeLanes, type ValueSpan } from "../../../../../maintenance/report/availability/mergeLanes";
 import { sideBySide } from "../../../../../maintenance/report/availability/sideBySide";
 import { probeReport } from "../../../../../maintenance/probe/probeReport";
@@ -182,7 +182,7 @@ describe("the looks of the chart", () => {
             silent: [NO_ANSWER],
         };
         for (const [look, values] of Object.entries(looks)) {
-            for (const value of values) assert.equal(stateLook(value), look, value);
+            for (const value of values) assert.equal(stateStyle(value), look, value);
         }
     });
 });

@@ -144,7 +144,7 @@ export const OBJECTS_LEFT_OUT: readonly ObjectRule[] = [
 ];
 
 /** The key of the rule that excludes an object; undefined if it is exported. Needs its `managedFields`. Pure. */
-export function whyLeftOut(object: ApiObject): string | undefined {
+export function exclusionReason(object: ApiObject): string | undefined {
     return OBJECTS_LEFT_OUT.find(({ applies }) => applies(object))?.key;
 }
 

@@ -1,5 +1,5 @@
 import type { Duration } from "../../model/duration";
-import { awaitNothingLeft } from "./awaitNothingLeft";
+import { awaitNonePending } from "./awaitNonePending";
 import type { HostScope } from "./hostScope";
 
 /**
@@ -9,10 +9,10 @@ import type { HostScope } from "./hostScope";
  * @throws DeadlineError with the last error
  * @throws LockLostError immediately
  */
-export function untilTaken(
+export function retryUntilAccepted(
     scope: HostScope,
     { what, deadline }: { readonly what: string; readonly deadline: Duration },
     change: () => Promise<void>,
 ): Promise<void> {
-    return awaitNothingLeft(scope, { what, deadline, missing: () => change().then(() => []) });
+    return awaitNonePending(scope, { what, deadline, missing: () => change().then(() => []) });
 }

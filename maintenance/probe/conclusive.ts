@@ -8,7 +8,7 @@ import type { Sample } from "./sample";
  * is always the cluster's. A good answer that was read later than that may have come in time or not, and nobody knows. After
  * standstills as long as the limit itself, together, others may have given the connection up by right.
  */
-export function isJudged(
+export function isConclusive(
     { ok, error, start, end, stalled }: Pick<Sample, "ok" | "error" | "start" | "end" | "stalled">,
     limit: number,
 ): boolean {

@@ -5,7 +5,7 @@ import type { EvictablePod, Workload } from "./pods";
  * A queue of evictions for each pod owner. Hosts that drain in parallel share it, so that a workload does not lose a
  * pod on each of them at once. Different owners proceed in parallel; each owner's evictions run in request order.
  */
-export class OwnerTurns {
+export class EvictionQueues {
     private readonly queues = new Map<string, LimitFunction>();
     /** By owner, the UIDs of pods that are terminating or already gone. */
     private readonly leaving = new Map<string, Set<string>>();

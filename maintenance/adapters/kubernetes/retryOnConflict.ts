@@ -8,7 +8,7 @@ const ATTEMPTS = 10;
  * @param change one attempt, which must send the `resourceVersion` that it has read
  * @throws ApiError, also for a conflict in the last attempt
  */
-export async function changeInTurn(change: () => Promise<unknown>): Promise<void> {
+export async function retryOnConflict(change: () => Promise<unknown>): Promise<void> {
     for (let attempt = 1; ; attempt++) {
         try {
             await change();

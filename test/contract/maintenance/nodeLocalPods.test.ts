@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { NodeControl, OwnWork } from "../../../maintenance/cluster/nodes";
+import type { NodeControl, NodeLocalPods } from "../../../maintenance/cluster/nodes";
 import { openNodeControl } from "../../../maintenance/adapters/kubernetes/nodeControl";
 import { list, startRebootApi, type RebootApi } from "./rebootApi";
 
@@ -57,14 +57,14 @@ describe("a node's own pods over the Kubernetes API", () => {
     afterEach(() => server.close());
 
     /** What is said of these pods. */
-    const unready = async (seen: object[], before?: OwnWork) => {
+    const unready = async (seen: object[], before?: NodeLocalPods) => {
         pods = seen;
-        return (await nodes.unreadyWork("w1", before)).join("; ");
+        return (await nodes.unreadyLocalPods("w1", before)).join("; ");
     };
 
     const noted = async (...seen: object[]) => {
         pods = seen;
-        return nodes.ownWork("w1");
+        return nodes.nodeLocalPods("w1");
     };
 
     it("are its DaemonSets', its static ones and their containers, as long as they run", async () => {
@@ -113,7 +113,7 @@ describe("a node's own pods over the Kubernetes API", () => {
     it("are missed when they are gone, or not bound to the node yet", async () => {
         const before = await noted(pod("c-1", "True"), pod("c-2", "True", { name: "etcd-w1", ...MIRROR }));
         pods = [];
-        assert.deepEqual(await nodes.absentWork("w1", before), [
+        assert.deepEqual(await nodes.missingLocalPods("w1", before), [
             "DaemonSet kube-system/flannel has no pod on the node",
             "kube-system/etcd-w1 is missing",
         ]);
@@ -126,17 +126,17 @@ describe("a node's own pods over the Kubernetes API", () => {
         daemonSets = [{ ...flannel(), spec: { template: { spec: { affinity } } } }];
         const before = await noted(pod("c-1", "True", { deletionTimestamp: "x" }));
         pods = [];
-        assert.deepEqual(await nodes.absentWork("w1", before), []);
+        assert.deepEqual(await nodes.missingLocalPods("w1", before), []);
     });
 
     it("are not missed when there is another one, or their DaemonSet was deleted or changed meanwhile", async () => {
         const before = await noted(pod("c-1", "True"));
         pods = [pod("c-2", "False", { name: "flannel-2", uid: "u-2" })];
-        assert.deepEqual(await nodes.absentWork("w1", before), []);
+        assert.deepEqual(await nodes.missingLocalPods("w1", before), []);
         pods = [];
         for (const changed of [[flannel(2)], []]) {
             daemonSets = changed;
-            assert.deepEqual(await nodes.absentWork("w1", before), []);
+            assert.deepEqual(await nodes.missingLocalPods("w1", before), []);
         }
     });
 

@@ -11,7 +11,7 @@ const LONGEST_MILLISECONDS = 2 ** 31 - 1;
  * longer in that case.
  * @returns a function that cancels the timeout
  */
-export function patientTimeout(onTimeout: () => void, milliseconds: number): () => void {
+export function suspendSafeTimeout(onTimeout: () => void, milliseconds: number): () => void {
     const delay = Math.min(milliseconds, LONGEST_MILLISECONDS);
     const due = performance.now() + delay;
     let timer = setTimeout(() => {

@@ -19,7 +19,7 @@ type Blocked = Extract<EvictionResult, { kind: "blocked" }>;
  * @returns why it was not granted, in words that name the pod; undefined when it was, or when the pod is gone
  * @throws RefusedError when these credentials may evict nothing: asking again would not help, nor would another host
  */
-export async function askForEviction(
+export async function requestEviction(
     { host, action, ports, progress }: HostScope,
     pod: EvictablePod,
     deadline: () => number,

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import type { ApiObject } from "../../../../maintenance/objects/apiObject";
-import { whyLeftOut } from "../../../../maintenance/objects/leftOut";
+import { exclusionReason } from "../../../../maintenance/objects/exclusions";
 
 const by = (...managers: readonly string[]) => ({ managedFields: managers.map((manager) => ({ manager })) });
 
 function why(kind: string, metadata: object, members: object = {}, apiVersion = "v1"): string | undefined {
-    return whyLeftOut({ apiVersion, kind, metadata: { name: "x", ...metadata }, ...members } as ApiObject);
+    return exclusionReason({ apiVersion, kind, metadata: { name: "x", ...metadata }, ...members } as ApiObject);
 }
 
 describe("an export", () => {

@@ -15,7 +15,7 @@ export const LOOKS = 5;
  * @returns a warning when it fails, which may be what is to be measured
  * @throws ConfigError when it only gives answers that ask for another question (3xx, 4xx): a run could but fail
  */
-export async function firstLook(target: HttpTarget, patience: number): Promise<string | undefined> {
+export async function precheckTarget(target: HttpTarget, patience: number): Promise<string | undefined> {
     const caller = openCaller(target, target.question.secure, unwatched);
     for (let looks = 1; ; looks++) {
         const request = { channel: 0, planned: preciseNow(), patience };

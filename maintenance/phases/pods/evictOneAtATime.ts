@@ -1,19 +1,19 @@
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
 import { isServingOwner, kindToAwait } from "../../cluster/awaitedOwners";
-import { ownerKey } from "../../cluster/ownerTurns";
+import { ownerKey } from "../../cluster/evictionQueues";
 import type { EvictablePod, EvictionResult } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
 import { errorLine } from "../../base/errorLine";
 import { LockLostError } from "../../base/lockErrors";
 import { DeadlineError } from "../../base/until";
-import { askForEviction, evictOnce } from "./askForEviction";
+import { requestEviction, evictOnce } from "./requestEviction";
 import { awaitSwitchover } from "./awaitSwitchover";
-import { awaitNothingLeft } from "../awaitNothingLeft";
+import { awaitNonePending } from "../awaitNonePending";
 import { isDeferred } from "../traffic/entryPoint";
 import { ingressRotation } from "../traffic/withdrawIngress";
 import { SigtermDelay } from "./sigtermDelay";
-import { timeToEnd } from "./timeToEnd";
+import { terminationTimeout } from "./terminationTimeout";
 import { workloadOf } from "../workloadRecord";
 
 /** Enough to be quick on a full node, few enough not to be a burden to the API server. */
@@ -40,7 +40,7 @@ export interface HeldPod {
  * its turn; policy `force` deletes it and goes on, and waits for no owner twice in vain.
  * @returns pods that something holds; nothing is under way any more, also when it throws
  */
-export async function evictInTurn(scope: HostScope, pods: readonly EvictablePod[]): Promise<readonly HeldPod[]> {
+export async function evictOneAtATime(scope: HostScope, pods: readonly EvictablePod[]): Promise<readonly HeldPod[]> {
     const evictions = new Evictions(scope);
     await Promise.all(pods.map((pod) => evictions.evict(pod)));
     return evictions.result();
@@ -97,7 +97,7 @@ class Evictions {
             if (result.kind === "evicted" || result.kind === "gone") owners.noteLeaving(pod);
             return result;
         };
-        const why = await askForEviction(
+        const why = await requestEviction(
             this.scope,
             pod,
             () => end,
@@ -191,7 +191,7 @@ class Evictions {
     private async waitFor(pod: EvictablePod, missing: () => Promise<readonly string[]>): Promise<string> {
         try {
             const what = `${pod.owner} to tolerate the eviction of ${inWords(pod)}`;
-            await awaitNothingLeft(this.scope, { what, deadline: this.patience("whole", pod), missing });
+            await awaitNonePending(this.scope, { what, deadline: this.patience("whole", pod), missing });
             return "";
         } catch (error) {
             if (!(error instanceof DeadlineError)) throw error;
@@ -217,7 +217,7 @@ class Evictions {
         if (this.inVain[kind].has(owner)) return Duration.seconds(0);
         // The one before it, with the same grace, may have to end first.
         const isBehind = kind === "whole" && this.scope.owners.leftBefore(pod).size > 0;
-        return isBehind ? timeToEnd(this.scope, [pod]) : this.scope.settings.deadlines.drain;
+        return isBehind ? terminationTimeout(this.scope, [pod]) : this.scope.settings.deadlines.drain;
     }
 
     private isOver(): boolean {

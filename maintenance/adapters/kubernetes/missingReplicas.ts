@@ -11,7 +11,7 @@ import { serves } from "./podView";
  * Describes the ready pods that a workload is short of. Empty if it lacks none, or does not report its replicas. Its
  * status may lag behind, so the pods are also counted directly: a pod that was just evicted is already missing.
  */
-export async function lacking(api: ApiCaller, pod: Workload): Promise<string[]> {
+export async function missingReplicas(api: ApiCaller, pod: Workload): Promise<string[]> {
     const found = await readOwner(freshReads(api), pod);
     if (found === undefined) return [];
     const reported = shortage(found, pod);

@@ -9,7 +9,7 @@ export interface Moment {
 }
 
 /** Tells the time of the prober's own standstills from the time that the cluster had. */
-export interface Standstill {
+export interface StallTracker {
     /** To be called every `TICK` milliseconds, by the event loop that is watched. */
     tick(now: number): void;
     /** Knows of a standstill that has just ended before the next tick does. */
@@ -23,7 +23,7 @@ export const TICK = 20;
 const WORTH_TELLING = 100;
 
 /** @param start milliseconds since 1970 */
-export function standstill(start: number): Standstill {
+export function stallTracker(start: number): StallTracker {
     const stalls: Pause[] = [];
     let last = start;
     let lost = 0;

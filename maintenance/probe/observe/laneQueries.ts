@@ -6,7 +6,7 @@ import type { LaneSources } from "../../cluster/laneSources";
 import { NO_ANSWER, nodeNames, nodeValues, serverValues } from "./laneWords";
 
 /** A question that is asked again and again. */
-export interface LaneQuestion {
+export interface LaneQuery {
     readonly lane: LaneEvent["lane"];
     /** Pause between an answer and the next question. */
     readonly pause: Duration;
@@ -21,9 +21,9 @@ const PAUSE = Duration.seconds(1);
 const LEADER_PAUSE = Duration.seconds(2);
 
 /** What is asked of a cluster; nothing of balancers where it has none of its own. */
-export function laneQuestions(inventory: ClusterInventory, sources: LaneSources): LaneQuestion[] {
+export function laneQueries(inventory: ClusterInventory, sources: LaneSources): LaneQuery[] {
     const { clusterName, endpoint } = inventory;
-    const ofBalancers: LaneQuestion[] = [
+    const ofBalancers: LaneQuery[] = [
         {
             lane: "virtual-address",
             pause: PAUSE,
@@ -55,6 +55,6 @@ export function laneQuestions(inventory: ClusterInventory, sources: LaneSources)
 }
 
 /** Every subject of a question without an answer. */
-export function unanswered({ subjects }: LaneQuestion): LaneValue[] {
+export function unreachableValues({ subjects }: LaneQuery): LaneValue[] {
     return subjects.map((subject) => ({ subject, value: NO_ANSWER }));
 }

@@ -7,7 +7,7 @@ import type { HostScope } from "../hostScope";
  * (kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle, termination of pods), and then the drain's time, as for
  * everything that gets no further. Policy `force` waits for that time alone.
  */
-export function timeToEnd({ settings }: HostScope, pods: readonly EvictablePod[]): Duration {
+export function terminationTimeout({ settings }: HostScope, pods: readonly EvictablePod[]): Duration {
     if (settings.policy === "force") return settings.deadlines.drain;
     const longest = Math.max(0, ...pods.map(({ graceSeconds }) => graceSeconds));
     return settings.deadlines.drain.plus(Duration.seconds(longest));

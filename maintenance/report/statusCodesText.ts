@@ -1,7 +1,7 @@
 import type { TargetReport } from "../probe/reportShape";
 
 /** The mix of answers with their shares: `200 99.9 %, 503 0.1 %`, or only `200` when all are the same. */
-export function answersInWords({ answers }: Pick<TargetReport, "answers">): string {
+export function statusCodesText({ answers }: Pick<TargetReport, "answers">): string {
     const [first, ...others] = answers;
     if (first === undefined) return "-";
     if (others.length === 0) return first.answer;

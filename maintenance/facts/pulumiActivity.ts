@@ -2,7 +2,7 @@ import type { ClusterInventory } from "../../model/inventory";
 import type { HostReadings } from "../cluster/hosts";
 
 /** Whether `pulumi up` is running a step on some hosts. */
-export interface UpAtWork {
+export interface PulumiActivity {
     /** Describes the first running step that was found; undefined if there is none. */
     readonly step: string | undefined;
     /** The hosts that responded. Other checks report the rest. */
@@ -15,7 +15,10 @@ export function sharedHosts({ hosts }: ClusterInventory): string[] {
 }
 
 /** Checks these hosts concurrently for a running step of `pulumi up`. Never throws. */
-export async function upAtWork(hosts: Pick<HostReadings, "stepUnderWay">, names: readonly string[]): Promise<UpAtWork> {
+export async function pulumiActivity(
+    hosts: Pick<HostReadings, "stepUnderWay">,
+    names: readonly string[],
+): Promise<PulumiActivity> {
     const steps = await Promise.all(names.map((name) => hosts.stepUnderWay(name).catch(() => undefined)));
     const busy = steps.findIndex((step) => step !== undefined && step !== "");
     return {

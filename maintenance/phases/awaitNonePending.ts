@@ -24,7 +24,7 @@ interface Wait {
  * @throws DeadlineError with what is still missing
  * @throws LockLostError immediately
  */
-export async function awaitNothingLeft({ ports, progress }: HostScope, wait: Wait): Promise<void> {
+export async function awaitNonePending({ ports, progress }: HostScope, wait: Wait): Promise<void> {
     await until({
         what: wait.what,
         deadline: wait.deadline,

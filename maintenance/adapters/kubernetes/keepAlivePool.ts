@@ -29,7 +29,7 @@ export interface Connection {
 }
 
 /** A pool of short-lived keep-alive connections with the same credentials. */
-export class KeptConnections {
+export class KeepAlivePool {
     private agent: Agent | undefined;
     private agentOptions: object | undefined;
 
