@@ -149,7 +149,7 @@ export const prepareRelease: Phase<Scope> = {
 };
 
 /** Once the host is restarting, newer updates wait for the next upgrade. */
-const installsPackages = (scope: Scope): boolean =>
+export const installsPackages = (scope: Scope): boolean =>
     workOf(scope).packages !== undefined && restartOf(scope) === undefined;
 
 /** Comes before the drain, so that a repository's outage never affects a host that is out of service. */

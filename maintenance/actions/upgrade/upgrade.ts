@@ -11,7 +11,7 @@ import { hostsReachable } from "../../checks/hostsReachable";
 import { type HostPart, outagesOf } from "../../cluster/outages";
 import type { Report } from "../../cluster/report";
 import { distributionOf } from "../../distributions/distribution";
-import type { PlanRun, Sequences } from "../../engine/action";
+import type { PlanRun, Sequences, Steps } from "../../engine/action";
 import { rollingDowntime } from "../../rolling/downtime";
 import {
     DRAIN,
@@ -38,7 +38,7 @@ import { memberBack } from "../../phases/etcd/memberBack";
 import { moveLeaderAway } from "../../phases/etcd/moveLeaderAway";
 import { gate } from "../../phases/gate/gate";
 import { requireStartable } from "../../phases/host/requireStartable";
-import { type RollingContext, STILL_TRUE } from "../../phases/hostScope";
+import { type HostScope, type RollingContext, STILL_TRUE } from "../../phases/hostScope";
 import { cordon } from "../../phases/node/cordon";
 import { nodeBack } from "../../phases/node/nodeBack";
 import { nodeReady } from "../../phases/node/nodeReady";
@@ -53,6 +53,7 @@ import {
     activateRelease,
     downloadPackages,
     installPackages,
+    installsPackages,
     orRollBack,
     prepareRelease,
     replacedUnits,
@@ -91,6 +92,24 @@ const download: typeof downloadPackages = {
     },
 };
 const install = requireStartable(installPackages, replacedUnits);
+
+/**
+ * A package may restart the network, so traffic leaves before the installation. The same phases run again after it: a
+ * restarted HAProxy forgets the states of its servers, and the host may have won an election meanwhile.
+ */
+function installAfter(leaving: Steps<HostScope<UpgradeContext>>): Steps<HostScope<UpgradeContext>> {
+    // The rollback of a phase also covers its repetition.
+    const repeated = leaving.map((phases) =>
+        phases.map(({ undo, ...phase }) => ({
+            ...phase,
+            name: `${phase.name}-again`,
+            shouldRun: (scope: HostScope<UpgradeContext>) =>
+                installsPackages(scope) && (phase.shouldRun?.(scope) ?? true),
+        })),
+    );
+    return [...leaving, [install], ...repeated];
+}
+
 const drain = DRAIN.map((phases) => phases.map(uncordonOnlyWithNetwork));
 const again = gate("gate-again", { afterDrain: true });
 const againInPlace = gate("gate-again");
@@ -99,7 +118,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
     stage: { lockstep: true, away: [], change: stageRelease, back: [], rollback: "always" },
     snapshot: { lockstep: true, away: [], change: takeSnapshot, back: [], rollback: "always" },
     etcd: {
-        away: [[before], [download], [prepareRelease], [install], [moveLeaderAway], [again], [activateRelease]],
+        away: [[before], [download], [prepareRelease], ...installAfter([[moveLeaderAway]]), [again], [activateRelease]],
         change: restartHost,
         back: [[verifyRelease], [memberBack]],
     },
@@ -110,11 +129,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             [prepareRelease],
             [handOverAddress],
             ...drain,
-            // Before the API's withdrawal: a restarted HAProxy forgets what servers are set to (TRAPS 20).
-            [install],
-            [moveLeaderAway, withdrawApi],
-            [moveVip],
-            [moveServiceAddresses],
+            ...installAfter([[moveLeaderAway, withdrawApi], [moveVip], [moveServiceAddresses]]),
             [stopApiServerForUpgrade({ withIngress: true })],
             [again],
             [activateKubeletSettings],
@@ -158,9 +173,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             [download],
             [prepareRelease],
             ...drain,
-            [install],
-            [moveLeaderAway],
-            [moveServiceAddresses],
+            ...installAfter([[moveLeaderAway], [moveServiceAddresses]]),
             [again],
             [activateKubeletSettings],
             [activateRelease],

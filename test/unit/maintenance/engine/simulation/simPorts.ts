@@ -1,4 +1,5 @@
 import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
+import { vipOf } from "../../../../../maintenance/endpoints/design";
 import { drainRecordSchema } from "../../../../../maintenance/cluster/drains";
 import type { StopOptions } from "../../../../../maintenance/cluster/hosts";
 import type { LeaseRecord } from "../../../../../maintenance/cluster/runStore";
@@ -70,12 +71,11 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
         virtualAddress: {
             owners: request(() => [world.addressOwner]),
             handOver: thenStopForwarding((from: string) => {
-                const others = world.inventory.loadBalancers.filter(
-                    (other) =>
-                        other.host !== from && isUp(world, host(other.host)) && !isKeepalivedStopped(world, other.host),
+                const others = (vipOf(world.inventory)?.candidates ?? []).filter(
+                    (other) => other !== from && isUp(world, host(other)) && !isKeepalivedStopped(world, other),
                 );
                 if (world.addressOwner !== from) return;
-                Object.assign(world, { addressOwner: others[0]!.host, isForwarding: true });
+                Object.assign(world, { addressOwner: others[0]!, isForwarding: true });
                 world.handWritten?.stoppedAt.set(from, world.now);
                 // HAProxy there begins anew, and forgets what servers were set to (TRAPS 20).
                 for (const server of world.ingress.keys())
@@ -86,6 +86,10 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
                 if (world.handWritten)
                     world.handWritten.stoppedAt.forEach((at, key, all) => at < Infinity && all.delete(key));
                 else if (now) Object.assign(world, { addressOwner: name, isForwarding: true });
+            }),
+            moveServices: request((from: string) => {
+                if (world.serviceAddressOwner === from)
+                    world.serviceAddressOwner = [...world.hosts.keys()].find((other) => other !== from);
             }),
             retire: request(() => undefined),
             forget: request(() => undefined),

@@ -336,8 +336,15 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
                 const host = world.hosts.get(name)!;
                 if (!own.isDownloaded) broken(`packages downloaded on ${name} while it is out of service`);
                 if (world.addressOwner === name) broken(`packages installed on ${name} while it has the address`);
+                if (host.host.role === "control-plane" && isInRotation(world, name))
+                    broken(`packages installed on ${name} while it is in API rotation`);
+                if (world.leader === name && world.inventory.etcd.members.length > 2)
+                    broken(`packages installed on ${name} while it leads etcd`);
+                if (world.serviceAddressOwner === name)
+                    broken(`packages installed on ${name} while it has a Service's address`);
                 if ([...world.pods.values()].some(({ node }) => node === name))
                     broken(`packages installed on ${name} before its drain`);
+                if (isBalancer(world, host)) world.apiDrained.delete(name);
                 // A restarted HAProxy forgets what servers are set to (TRAPS 20).
                 for (const server of isBalancer(world, host) ? world.ingress.keys() : [])
                     if (server.startsWith(`${name}/`)) world.ingress.set(server, "ready");

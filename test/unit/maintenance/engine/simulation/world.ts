@@ -108,6 +108,8 @@ export interface World {
     now: number;
     leader: string;
     addressOwner: string;
+    /** The node on which kube-vip holds the address of a Service. */
+    serviceAddressOwner?: string;
     /** Whether a VIP move has left forwarding rules. */
     isForwarding?: boolean;
     /** Whose scheduler and controller manager lead. */

@@ -156,7 +156,7 @@ export function brokenByServersEnd(world: World, going: SimHost, what: string): 
 
 /** Whether the endpoint sends a host no new API connections. */
 export function isApiWithdrawn({ inventory, addressOwner, apiDrained }: World, name: string): boolean {
-    return inventory.endpoint.kind === "keepalived" ? addressOwner !== name : apiDrained.has(name);
+    return ["keepalived", "kube-vip"].includes(inventory.endpoint.kind) ? addressOwner !== name : apiDrained.has(name);
 }
 
 function brokenByApiEnd(world: World, going: SimHost, what: string): string[] {
