@@ -19,7 +19,7 @@ import { readTextFile } from "../base/textFile";
 import { readProject } from "../init/project";
 import { StackFile } from "../init/stackFile";
 
-/** What a stack says about its bundle. */
+/** The settings of a stack that determine its offline bundle. */
 export interface BundleSpec extends Pick<ClusterConfig, "versions" | "etcd">, SecurityConfig {
     /** The checksums and digests that the stack adds to the catalogue, and where the files and images come from. */
     readonly artifacts: Exclude<ClusterConfig["artifacts"], { source: "bundle" }>;
@@ -29,7 +29,7 @@ export interface BundleSpec extends Pick<ClusterConfig, "versions" | "etcd">, Se
 /** A download, and what the bundle takes from it. */
 export interface BundleFile {
     readonly url: string;
-    /** Below a mirror's URL. */
+    /** The path relative to a mirror's URL. */
     readonly mirrorPath: string;
     readonly sha256: string;
     /** By path in the bundle: the member of the archive, or "" for the download itself. */
@@ -41,7 +41,7 @@ export interface BundleImage {
     readonly reference: string;
     /** What is pulled: by digest, except for the stack's additional images. */
     readonly source: string;
-    /** Below a mirror's registry; undefined for the stack's additional images. */
+    /** The path relative to a mirror's registry; undefined for the stack's additional images. */
     readonly mirrorPath?: string;
     readonly path: string;
 }

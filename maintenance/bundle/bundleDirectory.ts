@@ -11,7 +11,7 @@ import { readBytes } from "../base/textFile";
 import { type BundleFile, bundleFiles, bundleImages, type BundleSpec } from "./bundleContents";
 
 const SUMS = "SHA256SUMS";
-/** They follow the machine's settings for proxies, CAs and registry logins. */
+/** The external tools. They follow the machine's settings for proxies, CAs and registry logins. */
 const TOOLS = ["curl", "tar", "skopeo"];
 
 /**
@@ -39,7 +39,7 @@ export async function createBundle(
     for (const { source, reference, path } of images) {
         report(`pulling ${source}`);
         const platform = ["--override-os", "linux", "--override-arch", architecture];
-        // Relative, because a colon in the path would end it.
+        // The archive's path is relative, because skopeo would cut it at a colon.
         const copy = [
             "copy",
             "--quiet",
@@ -98,7 +98,7 @@ async function tool(failure: string, name: string, args: readonly string[], cwd?
 
 /** What `verifyBundle` has found. */
 export interface BundleVerdict {
-    /** Of SHA256SUMS: the value of `artifacts.sha256sums`. */
+    /** The checksum of SHA256SUMS: the value for `artifacts.sha256sums`. */
     readonly sha256sums: string;
     readonly problems: readonly string[];
 }

@@ -14,15 +14,18 @@ export type Servers = Pick<ServerView, "purpose" | "host">;
 /** One load balancer whose servers can be drained. See `BalancerControl`. */
 export interface Balancer {
     readonly declared: DeclaredBalancer;
-    /** At least the wanted ones; by default all. */
+    /** Lists at least the wanted servers; by default all. */
     servers(wanted?: Servers): Promise<BalancerServer[]>;
-    /** Reads the state back. @param inFallback also where they are used while no server is ready */
+    /**
+     * Sets the servers' state, and reads it back.
+     * @param inFallback also in the fallback backends, which are used while no server is ready
+     */
     set(wanted: Servers, state: ServerAdminState, inFallback?: boolean): Promise<void>;
     endApiConnections(host: string): Promise<number>;
     endIngressConnections?(host: string): Promise<unknown>;
 }
 
-/** Whether a server is among them. */
+/** Whether a server belongs to this host and purpose. */
 export function isOneOf({ purpose, host }: Servers, server: ServerView): boolean {
     return server.purpose === purpose && server.host === host;
 }

@@ -4,7 +4,10 @@ import { backendsOfPound } from "./pound/poundOutput";
 
 type Balancers = Pick<ClusterInventory, "loadBalancers">;
 
-/** By kinds of balancers: whose servers are unknown when one says nothing, what should answer, and where a person looks. */
+/**
+ * For each kind of load balancer that is unreachable: whose servers are unknown, what should respond, and what to
+ * check.
+ */
 const ANSWERS = {
     haproxy: {
         whose: "HAProxy's",
@@ -29,7 +32,7 @@ const ANSWERS = {
     },
 } as const;
 
-/** What is said of a balancer that does not answer. One that the inventory does not have is the user's own. */
+/** The phrases for an unreachable load balancer. One that is not in the inventory is external. */
 export function answerOf({ loadBalancers }: Balancers, balancer: string): (typeof ANSWERS)[keyof typeof ANSWERS] {
     return ANSWERS[loadBalancers.find(({ host }) => host === balancer)?.kind ?? "own"];
 }
@@ -37,7 +40,9 @@ export function answerOf({ loadBalancers }: Balancers, balancer: string): (typeo
 const reapply = (reread: string) =>
     `run \`pulumi up\` and \`quorate reconcile\`; if they change nothing, \`${reread}\` on the host`;
 
-/** A program with servers, and how to make them match the inventory. Pound reads its configuration at a start only. */
+/**
+ * Each proxy's name, and how to make its servers match the inventory. Pound reads its configuration only at startup.
+ */
 const PROGRAMS = {
     haproxy: { name: "HAProxy", fix: reapply("systemctl reload haproxy") },
     pound: { name: "Pound", fix: reapply("systemctl restart pound") },
@@ -46,7 +51,7 @@ const PROGRAMS = {
 
 export type BalancerProgram = (typeof PROGRAMS)[keyof typeof PROGRAMS];
 
-/** The program that has a backend on a balancer. */
+/** The proxy, HAProxy or Pound, that serves a backend on a load balancer. */
 export function programWith({ loadBalancers }: Balancers, balancer: string, backend: string): BalancerProgram {
     const declared = loadBalancers.find(({ host }) => host === balancer);
     if (declared?.kind === "hand-written") return PROGRAMS.handWritten;
@@ -54,7 +59,7 @@ export function programWith({ loadBalancers }: Balancers, balancer: string, back
     return PROGRAMS[isPounds ? "pound" : "haproxy"];
 }
 
-/** How a person puts a server back that somebody has taken out. */
+/** How an operator returns a server to rotation by hand. */
 export function enableServerAdvice({ balancer, backend, host, label = host, path }: ServerView): string {
     const unless = "if no maintenance is running";
     if (balancer === OWN_BALANCER) return `${unless}, return it to rotation there`;

@@ -9,7 +9,7 @@ export const AGE_LIMITS = {
     Skipper: `-keepalive-server=${AGE}`,
 } as const;
 
-/** Ends a message about connections that a run cuts. */
+/** The advice at the end of a message about connections that a run cuts. */
 export const AGE_LIMIT_ADVICE: string =
     "for HTTPS, limit the age of connections where TLS terminates (" +
     Object.entries(AGE_LIMITS)

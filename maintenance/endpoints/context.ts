@@ -5,14 +5,14 @@ import { inventoryHost } from "../adapters/ssh/inventoryHost";
 import { execOk, type Remote } from "../adapters/ssh/remote";
 import type { Clock } from "../base/clock";
 
-/** What the parts of an endpoint are opened with. */
+/** The dependencies of the load balancer and VIP adapters. */
 export interface EndpointContext {
     readonly remote: Remote;
     readonly inventory: ClusterInventory;
     readonly clock: Clock;
     /** Missing where a command must work without the API. */
     readonly api?: ApiCaller;
-    /** Receives what may fail requests without being an error. */
+    /** Receives conditions that are not errors, but may make requests fail. */
     readonly warn?: (line: string) => void;
 }
 

@@ -21,19 +21,19 @@ import { type EndpointContext, runOn } from "./context";
 import { addressesOf, possibleOwners, vipOwners } from "./owners";
 import type { Vip } from "./vip";
 
-/** keepalived moves it after three missed advertisements, which are a second apart at most by default. */
+/** keepalived moves the VIP after three missed advertisements, which by default are at most a second apart. */
 const MOVE_DEADLINE = Duration.seconds(20);
 const POLL = Duration.milliseconds(200);
-/** For answers that are under way and downloads that are nearly done. */
+/** How long to wait for responses in flight and nearly finished downloads. */
 export const LAST_REQUESTS_SECONDS = 30;
-/** For API connections to have a moment without a request under way. */
+/** How long to wait for a moment in which an API connection has no request in flight. */
 export const API_SECONDS = 15;
-/** A restart of HAProxy on a busy host. */
+/** Allows for a restart of HAProxy on a busy host. */
 const RESTART_MARGIN_SECONDS = 30;
 const END_DEADLINE = Duration.seconds(API_SECONDS + 2 * LAST_REQUESTS_SECONDS + RESTART_MARGIN_SECONDS);
 const CLOSING = { unit: "quorate-end-connections", what: "draining its connections", deadline: END_DEADLINE };
 
-/** For a move and what comes before and after: who has the address, and the end of the old owner's connections. */
+/** The timeout for a whole VIP move: finding the owner, the move, and closing the previous owner's connections. */
 export const HAND_OVER_DEADLINE = MOVE_DEADLINE.times(2).plus(END_DEADLINE);
 
 /**
@@ -77,7 +77,7 @@ class VipMove {
 
     async release(host: string, now: boolean): Promise<void> {
         const { vip, context } = this;
-        // First: an interrupted election may have left the VIP without an owner.
+        // Do this first, because an interrupted election may have left the VIP without an owner.
         if (!vip.choosesOwner && (await vipOwners(context)).length === 0) await vip.rejoin(host);
         let owner = await this.awaitOwner();
         if (now && owner !== host) {
@@ -119,7 +119,8 @@ class VipMove {
     private async complete(from: string, owner: string): Promise<void> {
         await this.vip.moved?.(from);
         await this.finish(from, owner);
-        // Last: if a candidate has announced the VIP and then lost the election, clients send to it for some seconds.
+        // Do this last: if a candidate announced the VIP and then lost the election, clients send to it for some
+        // seconds.
         for (const name of possibleOwners(this.context.inventory))
             if (name !== from && name !== owner) await this.removeRule(name).catch(unlessUnreachable);
     }
@@ -133,7 +134,7 @@ class VipMove {
         if (host !== owner) await this.vip.rejoin(owner);
     }
 
-    /** Between requests if the owner forwards them, and otherwise at once. */
+    /** Closes the connections between requests if the new owner forwards them, and otherwise immediately. */
     private async closeConnections(host: string, owner: string): Promise<void> {
         const { remote, clock, warn } = this.context;
         if ((await this.run(owner, CHECK_FORWARDING, "checking the forwarding rule")).trim() === "missing") {
@@ -175,7 +176,7 @@ class VipMove {
         }
         if (successors.length > 1)
             await vip.narrowElection?.(successors).catch(warnOf("several hosts may take the VIP for a moment"));
-        // Also without forwarding: only a host that has the address can close its connections.
+        // Needed even without forwarding, because only a host that has the address can close its connections.
         const script = keepServingScript(endpoint, previous, !vip.choosesOwner);
         await this.run(from, script, "preparing to keep serving").catch(
             warnOf(`open connections to ${endpoint.address} will be lost when it moves`),

@@ -4,12 +4,12 @@ import { errorLine } from "../base/errorLine";
 import { type EndpointContext, runOn } from "./context";
 import { vipOf } from "./design";
 
-/** Load balancers may also hold an address that quorate cannot move. */
+/** The hosts that may hold the VIP, including load balancers whose address quorate cannot move. */
 export function possibleOwners(inventory: ClusterInventory): readonly string[] {
     return vipOf(inventory)?.candidates ?? inventory.loadBalancers.map(({ host }) => host);
 }
 
-/** Where a host has the endpoint's address. */
+/** The interfaces on which a host has the endpoint's address. */
 export async function addressesOf(context: EndpointContext, host: string): Promise<HostAddresses> {
     const command = `ip -j -4 addr show to ${context.inventory.endpoint.address}`;
     return parseAddresses(await runOn(context, host, command, "listing IP addresses"));

@@ -17,7 +17,7 @@ export function serverViews(
     );
 }
 
-/** Those of one backend, each with its sessions in the backends beside it, too. */
+/** The servers of one backend. Their session counts include those in its companion backends. */
 export function serversOf(backend: string, servers: readonly BalancerServer[]): BalancerServer[] {
     const names = backendNames(backend);
     const sessions = ({ name }: BalancerServer): number =>

@@ -9,10 +9,10 @@ import { traitsOf } from "./design";
 import { whyNotServing } from "./keepalived/withoutHaproxy";
 
 const TIMEOUT = Duration.seconds(10);
-/** A check that has succeeded, also while the next one runs, and nothing for servers that have none. */
+/** Matches a passed health check, also while the next one runs, and the empty status of a server without checks. */
 const CHECKED = /^(\* )?(L[467]OK)?$/;
 
-/** What of a load balancer does not serve: its units, its ports, backends without a server that was checked since the start. */
+/** What is not ready on a load balancer: units, ports, and backends in which no server has passed a check yet. */
 export async function unservedByBalancer(
     { remote, inventory }: EndpointContext,
     balancers: Pick<BalancerReadings, "servers">,
@@ -30,7 +30,7 @@ export async function unservedByBalancer(
     return traitsOf(balancer).alwaysListsServers || servers.length > 0 ? unservedBackends(balancer, servers, down) : [];
 }
 
-/** Reads the states of units and the listening addresses. Pure. */
+/** Finds inactive units and ports without a listener in a host's output. Pure. */
 export function unservedLocally(output: string, balancer: InventoryLoadBalancer): string[] {
     const units = balancerUnits(balancer);
     const lines = output.split("\n");
@@ -45,7 +45,7 @@ export function unservedLocally(output: string, balancer: InventoryLoadBalancer)
     ];
 }
 
-/** Backends where no server is known to be up. HAProxy takes all servers for up until it has checked them. Pure. */
+/** The backends in which no server is known to be up. HAProxy treats every server as up until its first check. Pure. */
 export function unservedBackends(
     { backends }: InventoryLoadBalancer,
     servers: readonly BalancerServer[],

@@ -4,18 +4,20 @@ import { isNode } from "../../model/hosts";
 import { newClusterVersions } from "../../steps/artifacts/newestVersions";
 import { networksFor } from "./networks";
 
-/** Said of load balancers instead of hosts: they run on the control planes. */
+/** The answer, in place of a list of hosts, that puts the load balancers on the control planes. */
 export const ON_CONTROL_PLANES = "control-planes";
 
-/** What a person says about a new cluster, in their own writing; "" where they say nothing. */
+/** The user's answers about a new cluster, as typed; "" where there is none. */
 export interface Answers {
     readonly stack: string;
     readonly name: string;
-    /** Hosts with blanks or commas between, each `[NAME=]ADDRESS[@SSH_ADDRESS]`; of load balancers also {@link ON_CONTROL_PLANES}. */
+    /**
+     * Hosts separated by spaces or commas, each `[NAME=]ADDRESS[@SSH_ADDRESS]`. Here also {@link ON_CONTROL_PLANES}.
+     */
     readonly loadBalancers: string;
     readonly controlPlanes: string;
     readonly workers: string;
-    /** What clients dial: a free address for the load balancers, or that of a load balancer of one's own. */
+    /** The address that clients connect to: an unused one for the VIP, or that of an external load balancer. */
     readonly endpoint: string;
     readonly network: string;
     readonly sshUser: string;
@@ -26,11 +28,11 @@ export interface NamedHost {
     readonly name: string;
     readonly address: string;
     readonly sshAddress?: string;
-    /** Members of etcd run on the control planes. */
+    /** There is no `etcd` role here: etcd runs on the control planes. */
     readonly role: Exclude<Role, "etcd">;
 }
 
-/** Hosts without a name get that of their role and a number: lb1, cp1, w1. */
+/** The hosts in the answers. Those without a name are numbered by role: lb1, cp1, w1. */
 export function hostsOf(answers: Pick<Answers, "loadBalancers" | "controlPlanes" | "workers">): readonly NamedHost[] {
     return [
         ...(answers.loadBalancers === ON_CONTROL_PLANES ? [] : hostsIn(answers.loadBalancers, "load-balancer", "lb")),
@@ -43,13 +45,13 @@ function hostsIn(text: string, role: NamedHost["role"], prefix: string): NamedHo
     const words = text.split(/[\s,]+/).filter((word) => word !== "");
     return words.map((word, index) => {
         const [addresses = "", name = `${prefix}${index + 1}`] = word.split("=", 2).reverse();
-        // USER@ADDRESS stays whole, so that its error quotes all of it.
+        // USER@ADDRESS is not split, so that its error quotes all of it.
         const [, address = addresses, sshAddress] = /^([\d.]+)@(.*)$/.exec(addresses) ?? [];
         return { name, address, ...(sshAddress !== undefined && { sshAddress }), role };
     });
 }
 
-/** The smallest network of 256 addresses or more that holds all of these; "" when none does. */
+/** The smallest network, /24 or larger, that contains all these addresses; "" if there is none. */
 export function commonNetwork(addresses: readonly string[]): string {
     const known = addresses
         .filter((address) => ipaddr.IPv4.isValidFourPartDecimal(address))
@@ -64,8 +66,8 @@ export function commonNetwork(addresses: readonly string[]): string {
 }
 
 /**
- * The cluster as it stands in a stack's file. Without load balancers the endpoint is one of the user's own, and without
- * workers pods run on the control planes: nothing would run otherwise.
+ * The cluster configuration for the stack file. Without load balancers, the endpoint is external. Without workers, pods
+ * run on the control planes.
  */
 export function clusterOf(answers: Answers, hostKeyOf: (host: NamedHost) => string): ClusterConfigInput {
     const hosts = hostsOf(answers);
@@ -85,9 +87,9 @@ export function clusterOf(answers: Answers, hostKeyOf: (host: NamedHost) => stri
 function balancersOf({ loadBalancers }: Answers, haveHosts: boolean): Omit<ClusterConfigInput["endpoint"], "address"> {
     if (haveHosts) return { ingress: [SKIPPER] };
     if (loadBalancers !== ON_CONTROL_PLANES) return { kind: "external" };
-    // API server and ingress proxy have their usual ports on the same hosts, or would have.
+    // The API server and the ingress controller already use the usual ports on these hosts.
     return { placement: "control-planes", port: 8443, ingress: [{ ...SKIPPER, targetPort: 8080 }] };
 }
 
-/** The way to the ingress proxy that quorate's own stack of workloads installs. */
+/** The ingress settings for Skipper, which quorate's workloads stack installs. */
 const SKIPPER = { name: "ingress-http", port: 80, protocol: "http", checkPath: "/kube-system/healthz" } as const;

@@ -6,22 +6,22 @@ import { handshakeLimit } from "../base/staggered";
 import type { NamedHost } from "./answers";
 import { knownHostStatus } from "./knownHosts";
 
-/** How keys are fetched, and what the operator's own SSH client knows already. */
+/** Where host keys come from: a scan of the host, and the operator's known_hosts. */
 export interface KeySources {
     /** @throws Error saying why there is no key */
     scan(address: string, port: number): Promise<string>;
-    /** Text of a file of known hosts. */
+    /** The content of a known_hosts file. */
     readonly knownHosts: string;
 }
 
-/** A host with the key that it shows. */
+/** A host with the key that it presented. */
 export interface KeyedHost extends NamedHost {
     readonly hostKey: string;
     /** Whether the operator's SSH client has accepted this key before. */
     readonly known: boolean;
 }
 
-const IF_SILENT =
+const IF_UNREACHABLE =
     "correct wrong addresses, start hosts that are off, and use --ssh-port if SSH listens on another port";
 const ifChanged = (port: number): string =>
     `if a host was reinstalled, run \`ssh-keygen -R ${port === 22 ? "ADDRESS" : `'[ADDRESS]:${port}'`}\`; ` +
@@ -30,7 +30,7 @@ const IF_SHARED = "on each clone run `rm /etc/ssh/ssh_host_*_key*; ssh-keygen -A
 const IF_REVOKED = "replace the revoked key on the host, and find out why it is still in use";
 
 /** A refusal lists at most this many findings. */
-const LISTED = 30;
+const MAX_LISTED = 30;
 
 interface Finding {
     readonly hosts: readonly NamedHost[];
@@ -41,22 +41,25 @@ interface Finding {
 /** The keys of some hosts cannot be accepted. */
 export class HostKeysRefusedError extends RefusedError {
     readonly hosts: readonly NamedHost[];
-    /** Whether no host showed a key, which points to the SSH port. */
+    /** True if no host presented a key, which suggests a wrong SSH port. */
     readonly noneReachable: boolean;
 
     constructor(findings: readonly Finding[], hostCount: number) {
         const seen = findings.map((finding) => finding.seen).sort();
-        const more = seen.length > LISTED ? [`and ${seen.length - LISTED} more`] : [];
-        super("init", [...seen.slice(0, LISTED), ...more], [...new Set(findings.map(({ next }) => next))].join("; "));
+        const more = seen.length > MAX_LISTED ? [`and ${seen.length - MAX_LISTED} more`] : [];
+        super(
+            "init",
+            [...seen.slice(0, MAX_LISTED), ...more],
+            [...new Set(findings.map(({ next }) => next))].join("; "),
+        );
         this.hosts = findings.flatMap(({ hosts }) => hosts);
-        this.noneReachable = findings.filter(({ next }) => next === IF_SILENT).length === hostCount;
+        this.noneReachable = findings.filter(({ next }) => next === IF_UNREACHABLE).length === hostCount;
     }
 }
 
 /**
  * Fetches the keys of all hosts concurrently.
- * @throws HostKeysRefusedError for hosts that show no key, a revoked one, another one than the operator's SSH client knows, or that of
- * another host
+ * @throws HostKeysRefusedError if a key is missing, revoked, differs from known_hosts, or is shared with another host
  */
 export async function withKeys(
     hosts: readonly NamedHost[],
@@ -78,7 +81,7 @@ export async function withKeys(
                 if (judged === "revoked") found("an SSH key that known_hosts marks @revoked", IF_REVOKED);
                 return { ...host, hostKey, known: judged === "known" };
             } catch (error) {
-                found(`no SSH key at port ${port}: ${(error as Error).message}`, IF_SILENT);
+                found(`no SSH key at port ${port}: ${(error as Error).message}`, IF_UNREACHABLE);
                 return { ...host, hostKey: "", known: false };
             }
         }),
@@ -88,7 +91,7 @@ export async function withKeys(
     throw new HostKeysRefusedError(findings, hosts.length);
 }
 
-/** Hosts with one key are one machine, or copies: whoever has one of them could pass for the others. */
+/** Hosts that share a key are the same machine or clones, and each could impersonate the others. */
 function sharedKeys(hosts: readonly KeyedHost[]): Finding[] {
     const groups = groupBy(
         hosts.filter(({ hostKey }) => hostKey !== ""),
@@ -109,7 +112,7 @@ const COMPARE =
     "Verify new fingerprints on each host, at its console or over a trusted network:\n" +
     "  for key in /etc/ssh/ssh_host_*_key.pub; do ssh-keygen -lf $key; done";
 
-/** The fingerprints for a person to compare. */
+/** The fingerprints, for the operator to compare. */
 export function keysText(hosts: readonly KeyedHost[]): string {
     const rows = hosts.map((host) => {
         const { name, role, hostKey, known } = host;

@@ -1,11 +1,11 @@
 import { createHmac } from "node:crypto";
 
-/** What the operator's own SSH client knows about the key of a host. */
+/** How a host key compares with known_hosts. */
 export type KnownHostStatus = "known" | "new" | "changed" | "revoked";
 
 /**
- * Judges the key that a host shows by a file of known hosts (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT"): `known` when it is
- * there, `changed` when only others of its type are, `revoked` when it is marked so for any host. Patterns and certificate authorities say nothing here.
+ * Looks a host key up in known_hosts (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT"): `known` if it is listed, `changed` if
+ * only other keys of its type are, and `revoked` if it is marked so for any host. Ignores patterns and CAs.
  */
 export function knownHostStatus(knownHosts: string, address: string, port: number, hostKey: string): KnownHostStatus {
     const host = port === 22 ? address : `[${address}]:${port}`;

@@ -3,18 +3,18 @@ import { networkSchema } from "../../model/cluster/network";
 import type { ClusterConfigInput } from "../../model/clusterConfig";
 import { podPrefixFor } from "../../model/networkRules";
 
-/** What nobody has on the internet (RFC 1918). */
+/** The private address ranges (RFC 1918). */
 const PRIVATE = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"].map((text) => Cidr.parse(text));
 
 /**
- * The networks of a cluster whose hosts are in this one. Those of pods and services stand in it only where the default one
- * overlaps the hosts', or is too small for the nodes. What is wrong with the hosts' own is left to the rules of the configuration.
+ * The `network` settings for hosts in this network. Pod and Service networks are set only if the default overlaps the
+ * hosts' network or is too small for the nodes. An invalid host network is left to the configuration's validation.
  */
 export function networksFor(hosts: string, nodes: number): ClusterConfigInput["network"] {
     const parsed = networkSchema.safeParse({ hosts });
     if (!parsed.success) return { hosts };
     const usual = parsed.data;
-    // The bigger one first: it has fewer places.
+    // Place the larger network first, because it fits in fewer places.
     const services = freeNetwork(usual.services, [usual.hosts]);
     const prefix = podPrefixFor(nodes);
     const larger = prefix < usual.pods.prefix ? privateNetworks(prefix) : [];
@@ -29,7 +29,10 @@ export function networksFor(hosts: string, nodes: number): ClusterConfigInput["n
     };
 }
 
-/** The usual network, or the next private one of its size that is apart from these; the usual one when there is none. */
+/**
+ * The default network, or else the next private one of its size that overlaps none of these. The default if none is
+ * free.
+ */
 function freeNetwork(usual: Cidr, taken: readonly Cidr[]): Cidr {
     const all = privateNetworks(usual.prefix);
     const first = all.findIndex((network) => network.overlaps(usual));

@@ -9,8 +9,8 @@ const INGRESS =
     "reboot` refuses while a frontend has no ingress controller behind it.";
 
 /**
- * What was written, and the way from there to a cluster.
- * @param hasAgent whether an SSH agent signs; else a key has to be stored
+ * The files that were written, and the commands that create the cluster from them.
+ * @param hasAgent whether an SSH agent is available; otherwise a private key must be stored
  */
 export function nextSteps(stack: string, files: readonly string[], hasAgent: boolean): string {
     const steps = [
@@ -44,7 +44,9 @@ export function nextSteps(stack: string, files: readonly string[], hasAgent: boo
     return `Wrote ${files.join(", ")}\n\nNext steps:\n${lines.join("\n")}\n\n${INGRESS}\n`;
 }
 
-/** What it means to have named no load balancers, and how to get some while that is still possible. */
+/**
+ * Explains that the endpoint needs an external load balancer, and how to get managed ones before the first `pulumi up`.
+ */
 export function ownBalancerNotice(address: string, port: number): string {
     return [
         "No load balancer will be created (endpoint.kind: external): your external load balancer must listen " +

@@ -2,14 +2,14 @@ import { parseClusterConfig } from "../../model/clusterConfig";
 import { ConfigError, type ConfigProblem } from "../../model/configError";
 import { clusterOf, hostsOf, ON_CONTROL_PLANES, type Answers, type NamedHost } from "./answers";
 
-/** Whole, and nobody's: stands for the keys of hosts that were not asked yet. */
+/** A valid placeholder for host keys that have not been fetched yet. */
 const ANY_KEY = `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${"A".repeat(43)}`;
 
 const STACK = /^[\w.-]{1,100}$/;
 
 type Key = keyof Answers;
 
-/** The answers by the keys of the configuration that they become. */
+/** For each configuration key, the answer that sets it. */
 const ANSWERS: Readonly<Record<string, Key>> = {
     name: "name",
     "endpoint.address": "endpoint",
@@ -30,7 +30,7 @@ export interface AnswerProblem extends ConfigProblem {
     readonly keys: readonly Key[];
 }
 
-/** Everything that a preview would say against these answers, by the options that give them. */
+/** The problems that `pulumi preview` would report for these answers, named after their options. */
 export function problemsOf(answers: Answers): readonly AnswerProblem[] {
     const found: AnswerProblem[] = [];
     const isStack = STACK.test(answers.stack);
@@ -44,7 +44,7 @@ export function problemsOf(answers: Answers): readonly AnswerProblem[] {
         if (!(error instanceof ConfigError)) throw error;
         const hosts = hostsOf(answers);
         for (const problem of error.problems) {
-            // A name that is the stack's follows it.
+            // A cluster name that was derived from the stack's name is fixed by fixing that.
             const followsStack = problem.path === "name" && !isStack && answers.name === answers.stack;
             found.push({
                 path: optionOf(problem, hosts),
@@ -68,12 +68,12 @@ function keysOf({ path, message }: ConfigProblem, answers: Answers, hosts: reado
     return known.length > 0 ? known : [...lists, "network"];
 }
 
-/** The list of hosts that a problem with the number of hosts is about. */
+/** Which list of hosts a message about the number of hosts refers to. */
 function listIn(message: string): Key {
     return /load.balancer/.test(message) ? "loadBalancers" : "controlPlanes";
 }
 
-/** Nobody has seen the list yet in which the configuration counts hosts, and a port was written as text. */
+/** Rewords a configuration error for `init`, whose user has seen neither `hosts[N]` nor typed values. */
 function messageFor({ path, message }: ConfigProblem, answers: Answers, hosts: readonly NamedHost[]): string {
     if (path === "ssh.port") return `"${answers.sshPort}" is not a valid port; use a number up to 65535, usually 22`;
     if (path === "endpoint.address" && answers.endpoint === "")
@@ -96,7 +96,7 @@ function messageFor({ path, message }: ConfigProblem, answers: Answers, hosts: r
         : named;
 }
 
-/** The first host that a text names by its place, as in `hosts[2]`. */
+/** The first host that a message names by index, as in `hosts[2]`. */
 function hostIn(text: string, hosts: readonly NamedHost[]): NamedHost | undefined {
     const [, index] = /\bhosts\[(\d+)\]/.exec(text) ?? [];
     return index === undefined ? undefined : hosts[Number(index)];

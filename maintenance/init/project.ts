@@ -6,7 +6,7 @@ import { QUORATE_VERSION } from "../../model/quorateVersion";
 import { PROJECT_FILES, stackFilePath } from "../../model/stackFilePath";
 import { readTextFile } from "../base/textFile";
 
-/** What a Pulumi project's own file says about its stacks. */
+/** What Pulumi.yaml says about the project's stacks. */
 export interface Project {
     /** The file that Pulumi reads for a stack, from the project's directory. */
     stackFile(stack: string): string;
@@ -38,9 +38,9 @@ function otherPackage(directory: string): string | undefined {
 }
 
 /**
- * The files, by name, that a folder lacks to be a Pulumi project: none where there is one, and quorate's own stacks where
- * there is nothing but the installed package.
- * @throws ConfigError when it is neither
+ * The files, by name, that must be written to make a directory a Pulumi project. None if it is one already; a project
+ * for quorate's own stacks if it has only the installed package.
+ * @throws ConfigError if it is neither
  */
 export function missingProject(folder: string, packageFolder: string): Readonly<Record<string, string>> {
     const has = (name: string) => existsSync(join(folder, name));

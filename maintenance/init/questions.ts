@@ -6,11 +6,11 @@ type SoFar = Pick<Answers, "stack" | "loadBalancers" | "controlPlanes" | "worker
 interface Question {
     readonly key: keyof Answers;
     readonly text: (soFar: SoFar) => string;
-    /** The answer when nothing is said. */
+    /** The default answer. */
     readonly otherwise?: (soFar: SoFar) => string;
 }
 
-/** What is to be known for a cluster, in this order. */
+/** The questions, in the order in which they are asked. */
 const QUESTIONS: readonly Question[] = [
     { key: "stack", text: () => "Pulumi stack name (also names the stack file)", otherwise: () => "prod" },
     { key: "name", text: () => "Cluster name", otherwise: ({ stack }) => stack },
@@ -51,7 +51,7 @@ const QUESTIONS: readonly Question[] = [
     { key: "sshPort", text: () => "SSH port of all hosts", otherwise: () => "22" },
 ];
 
-/** Said to take back an earlier answer; only where nothing may be said, too. */
+/** Clears an earlier answer. Accepted only for optional questions. */
 export const NONE = "none";
 
 /** Answers, and which of them to ask for again. */
@@ -61,8 +61,9 @@ export interface Round {
 }
 
 /**
- * All answers: those that are given, and the others from whoever is asked, else what holds when nothing is said.
- * @param earlier a round that failed: only its wrong answers are asked for, and defaults follow the new answers
+ * Completes the given answers by prompting, or with defaults if there is no prompt.
+ * @param earlier a round that failed validation: only its wrong answers are asked again, and defaults follow the new
+ * answers
  */
 export async function answersTo(given: Partial<Answers>, ask?: Ask, earlier?: Round): Promise<Answers> {
     const answers = { stack: "", name: "", loadBalancers: "", controlPlanes: "", workers: "", endpoint: "" };
@@ -70,7 +71,7 @@ export async function answersTo(given: Partial<Answers>, ask?: Ask, earlier?: Ro
     const soFar: { -readonly [key in keyof Answers]: string } = { ...all };
     for (const question of QUESTIONS) {
         const { key, text, otherwise } = question;
-        const usual = usualAnswer(question, soFar, earlier?.answers);
+        const usual = defaultAnswer(question, soFar, earlier?.answers);
         const asks = earlier === undefined || earlier.wrong.includes(key) ? ask : undefined;
         const said = (given[key] ?? (await asks?.(`${text(soFar)}${usual && ` [${usual}]`}: `)))?.trim();
         soFar[key] = said === NONE && otherwise === undefined ? "" : said || usual;
@@ -78,8 +79,8 @@ export async function answersTo(given: Partial<Answers>, ask?: Ask, earlier?: Ro
     return soFar;
 }
 
-/** What was said before; where that was nothing, what follows from the other answers as they are now. */
-function usualAnswer({ key, otherwise }: Question, soFar: SoFar, before: Answers | undefined): string {
+/** The previous answer, or else the default that follows from the current answers. */
+function defaultAnswer({ key, otherwise }: Question, soFar: SoFar, before: Answers | undefined): string {
     const wasSaid = before !== undefined && before[key] !== otherwise?.(before);
     return wasSaid ? before[key] : (otherwise?.(soFar) ?? "");
 }

@@ -14,7 +14,7 @@ const APART =
     "The default overlaps the hosts' network. Must not overlap anything that pods need to reach; cannot be " +
     "changed later.";
 
-/** What stands above keys of a new cluster, for whoever edits it later. */
+/** The comments that are written above the keys of a new cluster. */
 const commentsFor = (stack: string): readonly (readonly [path: readonly string[], comment: string])[] => [
     [
         ["versions"],
@@ -41,15 +41,15 @@ export class StackFile {
     private readonly data: unknown;
 
     /**
-     * @param text of the file, with LF line endings; "" for one that does not exist yet
-     * @throws ConfigError when it is no YAML, or no map
+     * @param text the file's content with LF line endings; "" if it does not exist yet
+     * @throws ConfigError if it is not a YAML map
      */
     constructor(
         private readonly name: string,
         private readonly text: string,
     ) {
         this.document = parseDocument(text, AS_PULUMI);
-        // Without the parser's message, which quotes the file.
+        // Leave out the parser's message, because it quotes the file.
         const problems = this.document.errors.map(({ code, linePos }) => ({
             path: `line ${linePos?.[0].line}`,
             message: `is not valid YAML (${code.toLowerCase().replaceAll("_", " ")}); fix it`,
@@ -79,9 +79,9 @@ export class StackFile {
     }
 
     /**
-     * The text with this cluster in it; everything else stays as it was written.
-     * @param schema path of the JSON schema by which editors explain the keys
-     * @throws ConfigError when that would change another value
+     * The file's text with this cluster in it. Everything else stays as it was written.
+     * @param schema the path of the JSON schema that editors use to explain the keys
+     * @throws ConfigError if that would change another value
      */
     withCluster(cluster: ClusterConfigInput, schema: string, stack: string): string {
         const isJson = this.name.endsWith(".json");
@@ -119,7 +119,7 @@ export function edited(data: unknown, edit: YamlEdit): unknown {
     return after === undefined ? others : { ...others, [key]: after };
 }
 
-/** Pulumi reads some plain words as YAML 1.1 does, so those are quoted. */
+/** The cluster as a YAML document with comments. Strings that Pulumi would misread as YAML 1.1 values are quoted. */
 function commented(cluster: ClusterConfigInput, stack: string): Document {
     const document = new Document(cluster, { compat: "yaml-1.1", aliasDuplicateObjects: false });
     for (const [path, comment] of commentsFor(stack)) {

@@ -5,7 +5,7 @@ export interface FieldSet {
     readonly [key: string]: FieldSet;
 }
 
-/** Who has written fields of an object, and through which of its subresources. */
+/** An entry of managedFields: who wrote which fields, and through which subresource. */
 export interface FieldWriter {
     readonly manager?: string;
     readonly operation?: string;
@@ -13,7 +13,7 @@ export interface FieldWriter {
     readonly fieldsV1?: FieldSet;
 }
 
-/** An object of any kind, as the API has it and as it stands in a file. */
+/** A Kubernetes object of any kind, from the API or from a file. */
 export interface ApiObject {
     readonly apiVersion: string;
     readonly kind: string;
@@ -45,12 +45,12 @@ export function isRecord(value: unknown): value is Readonly<Record<string, unkno
     return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** An own member of a JSON object; undefined for any other value. */
+/** An own property of a JSON object; undefined for any other value. */
 export function memberOf(value: unknown, key: string): unknown {
     return isRecord(value) && Object.hasOwn(value, key) ? value[key] : undefined;
 }
 
-/** Its kind with the group, for example `Deployment.apps`: other groups have namesakes. */
+/** An object's kind with its API group, such as `Deployment.apps`. Kinds alone are not unique. */
 export function groupKind({ kind, apiVersion }: Pick<ApiObject, "kind" | "apiVersion">): string {
     return withGroup(kind, apiVersion);
 }

@@ -149,7 +149,7 @@ function parseObject(body: Buffer): ApiObject {
     return parseExact(body.toString()) as ApiObject;
 }
 
-/** The server names the manager only in its sentence: `conflict with "helm" using apps/v1`. */
+/** The server names the manager only in its message: `conflict with "helm" using apps/v1`. */
 function conflictOf({ reason, message, field }: ApiCause): readonly FieldConflict[] {
     if (reason !== "FieldManagerConflict") return [];
     return [{ field, manager: /"([^"]*)"/.exec(message)?.[1] ?? message }];

@@ -2,13 +2,13 @@ import { groupKind, isRecord, memberOf, type ApiObject } from "./apiObject";
 import { isClusterManager } from "./exclusions";
 import { managersOf } from "./managedFields";
 
-/** Fields that say nothing about what somebody wants, or that would be wrong in another cluster. */
+/** A rule that removes fields which no user declared, or which would be wrong in another cluster. */
 interface FieldRule {
-    /** With its group; every kind when left out. */
+    /** The kind with its group. Default: every kind. */
     readonly kind?: string;
-    /** Keys from the object on; `*` is each element of a list. */
+    /** Paths from the object's root. `*` matches each element of a list. */
     readonly paths: readonly (readonly string[])[];
-    /** Whether a value that stands there is meant; every one when left out. */
+    /** Whether the rule applies to the value at the path. Default: always. */
     readonly when?: (value: unknown, object: ApiObject, context: ExportContext) => boolean;
     /** Whether the summary omits the rule, because no user can have written the field. */
     readonly isRoutine?: (object: ApiObject) => boolean;
@@ -32,7 +32,7 @@ const annotations = (...names: readonly string[]) => names.map((name) => ["metad
 const TEMPLATE = ["spec", "template", "metadata"];
 const JOB_TEMPLATE = ["spec", "jobTemplate"];
 
-/** Names of what Kubernetes' own controllers put on objects. */
+/** Matches names that belong to Kubernetes' own controllers, such as those of finalizers. */
 const OF_KUBERNETES = /^(kubernetes|orphan|foregroundDeletion)$|^([^/]*\.)?k(8s|ubernetes)\.io(\/|$)/;
 const INJECTED = "cert-manager.io/inject-";
 const TOKEN_VOLUME = /^kube-api-access-/;
@@ -263,20 +263,20 @@ function withoutAll(object: ApiObject, { paths }: FieldRule): ApiObject {
     return paths.reduce<unknown>((left, path) => without(left, path, always), object) as ApiObject;
 }
 
-/** What has become empty goes, too. */
+/** Removes the values at a path, and any parent that becomes empty. */
 function without(
     value: unknown,
     [key = "", ...rest]: readonly string[],
-    isMeant: (value: unknown) => boolean,
+    matches: (value: unknown) => boolean,
 ): unknown {
     if (Array.isArray(value) && key === "*") {
-        if (rest.length === 0) return value.filter((item) => !isMeant(item));
-        return value.map((item) => without(item, rest, isMeant));
+        if (rest.length === 0) return value.filter((item) => !matches(item));
+        return value.map((item) => without(item, rest, matches));
     }
     if (!isRecord(value) || memberOf(value, key) === undefined) return value;
     const { [key]: inner, ...others } = value;
-    if (rest.length === 0) return isMeant(inner) ? others : value;
-    const left = without(inner, rest, isMeant);
+    if (rest.length === 0) return matches(inner) ? others : value;
+    const left = without(inner, rest, matches);
     return isEmpty(left) && !isEmpty(inner) ? others : { ...value, [key]: left };
 }
 

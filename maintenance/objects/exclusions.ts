@@ -4,7 +4,7 @@ import { DRAINED_NAME, FAULTS_NAME, MIRROR_NAME } from "../adapters/kubernetes/r
 import { UNATTENDED_NAME } from "../adapters/kubernetes/unattendedStore";
 import { groupKind, isRecord, objectKey, type ApiObject } from "./apiObject";
 
-/** Kinds that no export holds, with their groups, and why. They are not even read. */
+/** Kinds that are never read or exported, with the reason. */
 export const KINDS_LEFT_OUT: Readonly<Record<string, string>> = {
     events: "short-lived history",
     "events.events.k8s.io": "short-lived history",
@@ -23,16 +23,16 @@ export const KINDS_LEFT_OUT: Readonly<Record<string, string>> = {
     ),
 };
 
-/** Kinds that an export holds only when it is asked to. */
+/** Kinds that are exported only on request. */
 export const SECRETS: Readonly<Record<string, string>> = {
     secrets: "would be written unencrypted; include them with --secrets",
 };
 
 /**
- * By these names the programs of a cluster write: Kubernetes' own, kubeadm, and the steps of `pulumi up`, which bring the pod network,
- * DNS and the inventory. Programs that give no name are called as their file is.
+ * The field managers of the cluster itself: Kubernetes' components, kubeadm, and the steps of `pulumi up` that install
+ * the pod network, DNS and the inventory. A client that sets no manager is recorded under its binary's name.
  */
-const CLUSTER_ITSELF: readonly (string | undefined)[] = [
+const CLUSTER_MANAGERS: readonly (string | undefined)[] = [
     "kube-apiserver",
     "api-priority-and-fairness-config-producer-v1",
     "kube-controller-manager",
@@ -46,7 +46,7 @@ const CLUSTER_ITSELF: readonly (string | undefined)[] = [
 
 /** Whether a field manager is a component of the cluster, not a user's tool. */
 export function isClusterManager(manager: string | undefined): boolean {
-    return CLUSTER_ITSELF.includes(manager);
+    return CLUSTER_MANAGERS.includes(manager);
 }
 
 /** Objects that contain this cluster's addresses, CA or version, by `objectKey`. */
@@ -65,10 +65,10 @@ const VELERO_OPERATIONS =
     /^((PodVolume)?(Backup|Restore)|Data(Up|Down)load|(DeleteBackup|Download|ServerStatus)Request)\.velero\.io$/;
 
 /**
- * In kube-system Kubernetes makes a ServiceAccount for each of its controllers (their roles are `system:controller:NAME`), and kubeadm one for
- * kube-proxy. Others there are people's.
+ * The ServiceAccounts in kube-system that Kubernetes creates for its controllers (with roles `system:controller:NAME`),
+ * and kubeadm for kube-proxy. Any others there belong to users.
  */
-const OWN_ACCOUNTS: readonly string[] = [
+const SYSTEM_ACCOUNTS: readonly string[] = [
     ...[
         ...["attachdetach", "certificate", "clusterrole-aggregation", "cronjob", "daemon-set", "deployment"],
         ...["device-taint-eviction", "disruption", "endpoint", "endpointslice", "endpointslicemirroring"],
@@ -112,11 +112,11 @@ export const OBJECTS_LEFT_OUT: readonly ObjectRule[] = [
         why: "created by the cluster and never edited",
     },
     {
-        applies: isGivenIdentity,
+        applies: isBuiltInAccount,
         key: "the cluster makes an empty one for each namespace, and for each of its controllers",
         why: "default ServiceAccounts of namespaces and built-in controllers",
     },
-    { applies: isOfMaintenance, key: "quorate writes them while it is at work", why: "state of a quorate run" },
+    { applies: isMaintenanceObject, key: "quorate writes them while it is at work", why: "state of a quorate run" },
     {
         applies: (object) => CLUSTER_SPECIFIC.some((pattern) => pattern.test(objectKey(object))),
         key: "they are specific to this cluster",
@@ -161,19 +161,19 @@ function isFinishedOperation({ status }: ApiObject): boolean {
     );
 }
 
-/** What is written through subresources, such as a status, is nobody's wish. */
+/** Writes through subresources, such as status, are ignored, because no user declared them. */
 function isWrittenByCluster({ metadata: { managedFields = [] } }: ApiObject): boolean {
     const writers = managedFields.filter(({ subresource = "" }) => subresource === "");
     return writers.length > 0 && writers.every(({ manager }) => isClusterManager(manager));
 }
 
-/** A ServiceAccount with nothing in it but its name has no writer, whoever made it. */
-function isGivenIdentity({ kind, metadata: { name, namespace, managedFields = [] } }: ApiObject): boolean {
+/** A ServiceAccount that has only a name has no field manager, whoever created it. */
+function isBuiltInAccount({ kind, metadata: { name, namespace, managedFields = [] } }: ApiObject): boolean {
     if (kind !== "ServiceAccount" || managedFields.length > 0) return false;
-    return name === "default" || (namespace === "kube-system" && OWN_ACCOUNTS.includes(name));
+    return name === "default" || (namespace === "kube-system" && SYSTEM_ACCOUNTS.includes(name));
 }
 
-function isOfMaintenance({ kind, metadata: { name, labels } }: ApiObject): boolean {
+function isMaintenanceObject({ kind, metadata: { name, labels } }: ApiObject): boolean {
     return (
         kind === "ConfigMap" &&
         (name === MIRROR_NAME ||

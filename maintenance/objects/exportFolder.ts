@@ -9,9 +9,9 @@ import { isRecord } from "./apiObject";
 import { parseYaml } from "./kubernetesYaml";
 import type { ObjectFile } from "./objectFile";
 
-/** Says what an export holds, and marks its folder as one. */
+/** The file that marks a directory as an export, and records the export's options. */
 export const MARKER = "quorate-export.yaml";
-/** What `objectFile` makes. */
+/** Matches the paths that `objectFile` produces. */
 const OBJECT = /^[^./][^/]*\/[^/]+\/[^/]+\.yaml$/;
 const ELSEWHERE = "nothing was written; export to another directory";
 
@@ -37,10 +37,10 @@ function parseMarker(text: string): unknown {
 export type WriteObject = (file: ObjectFile, isSecret: boolean) => Promise<void>;
 
 /**
- * Fills a folder aside and gives it its name when it is whole. An earlier export of that name is replaced,
- * and a link stays one.
- * @param marker text of `MARKER`: what is exported
- * @throws RefusedError when something else stands there
+ * Fills a temporary directory, and renames it into place once it is complete. Replaces an earlier export, and keeps a
+ * symbolic link.
+ * @param marker the content of `MARKER`
+ * @throws RefusedError if the path holds anything else
  */
 export async function writeDirectoryAtomically<T>(
     { folder, marker }: { readonly folder: string; readonly marker: string },
@@ -49,25 +49,25 @@ export async function writeDirectoryAtomically<T>(
     const final = await linkedFolder(path.resolve(folder));
     const isReplacing = await holdsExport(final, marker);
     await mkdir(path.dirname(final), { recursive: true });
-    // Nobody else reads what is in it.
-    const aside = await mkdtemp(`${final}.partial-`);
-    const whole = path.join(aside, "new");
+    // mkdtemp makes it readable only by its owner.
+    const temporary = await mkdtemp(`${final}.partial-`);
+    const complete = path.join(temporary, "new");
     try {
-        await mkdir(whole);
-        await writeFile(path.join(whole, MARKER), marker);
+        await mkdir(complete);
+        await writeFile(path.join(complete, MARKER), marker);
         const result = await fill(async (file, isSecret) => {
-            const target = path.join(whole, file.path);
+            const target = path.join(complete, file.path);
             await mkdir(path.dirname(target), { recursive: true });
             await writeFile(target, file.text, { flag: "wx", mode: isSecret ? 0o600 : 0o666 });
         }, isReplacing);
-        await exchange(whole, final, path.join(aside, "before"));
+        await swapDirectories(complete, final, path.join(temporary, "before"));
         return result;
     } finally {
-        await rm(aside, { recursive: true, force: true });
+        await rm(temporary, { recursive: true, force: true });
     }
 }
 
-/** What a symbolic link points to, be it there or not; anything else is itself. */
+/** The target of a symbolic link, even if it does not exist. Any other path is returned unchanged. */
 async function linkedFolder(folder: string): Promise<string> {
     const missing = () =>
         readlink(folder).then(
@@ -77,7 +77,10 @@ async function linkedFolder(folder: string): Promise<string> {
     return realpath(folder).catch(missing);
 }
 
-/** Whether an earlier export of the same stands there; false for an empty folder, or none. @throws RefusedError */
+/**
+ * Whether the directory holds an earlier export with the same options; false if it is empty or missing. @throws
+ * RefusedError
+ */
 async function holdsExport(final: string, marker: string): Promise<boolean> {
     const entries = await readdir(final, { recursive: true, withFileTypes: true }).catch((error: unknown) => {
         if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
@@ -95,8 +98,8 @@ async function holdsExport(final: string, marker: string): Promise<boolean> {
     throw refused(final, `the directory contains an export with other options, which are listed in ${MARKER}`);
 }
 
-/** The old one is back when the new one cannot have its name. */
-async function exchange(whole: string, final: string, before: string): Promise<void> {
+/** Restores the old directory if the new one cannot be renamed. */
+async function swapDirectories(complete: string, final: string, before: string): Promise<void> {
     const isThere = await rename(final, before).then(
         () => true,
         (error: unknown) => {
@@ -105,7 +108,7 @@ async function exchange(whole: string, final: string, before: string): Promise<v
         },
     );
     try {
-        await rename(whole, final);
+        await rename(complete, final);
     } catch (error) {
         if (isThere) await rename(before, final);
         throw error;

@@ -19,9 +19,9 @@ import { objectFile } from "./objectFile";
 
 /** Which objects are exported. */
 export interface ExportChoice {
-    /** Only what is in these, and they themselves; everything when there is none. */
+    /** Only these namespaces and their objects; everything if empty. */
     readonly namespaces: readonly string[];
-    /** As `kubectl --selector` has it. */
+    /** A label selector, as for `kubectl --selector`. */
     readonly selector: string | undefined;
     readonly secrets: boolean;
 }
@@ -45,7 +45,7 @@ export interface ExportSummary {
     readonly omitted: readonly Omission[];
     /** Kinds that are never read, by name, with the reason. */
     readonly notRead: Readonly<Record<string, string>>;
-    /** What the API does not say. */
+    /** The API groups and kinds that could not be read. */
     readonly silent: readonly UnreadableApi[];
 }
 
@@ -60,10 +60,10 @@ const AUTOSCALERS = "horizontalpodautoscalers.autoscaling";
 const NEEDED = ["list", "create"];
 
 /**
- * Reads all that the cluster has and that another one could be given, and writes a file for each object. With a selector the
- * namespaces of what it finds come along.
- * @param begin told before each kind; what it throws ends the export
- * @throws ConfigError for a namespace that is not there
+ * Writes a file for each object that could be applied to another cluster. With a selector, the namespaces of the
+ * matching objects are exported too.
+ * @param begin called before each kind; it can stop the export by throwing
+ * @throws ConfigError for a namespace that does not exist
  */
 export async function exportObjects(
     api: ApiCaller,
@@ -74,7 +74,7 @@ export async function exportObjects(
     const { resources, silent } = await readApis(api);
     const kinds = preferred(resources).filter(({ verbs }) => NEEDED.every((verb) => verbs.includes(verb)));
     const notRead = { ...KINDS_LEFT_OUT, ...(choice.secrets ? {} : SECRETS) };
-    const sorter = new Sorter(write);
+    const sorter = new ExportWriter(write);
     const unheard = [...silent];
     const namespaces = await listObjects(api, NAMESPACES, {});
     refuseUnknown(choice, namespaces);
@@ -105,11 +105,11 @@ export async function exportObjects(
     };
 }
 
-/** Writes what belongs into an export, and counts everything. */
-class Sorter {
+/** Writes the objects that belong in an export, and counts both those and the excluded ones. */
+class ExportWriter {
     readonly written = new Map<string, number>();
     readonly leftOut = new Map<string, number>();
-    /** Those that something was written of. */
+    /** The namespaces of the written objects. */
     readonly namespaces = new Set<string>();
     private readonly omitted = new Map<string, Omit<Omission, "objects"> & { readonly objects: Set<string> }>();
     private readonly autoscaled = new Set<string>();
@@ -169,7 +169,7 @@ async function listChosen(api: ApiCaller, kind: ApiResource, choice: ExportChoic
     return found.flat();
 }
 
-/** With their `managedFields`, which say who wrote them. Lists of Kubernetes' own kinds name the kind only once. */
+/** Lists objects with their `managedFields`, and sets `kind` on each, which lists of built-in kinds omit. */
 async function listObjects(
     api: ApiCaller,
     kind: ApiResource,

@@ -8,13 +8,13 @@ import { DEFINITION, groupKind, objectLabel, type ApiObject, type Definition } f
 import { applyObject, type Applied, type ApplyOptions } from "./applyObject";
 import { inStages } from "./importOrder";
 
-/** An object, and what became of it. */
+/** An object, and the outcome of its import. */
 export type Imported = { readonly object: string } & (Applied | { readonly result: "failed"; readonly why: string });
 
-/** How an import is watched and ended. */
+/** The progress callbacks of an import. */
 export interface ImportWatch {
     readonly clock: Clock;
-    /** Told before each object; what it throws ends the import. */
+    /** Called before each object. It can stop the import by throwing. */
     begin(object: string): void;
 }
 
@@ -22,8 +22,8 @@ export interface ImportWatch {
 const SERVED_DEADLINE = Duration.seconds(60);
 
 /**
- * Brings objects into a cluster, those first that others need, and goes on after those that fail. Done again, it changes nothing.
- * @throws NoAnswerError when no API server is left
+ * Applies objects in dependency order, and continues after failures. Idempotent.
+ * @throws NoAnswerError if no API server is reachable
  */
 export async function importObjects(
     api: ApiCaller,
@@ -32,7 +32,7 @@ export async function importObjects(
     watch: ImportWatch,
 ): Promise<readonly Imported[]> {
     const imported: Imported[] = [];
-    const coming = new Coming(options.dryRun ? objects : []);
+    const coming = new DryRunCreations(options.dryRun ? objects : []);
     let { resources } = await readApis(api);
     for (const stage of inStages(objects)) {
         const done = await readEach(stage, (object) => {
@@ -48,7 +48,7 @@ export async function importObjects(
 
 interface Target {
     readonly resources: readonly ApiResource[];
-    readonly coming: Coming;
+    readonly coming: DryRunCreations;
     readonly options: ApplyOptions;
 }
 
@@ -74,12 +74,14 @@ async function importObject(
     }
 }
 
-/** The API server quotes a value that has the wrong type. */
+/**
+ * Removes values from an error message: the API server quotes a value that has the wrong type, and it may be secret.
+ */
 function withoutValues(message: string): string {
     return message.replace(/, got [^]*/, "; quote the value");
 }
 
-/** For example `example.org/v1 Widget`. */
+/** The kinds that these objects' CRDs define, such as `example.org/v1 Widget`. */
 function definedBy(objects: readonly ApiObject[]): string[] {
     return objects
         .filter((object) => groupKind(object) === DEFINITION)
@@ -91,8 +93,8 @@ function definedBy(objects: readonly ApiObject[]): string[] {
         );
 }
 
-/** What a dry run would have made by the time that others need it. */
-class Coming {
+/** Tracks what a dry run would have created, for the later objects that depend on it. */
+class DryRunCreations {
     private readonly namespaces: ReadonlySet<string>;
     private readonly kinds: ReadonlySet<string>;
 
@@ -111,7 +113,10 @@ class Coming {
     }
 }
 
-/** All kinds, once the defined ones are among them. One that does not come is told by its objects. */
+/**
+ * Waits until the API serves the newly defined kinds, and returns all kinds. A missing kind fails later, at its
+ * objects.
+ */
 function servedWith(api: ApiCaller, definitions: readonly ApiObject[], clock: Clock): Promise<readonly ApiResource[]> {
     const wanted = definedBy(definitions);
     const missing = (resources: readonly ApiResource[]): string[] => {

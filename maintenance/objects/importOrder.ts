@@ -3,7 +3,7 @@ import { groupKind, type ApiObject } from "./apiObject";
 /** Kinds that are not listed, custom resources among them. */
 const ALL_OTHERS = "*";
 
-/** What is there before what needs it. Within a stage the order does not matter. */
+/** Kinds in dependency order. Within a stage the order does not matter. */
 const STAGES: readonly (readonly string[])[] = [
     ["CustomResourceDefinition.apiextensions.k8s.io"],
     ["Namespace"],
@@ -37,7 +37,7 @@ const STAGES: readonly (readonly string[])[] = [
         "Job.batch",
         "CronJob.batch",
     ],
-    // They are answered by workloads, and would refuse everything until those serve.
+    // These depend on workloads, and would reject every request until those are running.
     [
         "APIService.apiregistration.k8s.io",
         "ValidatingAdmissionPolicy.admissionregistration.k8s.io",
@@ -49,7 +49,7 @@ const STAGES: readonly (readonly string[])[] = [
     ],
 ];
 
-/** The objects in the order in which a cluster can take them: what stands together can be written side by side. Pure. */
+/** Groups the objects into stages in dependency order. The objects of a stage can be applied concurrently. Pure. */
 export function inStages(objects: readonly ApiObject[]): readonly (readonly ApiObject[])[] {
     const listed = new Set(STAGES.flat());
     const stageOf = (object: ApiObject) => (listed.has(groupKind(object)) ? groupKind(object) : ALL_OTHERS);

@@ -29,15 +29,15 @@ import { openServiceReadings } from "../adapters/kubernetes/serviceReadings";
 import { sharedReads } from "../adapters/kubernetes/sharedReads";
 import { endpointPorts } from "../endpoints/endpoint";
 
-/** What the real ports need beside their connections. */
+/** The settings of the real ports. */
 export interface OpenClusterPortsOptions extends ClusterPortsOptions {
-    /** Bound of each request to the Kubernetes API. */
+    /** The timeout of each Kubernetes API request. */
     readonly timeout: Duration;
-    /** Told what makes a step less than seamless without being an error. */
+    /** Receives conditions that are not errors, but may make requests fail. */
     readonly warn?: (line: string) => void;
 }
 
-/** The real thing: SSH to the hosts, and the Kubernetes API at whichever server answers. */
+/** Opens the real ports: SSH to the hosts, and the Kubernetes API at any server that responds. */
 export function openClusterPorts(
     remote: Remote,
     access: ClusterAccess,

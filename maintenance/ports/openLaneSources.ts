@@ -12,7 +12,10 @@ import { apiServers } from "../adapters/kubernetes/apiUrls";
 import type { Remote } from "../adapters/ssh/remote";
 import { endpointPorts } from "../endpoints/endpoint";
 
-/** The real thing, over the connections of the run. @param timeout bound of each request to the Kubernetes API */
+/**
+ * Opens the sources of the availability report's lanes, over the run's connections.
+ * @param timeout for each Kubernetes API request
+ */
 export function openLaneSources(
     remote: Remote,
     access: ClusterAccess,

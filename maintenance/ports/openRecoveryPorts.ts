@@ -25,7 +25,7 @@ import { endpointPorts } from "../endpoints/endpoint";
 
 const API_TIMEOUT = Duration.seconds(10);
 
-/** The real thing. @param timeout for one short command */
+/** Opens the real ports for recovery and restore. @param timeout for one short command */
 export function openRecoveryPorts(
     ssh: Remote & Tunnels,
     inventory: ClusterInventory,

@@ -2,8 +2,9 @@ import type { PhaseEvent } from "./maintenanceEvents";
 import type { Sample } from "./sample";
 
 /**
- * Tells the failures that the operator has accepted with `--accept-downtime`. Such an outage starts with a phase that announces it. It
- * lasts through the next health gate, which waits for the recovery, and ends when any other phase starts. A lost write is never accepted.
+ * Returns a predicate for the failures that the operator accepted with `--accept-downtime`. An accepted outage starts
+ * with a phase that announces it, lasts through the next health gate, and stops when any other phase starts. A lost
+ * write is never accepted.
  */
 export function acceptedFailures(events: readonly PhaseEvent[]): (sample: Sample) => boolean {
     const starts = events.filter(

@@ -5,16 +5,19 @@ import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import { fixedLookup } from "./fixedLookup";
 import type { HttpRequest } from "./httpExchange";
 
-/** What a kubeconfig proves who asks with. */
+/** The kubeconfig's bearer token or client certificate. */
 type Credentials = Pick<HttpRequest, "headers" | "secureContext">;
 
-/** What every request to the API has in common: address, trust, credentials. To be read for each request: credentials change. */
+/**
+ * The address, CA and credentials of all API requests. Read it for each request, because credentials are renewed in
+ * place.
+ */
 export type ApiSession = Credentials &
     Pick<HttpRequest, "secure" | "host" | "port" | "servername" | "rejectUnauthorized" | "lookup">;
 
 /**
- * Credentials of the kubeconfig for one address of the API. The addresses of a name are taken once, at the start.
- * @throws ConfigError when the address is none that clients could dial, or a name that this machine does not know
+ * A session with the kubeconfig's credentials for one API address. A host name is resolved only once.
+ * @throws ConfigError if the URL is not HTTPS, or its name cannot be resolved
  */
 export async function apiSession(access: ClusterAccess, server = access.server): Promise<ApiSession> {
     const url = new URL(server);
@@ -37,7 +40,9 @@ export async function apiSession(access: ClusterAccess, server = access.server):
     };
 }
 
-/** Asks a credential plugin again, whose tokens live for an hour or less. Those at hand stay when it fails. */
+/**
+ * Runs the credential plugin again, because its tokens expire within an hour. Keeps the current token if that fails.
+ */
 export async function renewCredentials(session: ApiSession, access: ClusterAccess): Promise<void> {
     access.dropCredential?.();
     const options = await requestOptions(access, access.server).catch(() => undefined);

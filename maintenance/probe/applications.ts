@@ -1,7 +1,7 @@
 /** The values of an option that may be repeated. */
 export type Repeatable = string | readonly string[] | undefined;
 
-/** An application as the operator names it. */
+/** An application to probe, as given on the command line. */
 export interface Application {
     readonly url: string;
     /** Host header and TLS server name, where the URL's host is not the application's name. */
@@ -13,12 +13,12 @@ export function valuesOf(option: Repeatable): string[] {
     return [option ?? []].flat();
 }
 
-/** Pairs URLs and host names in order; the last of the shorter list applies to the rest. Each pair once. */
+/** Pairs URLs with host names in order, without duplicates. The last entry of the shorter list is repeated. */
 export function applicationsOf(urlOption: Repeatable, hostOption: Repeatable): Application[] {
     const [urls, hosts] = [valuesOf(urlOption), valuesOf(hostOption)];
     const pairs = Array.from({ length: Math.max(urls.length, hosts.length) }).flatMap((_, index) => {
         const url = urls[index] ?? urls.at(-1);
-        // An empty name leaves one URL of several with its own host.
+        // An empty name means that this URL keeps its own host.
         return url === undefined ? [] : [{ url, host: (hosts[index] ?? hosts.at(-1)) || undefined }];
     });
     return [...new Map(pairs.map((pair) => [JSON.stringify(pair), pair])).values()];

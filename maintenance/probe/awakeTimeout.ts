@@ -1,10 +1,10 @@
 import type { Moment } from "./stallTracker";
 
 /**
- * Calls back once this process has been awake for so long since `start`: what it could not read is not the other side's delay.
- * @param timeout milliseconds
- * @param expire told the milliseconds that have really passed
- * @returns a function that cancels it
+ * A timeout that does not count time in which this process was stalled, since that delay is not the server's.
+ * @param timeout milliseconds after `start`
+ * @param expire called with the real elapsed milliseconds
+ * @returns a function that cancels the timeout
  */
 export function awakeTimeout(
     start: Moment,

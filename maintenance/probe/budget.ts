@@ -1,20 +1,20 @@
 import { Duration } from "../../model/duration";
-import { OWN_TROUBLE } from "./failureClass";
+import { LOCAL_FAILURES } from "./failureClass";
 import type { Measurement } from "./measurement";
 import type { TargetReport } from "./reportShape";
 
-/** What a run may cost its users, and how well it must have measured to say so. */
+/** The error budget of a run, and the limits within which its measurement is valid. */
 export interface Budget {
-    /** Failed requests, all counted targets together. */
+    /** The allowed number of failed requests, over all counted targets. */
     readonly failed: number;
     readonly outage: Duration | undefined;
-    /** Smallest share of the planned requests that must have told something about the cluster. */
+    /** The smallest share of planned requests that must be conclusive. */
     readonly minRate: number;
-    /** How far behind its plan a request was still sent: within it, a standstill of the prober left nothing unmeasured. */
+    /** How late a request may still be sent. A shorter stall of the prober leaves no gap in the measurement. */
     readonly maxStall: Duration;
 }
 
-/** Exceeded budgets, each with what was found and what was allowed. */
+/** A message for each exceeded budget, with the measured and the allowed value. */
 export function exceeded(targets: readonly TargetReport[], budget: Budget): string[] {
     const counted = targets.filter((target) => target.counted);
     const failed = counted.reduce((sum, target) => sum + target.failed, 0);
@@ -27,13 +27,20 @@ export function exceeded(targets: readonly TargetReport[], budget: Budget): stri
     return found;
 }
 
-/** Reasons why a run proves nothing: too little of it tells about the cluster. */
+/** Why the measurement is inconclusive; empty if it is valid. */
 export function invalidReasons(run: Measurement, targets: readonly TargetReport[], budget: Budget): string[] {
     const counted = targets.filter((target) => target.counted);
-    return [...unmeasured(counted), ...tooLittle(run, counted, budget), ...crowded(run), ...tooLong(run, budget)];
+    return [
+        ...unmeasured(counted),
+        ...tooFewConclusive(run, counted, budget),
+        ...overInFlightLimit(run),
+        ...longStall(run, budget),
+    ];
 }
 
-/** Where writes failed, none may have been acknowledged: then the watch had no event to wait for, and that is the cluster's doing. */
+/**
+ * Targets without any result. The watch is excused if writes failed, because it may then have had no event to wait for.
+ */
 function unmeasured(targets: readonly TargetReport[]): string[] {
     const haveWritesFailed = targets.some(({ kind, failed }) => kind === "api-write" && failed > 0);
     return targets
@@ -43,12 +50,12 @@ function unmeasured(targets: readonly TargetReport[]): string[] {
 
 const REMEDY = "run the prober where it gets enough CPU time";
 
-function tooLittle({ samples }: Measurement, targets: readonly TargetReport[], { minRate }: Budget): string[] {
+function tooFewConclusive({ samples }: Measurement, targets: readonly TargetReport[], { minRate }: Budget): string[] {
     return targets
         .filter(({ planned, notJudged }) => planned > 0 && (planned - notJudged) / planned < minRate)
         .map(({ name, planned, notJudged }) => {
             const own = samples.find(
-                ({ target, error }) => target === name && OWN_TROUBLE.some((one) => one === error),
+                ({ target, error }) => target === name && LOCAL_FAILURES.some((one) => one === error),
             );
             const remedy = own === undefined ? REMEDY : `fix the prober's machine (${own.detail})`;
             return (
@@ -58,20 +65,20 @@ function tooLittle({ samples }: Measurement, targets: readonly TargetReport[], {
         });
 }
 
-function crowded({ dispatch }: Measurement): string[] {
+function overInFlightLimit({ dispatch }: Measurement): string[] {
     const total = [...dispatch.values()].reduce((sum, target) => sum + target.crowded, 0);
     if (total === 0) return [];
     return [`${total} requests could not be sent: too many were in flight; lower the rates or raise --max-in-flight`];
 }
 
 /**
- * An outage may hide in a standstill of the prober. A starved machine makes it stand still for two seconds now and then;
- * what breaks for longer than this is always seen.
+ * An outage can hide in a stall of the prober. An overloaded machine stalls it for two seconds now and then, so that is
+ * tolerated; any outage longer than this is always detected.
  */
-const LONGEST_STANDSTILL = Duration.seconds(3);
+const MAX_STALL = Duration.seconds(3);
 
-function tooLong(run: Measurement, { maxStall }: Budget): string[] {
-    const allowed = maxStall.milliseconds > LONGEST_STANDSTILL.milliseconds ? maxStall : LONGEST_STANDSTILL;
+function longStall(run: Measurement, { maxStall }: Budget): string[] {
+    const allowed = maxStall.milliseconds > MAX_STALL.milliseconds ? maxStall : MAX_STALL;
     const longest = Math.max(0, ...run.stalls.map(({ milliseconds }) => milliseconds));
     if (longest <= allowed.milliseconds) return [];
     const length = longest >= 1000 ? Duration.seconds(Math.round(longest / 1000)) : Duration.milliseconds(longest);

@@ -9,7 +9,7 @@ const DER = /^308[1-3]/;
 
 /**
  * The certificates of a PEM bundle or a DER file, as PEM.
- * @param option that named the file
+ * @param option the flag that named the file, for errors
  * @throws ConfigError, which never quotes the content
  */
 export function readCaFile(path: string, option: string): string[] {

@@ -3,34 +3,37 @@ import type { ApiSession } from "./apiSession";
 import { exchange, type HttpRequest, type Exchange } from "./httpExchange";
 
 /**
- * Writes go to so many objects in turn. An API server begins a write anew whenever another one to the same object has got ahead
- * (`GuaranteedUpdate` in k8s.io/apiserver's pkg/storage/etcd3/store.go): with one object the prober's own writes keep each other
- * waiting until they fail, where anybody else's takes half a second.
+ * Writes rotate over this many objects. An API server retries a write whenever a concurrent write to the same object
+ * wins (`GuaranteedUpdate` in k8s.io/apiserver's pkg/storage/etcd3/store.go). With a single object, the prober's writes
+ * would delay each other until they time out, while other clients' writes take half a second.
  */
 export const CANARY_OBJECTS = 8;
 
-/** ConfigMaps of the prober's own, that it reads, writes and watches. */
+/** The ConfigMaps that the prober reads, writes and watches. */
 export interface Canary {
-    /** Of labels; finds all of them, and no others. */
+    /** The label selector that matches exactly these ConfigMaps. */
     readonly selector: string;
-    /** Path of their collection. */
+    /** The API path of their collection. */
     readonly collection: string;
-    /** Name of the one whose turn it is at the read or write of this number. */
-    nameAt(turn: number): string;
+    /** The ConfigMap for the read or write with this number. */
+    nameAt(index: number): string;
     /** Deletes them; true when all are gone. */
     remove(): Promise<boolean>;
 }
 
 const INSTANCE = "app.kubernetes.io/instance";
 
-/** Setting up and clearing away may take this long, in milliseconds: longer than a request that is measured. */
-const SETUP_TIME = 10_000;
+/** The timeout for creating and deleting them, in milliseconds. Longer than that of a measured request. */
+const SETUP_TIMEOUT_MS = 10_000;
 
-/** Makes all or none, under names of their own, so that probers beside each other do not meet. @throws Error saying why not */
+/**
+ * Creates all ConfigMaps or none. Their names are random, so concurrent probers do not collide.
+ * @throws Error with the cause
+ */
 export async function makeCanary(session: ApiSession, namespace: string): Promise<Canary> {
     const instance = `quorate-probe-${randomBytes(4).toString("hex")}`;
     const collection = `/api/v1/namespaces/${namespace}/configmaps`;
-    const nameAt = (turn: number) => `${instance}-${turn % CANARY_OBJECTS}`;
+    const nameAt = (index: number) => `${instance}-${index % CANARY_OBJECTS}`;
     const headers = { ...session.headers, "content-type": "application/json" };
     const labels = {
         "app.kubernetes.io/name": "quorate-probe",
@@ -39,15 +42,15 @@ export async function makeCanary(session: ApiSession, namespace: string): Promis
     };
     const make = async (name: string) => {
         const body = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name, labels }, data: {} });
-        return { name, ...(await once({ ...session, headers, method: "POST", path: collection, body })) };
+        return { name, ...(await sendOnce({ ...session, headers, method: "POST", path: collection, body })) };
     };
-    const answers = await Promise.all(Array.from({ length: CANARY_OBJECTS }, (_, turn) => make(nameAt(turn))));
+    const responses = await Promise.all(Array.from({ length: CANARY_OBJECTS }, (_, index) => make(nameAt(index))));
     const remove = async () => {
-        const made = answers.filter(({ status }) => status === 201);
-        const gone = made.map(({ name }) => once({ ...session, method: "DELETE", path: `${collection}/${name}` }));
+        const made = responses.filter(({ status }) => status === 201);
+        const gone = made.map(({ name }) => sendOnce({ ...session, method: "DELETE", path: `${collection}/${name}` }));
         return (await Promise.all(gone)).every(({ status }) => status === 200 || status === 404);
     };
-    const refused = answers.find(({ status }) => status !== 201);
+    const refused = responses.find(({ status }) => status !== 201);
     if (refused === undefined) return { selector: `${INSTANCE}=${instance}`, collection, nameAt, remove };
     await remove();
     const cause =
@@ -56,15 +59,15 @@ export async function makeCanary(session: ApiSession, namespace: string): Promis
             : "the kubeconfig's RBAC permissions";
     throw new Error(
         `cannot create the probe's ConfigMap ${namespace}/${refused.name} at ` +
-            `${session.host}:${session.port}: ${why(refused)}; check \`quorate status\` and ${cause}, ` +
+            `${session.host}:${session.port}: ${failureText(refused)}; check \`quorate status\` and ${cause}, ` +
             "or skip the API with --no-api",
     );
 }
 
-function once(ask: HttpRequest): Promise<Exchange> {
-    return exchange(ask, false, SETUP_TIME);
+function sendOnce(request: HttpRequest): Promise<Exchange> {
+    return exchange(request, false, SETUP_TIMEOUT_MS);
 }
 
-function why({ error, detail, status, body }: Exchange): string {
+function failureText({ error, detail, status, body }: Exchange): string {
     return error === null ? `HTTP ${status} ${body.slice(0, 200).trim()}` : `${error}: ${detail}`;
 }

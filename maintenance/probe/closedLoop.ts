@@ -1,19 +1,19 @@
 import type { Sample } from "./sample";
 
-/** What a loop of one request after the other would have told. */
+/** What a sequential probe, with one request at a time, would have reported. */
 export interface ClosedLoopFigure {
     readonly target: string;
     readonly requests: number;
     readonly failed: number;
 }
 
-/** Pause of the loop between an answer and the next request, in milliseconds. */
+/** Milliseconds between a response and the next request. */
 const PAUSE = 1000;
 
 /**
- * Replays samples of new connections as a sequential loop with a pause of one second, as availability is often measured:
- * ask, wait for the answer, pause, ask again. It hides outages, because it asks less while requests hang; it is reported
- * beside the open loop for comparison only.
+ * Replays the samples of new connections as a closed loop: send, wait for the response, pause for a second, repeat.
+ * Availability is often measured that way, but it hides outages, because it sends less while requests hang. It is
+ * reported for comparison only.
  */
 export function closedLoop(target: string, samples: readonly Sample[]): ClosedLoopFigure {
     let requests = 0;

@@ -5,35 +5,38 @@ import type { IngressRequests, Method } from "./ingressRequests";
 import { type ServedStatuses, servedStatuses } from "./servedStatuses";
 import { hostHeader, type HttpTarget, type Protocol, type HttpEndpoint, type Target } from "./target";
 
-/** What is to be probed, and how often. Rates are requests a second. */
+/** What to probe, and how often. Rates are in requests per second. */
 export interface ProbePlan {
-    /** URLs of applications behind the ingress, as users write them; no ingress traffic when left out. */
+    /** The URLs of applications behind the ingress. Without any, no ingress traffic is sent. */
     readonly ingressUrl: Repeatable;
     /** Their Host headers, where a URL's host is not the application's name. */
     readonly ingressHost: Repeatable;
-    /** PEM certificates of the CAs that their certificates are verified with; those of Node.js when left out. */
+    /** The CA certificates (PEM) that verify the applications. Default: those of Node.js. */
     readonly ingressCa?: string[] | undefined;
-    /** Answers of the application that count as served. */
+    /** The status codes that count as success. */
     readonly ingressServed: ServedStatuses;
-    /** GETs when left out. */
+    /** Default: GET requests. */
     readonly ingressRequests?: IngressRequests;
-    /** Over the endpoint, in equal shares for the HTTP applications, their protocols and the methods: half on new connections, half on kept ones. */
+    /**
+     * The total rate through the endpoint, split equally among HTTP applications, protocols and methods. Half uses new
+     * connections, and half keep-alive connections.
+     */
     readonly ingressRate: number;
-    /** Reads and writes, new and kept connections: a quarter each; 0 leaves the API out. */
+    /** The total API rate, split equally among reads and writes on new and keep-alive connections. 0 skips the API. */
     readonly apiRate: number;
-    /** Each ingress server and each API server, directly. */
+    /** The rate of direct requests to each ingress server and each API server. */
     readonly backendRate: number;
 }
 
-/** Kept connections of a target: enough that one on a healthy backend does not hide the others. */
-const KEPT = 4;
-const API_KEPT = 3;
+/** Keep-alive connections per target: enough that one to a healthy backend does not hide the others. */
+const KEEP_ALIVE_CONNECTIONS = 4;
+const API_KEEP_ALIVE_CONNECTIONS = 3;
 const WEBSOCKET_SESSIONS = 20;
 
 /**
- * The applications through the endpoint, and each server of the first HTTP application directly.
+ * Targets for each application through the endpoint, and for each backend server of the first HTTP application.
  * @param hasHttp2 whether an application is also measured over HTTP/2
- * @throws ConfigError for a text that is no URL
+ * @throws ConfigError for an invalid URL
  */
 export function ingressTargets(
     inventory: ClusterInventory,
@@ -43,15 +46,15 @@ export function ingressTargets(
     const applications = applicationsOf(plan.ingressUrl, plan.ingressHost);
     const overHttp = applications.filter((application) => !isWebSocket(application));
     const counted = applications.flatMap((application, index) => {
-        const question = parseEndpoint(application.url, application.host);
+        const endpoint = parseEndpoint(application.url, application.host);
         const protocols: Protocol[] = hasHttp2(application) ? ["HTTP/1.1", "HTTP/2"] : ["HTTP/1.1"];
         const rate = plan.ingressRate / overHttp.length / protocols.length;
         const targets = isWebSocket(application)
-            ? [webSocketTarget(question)]
-            : protocols.flatMap((protocol) => requestTargets(question, protocol, rate, plan));
+            ? [webSocketTarget(endpoint)]
+            : protocols.flatMap((protocol) => requestTargets(endpoint, protocol, rate, plan));
         const prefix = index === 0 ? "ingress" : `ingress-${index + 1}`;
         const { protocol: scheme, pathname } = new URL(application.url);
-        const url = `${scheme}//${application.host ?? hostHeader(question)}${pathname}`;
+        const url = `${scheme}//${application.host ?? hostHeader(endpoint)}${pathname}`;
         return targets.map((target) => ({ ...target, name: `${prefix}/${target.name}`, url }));
     });
     const [first] = overHttp;
@@ -66,7 +69,7 @@ function requestTargets(url: HttpEndpoint, protocol: Protocol, total: number, pl
         const naive = method !== "GET" && protocol === "HTTP/1.1";
         const prefix = `${protocol === "HTTP/2" ? "h2-" : ""}${method === "GET" ? "" : `${method.toLowerCase()}-`}`;
         // At a low rate, more connections would be idle for longer than a naive client keeps them.
-        const channels = naive ? Math.min(KEPT, Math.ceil(rate)) : KEPT;
+        const channels = naive ? Math.min(KEEP_ALIVE_CONNECTIONS, Math.ceil(rate)) : KEEP_ALIVE_CONNECTIONS;
         return [
             { ...half, name: `${prefix}new`, connection: "new", channels: 1 },
             { ...half, name: `${prefix}reused`, connection: "reused", channels, naive },
@@ -74,35 +77,35 @@ function requestTargets(url: HttpEndpoint, protocol: Protocol, total: number, pl
     });
 }
 
-function webSocketTarget(question: HttpEndpoint): HttpTarget {
+function webSocketTarget(endpoint: HttpEndpoint): HttpTarget {
     const sessions = { protocol: "WebSocket", connection: "new", channels: WEBSOCKET_SESSIONS, rate: 0 } as const;
-    return { ...sessions, name: "websocket", kind: "ingress", counted: true, served: servedStatuses("101"), question };
+    return { ...sessions, name: "websocket", kind: "ingress", counted: true, served: servedStatuses("101"), endpoint };
 }
 
 function backendTargets(inventory: ClusterInventory, url: HttpEndpoint, plan: ProbePlan): HttpTarget[] {
     const methods = plan.ingressRequests?.methods ?? ["GET"];
-    const { question, ...direct } = requestOf(methods.includes("GET") ? "GET" : (methods[0] ?? "GET"), url, plan);
-    return serversBehind(inventory, question.port).map(({ name, address, port }) => ({
-        ...directly(`backend/${name}`, plan),
+    const { endpoint, ...direct } = requestOf(methods.includes("GET") ? "GET" : (methods[0] ?? "GET"), url, plan);
+    return serversBehind(inventory, endpoint.port).map(({ name, address, port }) => ({
+        ...directTarget(`backend/${name}`, plan),
         ...direct,
-        question: {
-            ...question,
+        endpoint: {
+            ...endpoint,
             host: address,
             port,
-            headers: { ...question.headers, host: question.headers.host ?? hostHeader(question) },
-            ...(question.secure && { servername: question.servername ?? question.host }),
+            headers: { ...endpoint.headers, host: endpoint.headers.host ?? hostHeader(endpoint) },
+            ...(endpoint.secure && { servername: endpoint.servername ?? endpoint.host }),
         },
     }));
 }
 
-type IngressRequest = Pick<HttpTarget, "kind" | "served" | "question" | "confidential">;
+type IngressRequest = Pick<HttpTarget, "kind" | "served" | "endpoint" | "confidential">;
 
 function requestOf(method: Method, url: HttpEndpoint, plan: ProbePlan): IngressRequest {
-    const get = { kind: "ingress", served: plan.ingressServed, question: url } as const;
+    const get = { kind: "ingress", served: plan.ingressServed, endpoint: url } as const;
     if (method === "GET") return get;
     const { body, contentType } = plan.ingressRequests ?? {};
     const headers = { ...url.headers, ...(contentType !== undefined && { "content-type": contentType }) };
-    return { ...get, question: { ...url, method, headers, body }, confidential: body !== undefined };
+    return { ...get, endpoint: { ...url, method, headers, body }, confidential: body !== undefined };
 }
 
 /** Reads and writes through the endpoint. The watch has no rate: it expects one event for each write. */
@@ -110,35 +113,38 @@ export function apiTargets(plan: ProbePlan): Target[] {
     if (plan.apiRate === 0) return [];
     const quarter = { rate: plan.apiRate / 4, counted: true } as const;
     const fresh = { connection: "new", channels: 1 } as const;
-    const kept = { connection: "reused", channels: API_KEPT } as const;
+    const keepAlive = { connection: "reused", channels: API_KEEP_ALIVE_CONNECTIONS } as const;
     return [
         { ...quarter, ...fresh, name: "api-read/new", kind: "api-read" },
-        { ...quarter, ...kept, name: "api-read/reused", kind: "api-read" },
+        { ...quarter, ...keepAlive, name: "api-read/reused", kind: "api-read" },
         { ...quarter, ...fresh, name: "api-write/new", kind: "api-write" },
-        { ...quarter, ...kept, name: "api-write/reused", kind: "api-write" },
+        { ...quarter, ...keepAlive, name: "api-write/reused", kind: "api-write" },
         { name: "api-watch", kind: "api-watch", connection: "reused", channels: 1, rate: 0, counted: true },
     ];
 }
 
-/** `/readyz` of each API server directly. It says no on purpose while a server leaves, so it only informs (TRAPS 69). */
+/**
+ * Targets for each API server's `/readyz`. It fails on purpose during a graceful shutdown, so it does not count against
+ * the error budget (TRAPS 69).
+ */
 export function readinessTargets(inventory: ClusterInventory, plan: ProbePlan): HttpTarget[] {
     if (plan.apiRate === 0) return [];
     return backendServers(inventory, "api").map(({ name, address, port }) => ({
-        ...directly(`readyz/${name}`, plan),
+        ...directTarget(`readyz/${name}`, plan),
         kind: "readyz",
-        question: { secure: true, host: address, port, path: "/readyz", headers: {} },
+        endpoint: { secure: true, host: address, port, path: "/readyz", headers: {} },
     }));
 }
 
-function directly(name: string, { backendRate }: ProbePlan) {
+function directTarget(name: string, { backendRate }: ProbePlan) {
     return { name, connection: "new", channels: 1, rate: backendRate, counted: false } as const;
 }
 
-/** The request for a URL and a Host header. @throws ConfigError when the text is no HTTP or WebSocket URL */
+/** Parses a URL and an optional Host header. @throws ConfigError unless it is an HTTP or WebSocket URL */
 export function parseEndpoint(text: string, host: string | undefined): HttpEndpoint {
     const url = URL.canParse(text) ? new URL(text) : undefined;
     if (url === undefined || !/^(http|ws)s?:$/.test(url.protocol)) {
-        // The text may hold a password or a token.
+        // The URL is not quoted, because it may contain a password or a token.
         throw new ConfigError("command line", [
             { path: "--ingress-url", message: "is not a valid URL; use for example http://10.89.0.10/" },
         ]);
@@ -165,7 +171,10 @@ function serversBehind(inventory: ClusterInventory, port: number): Server[] {
     return backendServers(inventory, "ingress", names);
 }
 
-/** Each server once: all balancers have the same. Not those that expect a PROXY header, which they may take only from a balancer. */
+/**
+ * The distinct backend servers of all load balancers. Skips those that expect a PROXY header, because they may accept
+ * connections only from a load balancer.
+ */
 function backendServers(inventory: ClusterInventory, purpose: "api" | "ingress", names?: readonly string[]): Server[] {
     const servers = inventory.loadBalancers
         .flatMap(({ backends }) => backends)

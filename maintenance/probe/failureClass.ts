@@ -16,10 +16,10 @@ export const FAILURE_CLASSES = [
 ] as const;
 export type FailureClass = (typeof FAILURE_CLASSES)[number];
 
-/** Failures of the prober's own machine, which tell nothing of the cluster: its resolver, its limits of files and ports. */
-export const OWN_TROUBLE: readonly FailureClass[] = ["names", "local"];
+/** Failures of the prober's own machine, which say nothing about the cluster: DNS, and file or port limits. */
+export const LOCAL_FAILURES: readonly FailureClass[] = ["names", "local"];
 
-/** Node's and OpenSSL's codes by class; the first that matches. */
+/** The error codes of Node.js and OpenSSL for each class. The first match applies. */
 const CODES: readonly (readonly [RegExp, FailureClass])[] = [
     [/^ECONNREFUSED$/, "refused"],
     [/^(ECONNRESET|EPIPE|ECONNABORTED)$/, "reset"],

@@ -3,7 +3,7 @@ import { ConfigError } from "../../model/configError";
 import { errorLine } from "../base/errorLine";
 import { printable } from "../base/textWidth";
 import { awakeTimeout } from "./awakeTimeout";
-import { LOOKS } from "./precheckTarget";
+import { ATTEMPTS } from "./precheckTarget";
 import { unwatched } from "./stallWatch";
 import type { HttpEndpoint } from "./target";
 import { connectTls } from "./tlsConnection";
@@ -11,7 +11,7 @@ import { connectTls } from "./tlsConnection";
 const CA_FILE = "--ca-file (during a run: --probe-ca-file)";
 const HOST = "--ingress-host-header (during a run: --probe-ingress-host)";
 
-/** The cause and the fix, by the code of Node.js or OpenSSL; the first that matches. */
+/** The cause and the fix for each error code of Node.js or OpenSSL. The first match applies. */
 const CAUSES: readonly (readonly [RegExp, string, string])[] = [
     [/ALTNAME/, "is for another name", `use one of its names in the URL, or in ${HOST}`],
     [/EXPIRED/, "has expired, or its CA has", "renew it, or correct this machine's clock"],
@@ -32,18 +32,18 @@ const CAUSES: readonly (readonly [RegExp, string, string])[] = [
 /**
  * Verifies the server's certificate before the measurement.
  * @param timeout milliseconds
- * @returns whether it offers HTTP/2; undefined if no handshake completes, which may be the outage that is to be measured
- * @throws ConfigError if several handshakes in a row meet a bad certificate: every request would fail
+ * @returns whether the server offers HTTP/2; undefined if no handshake completes, which may be the outage to measure
+ * @throws ConfigError if several handshakes in a row get a bad certificate, since every request would fail
  */
-export async function firstHandshake(question: HttpEndpoint, timeout: number): Promise<boolean | undefined> {
-    for (let looks = 1; ; looks++) {
-        const socket = connectTls(question);
+export async function firstHandshake(endpoint: HttpEndpoint, timeout: number): Promise<boolean | undefined> {
+    for (let attempts = 1; ; attempts++) {
+        const socket = connectTls(endpoint);
         const error = await handshake(socket, timeout);
         const { alpnProtocol, authorizationError } = socket;
         socket.destroy();
         if (error === undefined) return alpnProtocol === "h2";
         if (!authorizationError) return undefined;
-        if (looks === LOOKS) throw refusal(question, error);
+        if (attempts === ATTEMPTS) throw refusal(endpoint, error);
     }
 }
 

@@ -3,10 +3,10 @@ import { isIP, type LookupFunction } from "node:net";
 import { ConfigError } from "../../model/configError";
 
 /**
- * Looks a name up once and gives the same addresses ever after. A resolver that fails, is slow or changes its mind, as when a
- * laptop changes networks, is trouble of the prober's own machine and must neither fail a request nor send it elsewhere.
- * @returns undefined for an address, which needs no lookup
- * @throws ConfigError when this machine does not know the name
+ * Resolves a name once, and always returns those addresses. A resolver that fails, is slow or changes its result (a
+ * laptop changing networks) must neither fail a request nor send it elsewhere.
+ * @returns undefined for an IP address
+ * @throws ConfigError if the name cannot be resolved
  */
 export async function fixedLookup(host: string): Promise<LookupFunction | undefined> {
     if (isIP(host) !== 0) return undefined;

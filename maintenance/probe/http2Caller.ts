@@ -9,34 +9,34 @@ import type { Target } from "./target";
  * certainly not processed, whatever its method, and falls back to HTTP/1.1 at a server without HTTP/2. It retries nothing else.
  */
 export function http2Caller(connection: Target["connection"], moment: () => Moment): Caller {
-    const kept = new Map<number, Http2Connection>();
-    const sendOnNew = (ask: HttpRequest, timeout: number) => {
-        const own = new Http2Connection(ask, moment);
-        const result = own.send(ask, timeout);
+    const connections = new Map<number, Http2Connection>();
+    const sendOnNew = (request: HttpRequest, timeout: number) => {
+        const own = new Http2Connection(request, moment);
+        const result = own.send(request, timeout);
         own.retire();
         return result;
     };
-    const keptFor = (ask: HttpRequest, channel: number): Http2Connection => {
-        const known = kept.get(channel);
+    const connectionFor = (request: HttpRequest, channel: number): Http2Connection => {
+        const known = connections.get(channel);
         if (known?.isUsable) return known;
         known?.retire();
-        const opened = new Http2Connection(ask, moment);
-        kept.set(channel, opened);
+        const opened = new Http2Connection(request, moment);
+        connections.set(channel, opened);
         return opened;
     };
     return {
-        async call(ask, channel, timeout) {
+        async call(request, channel, timeout) {
             const first = await (connection === "new"
-                ? sendOnNew(ask, timeout)
-                : keptFor(ask, channel).send(ask, timeout));
+                ? sendOnNew(request, timeout)
+                : connectionFor(request, channel).send(request, timeout));
             const left = () => timeout - (moment().awake - first.start.awake);
             const retriedOnFreshConnection = first.unprocessed === "refused";
             // Other requests could use up a shared connection, and there is only one more attempt.
-            const second = retriedOnFreshConnection ? await sendOnNew(ask, left()) : first;
+            const second = retriedOnFreshConnection ? await sendOnNew(request, left()) : first;
             const fellBack = second.unprocessed === "no HTTP/2";
-            const last = fellBack ? await exchange(ask, false, left(), moment) : second;
+            const last = fellBack ? await exchange(request, false, left(), moment) : second;
             return { ...last, start: first.start, retriedOnFreshConnection, fellBack };
         },
-        close: () => kept.forEach((each) => each.retire()),
+        close: () => connections.forEach((each) => each.retire()),
     };
 }

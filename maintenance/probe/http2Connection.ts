@@ -31,14 +31,14 @@ export class Http2Connection {
     private inFlight = 0;
 
     constructor(
-        question: HttpEndpoint,
+        endpoint: HttpEndpoint,
         private readonly moment: () => Moment,
     ) {
-        this.socket = connectTls(question);
+        this.socket = connectTls(endpoint);
         this.opened = new Promise((resolve) => {
             this.socket.on("error", (error: Error) => (this.error ??= error));
             this.socket.once("close", () => resolve(this.broken()));
-            this.socket.once("secureConnect", () => resolve(this.openSession(question)));
+            this.socket.once("secureConnect", () => resolve(this.openSession(endpoint)));
         });
     }
 
@@ -48,7 +48,7 @@ export class Http2Connection {
     }
 
     /** Sends one request and waits for the whole response. Never throws. @param timeout milliseconds, as for `exchange` */
-    send(ask: HttpRequest, timeout: number): Promise<StreamExchange> {
+    send(outgoing: HttpRequest, timeout: number): Promise<StreamExchange> {
         const [start, reused] = [this.moment(), this.requests++ > 0];
         const response: Response = { status: null, headers: {}, body: "" };
         let stream: ClientHttp2Stream | undefined;
@@ -72,7 +72,7 @@ export class Http2Connection {
             void this.opened
                 .then((opened) => {
                     if ("detail" in opened) settle(opened);
-                    else if (!isSettled) stream = this.request(opened, ask, response, settle);
+                    else if (!isSettled) stream = this.request(opened, outgoing, response, settle);
                 })
                 .catch((error: unknown) => settle({ error: failureClass(error), detail: errorLine(error) }));
         });
@@ -87,11 +87,11 @@ export class Http2Connection {
         setImmediate(() => this.socket.destroy());
     }
 
-    private openSession(question: HttpEndpoint): ClientHttp2Session | Outcome {
+    private openSession(endpoint: HttpEndpoint): ClientHttp2Session | Outcome {
         if (this.socket.alpnProtocol !== "h2")
             return { error: "protocol", detail: "the server does not offer HTTP/2", unprocessed: "no HTTP/2" };
         const options = { createConnection: () => this.socket, settings: { enablePush: false } };
-        return (this.session = connect(`https://${hostHeader(question)}`, options)
+        return (this.session = connect(`https://${hostHeader(endpoint)}`, options)
             .on("error", (error: Error) => (this.error ??= error))
             .on("goaway", (_code: number, lastStreamId: number) => {
                 this.lastStreamId = lastStreamId;
@@ -101,11 +101,11 @@ export class Http2Connection {
 
     private request(
         session: ClientHttp2Session,
-        ask: HttpRequest,
+        outgoing: HttpRequest,
         response: Response,
         settle: (outcome: Outcome) => void,
     ) {
-        const stream = session.request(requestHeaders(ask), { endStream: ask.body === undefined });
+        const stream = session.request(requestHeaders(outgoing), { endStream: outgoing.body === undefined });
         let received = 0;
         stream.on("response", (headers) => Object.assign(response, { status: headers[":status"], headers }));
         stream.on("data", (chunk: Buffer) => {
@@ -114,13 +114,13 @@ export class Http2Connection {
         });
         // Node.js also ends a stream that was reset, or whose connection was cut.
         stream.on("end", () => {
-            const isWhole = response.status !== null && received >= expectedLength(response);
-            if (isWhole && !stream.destroyed && !stream.rstCode) settle({ error: null, detail: "" });
+            const isComplete = response.status !== null && received >= expectedLength(response);
+            if (isComplete && !stream.destroyed && !stream.rstCode) settle({ error: null, detail: "" });
             else settle(this.failure(stream, response));
         });
         stream.on("error", () => undefined);
         stream.on("close", () => settle(this.failure(stream, response)));
-        if (ask.body !== undefined) stream.end(ask.body);
+        if (outgoing.body !== undefined) stream.end(outgoing.body);
         return stream;
     }
 
@@ -138,10 +138,11 @@ export class Http2Connection {
     }
 }
 
-function requestHeaders(ask: HttpRequest): Record<string, string> {
-    const { host = hostHeader(ask), ...headers } = ask.headers;
-    const length = ask.method === "GET" ? {} : { "content-length": String(Buffer.byteLength(ask.body ?? "")) };
-    return { ":method": ask.method, ":authority": host, ":path": ask.path, ...headers, ...length };
+function requestHeaders(outgoing: HttpRequest): Record<string, string> {
+    const { host = hostHeader(outgoing), ...headers } = outgoing.headers;
+    const length =
+        outgoing.method === "GET" ? {} : { "content-length": String(Buffer.byteLength(outgoing.body ?? "")) };
+    return { ":method": outgoing.method, ":authority": host, ":path": outgoing.path, ...headers, ...length };
 }
 
 function expectedLength({ status, headers }: Response): number {

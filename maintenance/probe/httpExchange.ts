@@ -10,51 +10,50 @@ import type { Moment } from "./stallTracker";
 import type { HttpEndpoint } from "./target";
 import { tlsOptions } from "./tlsConnection";
 
-/** A request as it goes out. */
 export interface HttpRequest extends HttpEndpoint {
     readonly method: Method;
 }
 
-/** What came back. */
+/** The result of one HTTP request. */
 export interface Exchange {
     readonly start: Moment;
     readonly end: Moment;
     readonly status: number | null;
-    /** Null when an answer came completely, whatever its status. */
+    /** Null if the response was complete, whatever its status. */
     readonly error: FailureClass | null;
     readonly detail: string;
-    /** Whether it went over a connection that had carried a request before. */
+    /** Whether the connection had carried an earlier request. */
     readonly reused: boolean;
-    /** Whether any byte of an answer came. */
+    /** Whether any byte of a response arrived. */
     readonly answered: boolean;
     readonly headers: http.IncomingHttpHeaders;
-    /** The first 64 KiB: an object of the API is whole in it. */
+    /** The first 64 KiB, which is enough for an API object. */
     readonly body: string;
 }
 
 const BODY_LIMIT = 65_536;
 
-/** The start of a body, with its next chunk unless it is long enough. */
+/** Appends a chunk to a body, unless the body has reached the limit. */
 export function withChunk(body: string, chunk: Buffer): string {
     return body.length < BODY_LIMIT ? body + chunk.toString("latin1", 0, BODY_LIMIT) : body;
 }
 
 /**
- * Sends one request and waits for the whole answer. Never throws: failures are what is measured.
- * @param agent false for a connection of its own
- * @param patience milliseconds in which this process was awake: what it could not read is not the other side's delay
- * @param moment the watch over this process
+ * Sends one request and waits for the complete response. Never throws, because failures are what is measured.
+ * @param agent false to use a new connection
+ * @param timeoutMs not counting stalls of this process, which are not the server's delay
+ * @param moment the clock that tracks those stalls
  */
 export function exchange(
-    ask: HttpRequest,
+    outgoing: HttpRequest,
     agent: http.Agent | false,
-    patience: number,
+    timeoutMs: number,
     moment: () => Moment = unwatched,
 ): Promise<Exchange> {
     return new Promise((resolve) => {
         const start = moment();
         const seen = { status: null as number | null, headers: {}, body: "", bytesBefore: 0 };
-        const request = send(ask, agent);
+        const request = send(outgoing, agent);
         let socket: Socket | undefined;
         const settle = (error: FailureClass | null, detail: string) => {
             cancelTimeout();
@@ -63,7 +62,7 @@ export function exchange(
             const reused = request.reusedSocket;
             resolve({ start, end: moment(), status, error, detail, reused, answered, headers, body });
         };
-        const cancelTimeout = awakeTimeout(start, patience, moment, (elapsed) => {
+        const cancelTimeout = awakeTimeout(start, timeoutMs, moment, (elapsed) => {
             settle("timeout", `no complete response within ${elapsed} ms`);
             request.destroy();
         });
@@ -79,14 +78,14 @@ export function exchange(
             response.on("error", () => settle("cut", "the response was truncated"));
             response.on("end", () => settle(null, ""));
         });
-        request.end(ask.body);
+        request.end(outgoing.body);
     });
 }
 
-function send(ask: HttpRequest, agent: http.Agent | false): http.ClientRequest {
-    const { secure, host, port, path, method, headers, lookup } = ask;
-    const length = ask.body === undefined ? {} : { "content-length": String(Buffer.byteLength(ask.body)) };
+function send(outgoing: HttpRequest, agent: http.Agent | false): http.ClientRequest {
+    const { secure, host, port, path, method, headers, lookup } = outgoing;
+    const length = outgoing.body === undefined ? {} : { "content-length": String(Buffer.byteLength(outgoing.body)) };
     const found = lookup !== undefined && { lookup };
     const common = { host, port, path, method, headers: { ...headers, ...length }, agent, ...found };
-    return secure ? https.request({ ...tlsOptions(ask), ...common }) : http.request(common);
+    return secure ? https.request({ ...tlsOptions(outgoing), ...common }) : http.request(common);
 }

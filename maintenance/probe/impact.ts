@@ -16,7 +16,7 @@ export interface Impact {
     readonly ingress: ClientImpact;
     /** Events that a watch should have delivered. */
     readonly watch: ClientImpact;
-    /** The lowest share, of any kind of request, whose outcome says something about the cluster and not about the prober. */
+    /** The lowest share of conclusive requests among the kinds of request. */
     readonly judgedShare: number;
 }
 

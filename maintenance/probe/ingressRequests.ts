@@ -11,7 +11,7 @@ export interface IngressRequests {
     readonly contentType?: string | undefined;
 }
 
-/** Reads `POST` or `get,post`; each method once. @throws Error saying what is expected */
+/** Parses `POST` or `get,post`, without duplicates. @throws Error saying what is expected */
 export function parseMethods(text: string): Method[] {
     const methods = text.split(",").map((name) => {
         const method = METHODS.find((known) => known === name.trim().toUpperCase());
@@ -29,7 +29,11 @@ export function parseContentType(text: string): string {
     return text;
 }
 
-/** The bytes of a request body. @param option that named the file @throws ConfigError, which never quotes the content */
+/**
+ * Reads a request body from a file.
+ * @param option the flag that named the file, for errors
+ * @throws ConfigError, which never quotes the content
+ */
 export function readBody(path: string, option: string): Buffer {
     return readBytes(path, { source: option, maxMiB: 1 });
 }

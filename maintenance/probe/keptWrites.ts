@@ -10,57 +10,57 @@ export interface KeptWrite {
     readonly acknowledged: number;
 }
 
-/** Holds what is read back against what was acknowledged. */
+/** Detects lost writes, by comparing what is read back with what was acknowledged. */
 export interface KeptWrites {
     acknowledge(write: KeptWrite): void;
-    /** Whether a state may have come after a write: it shows the write, or one that may have taken its place. */
+    /** Whether a state contains this write, or a later one that may have overwritten it. */
     shows(state: State, write: KeptWrite): boolean;
     /**
-     * An acknowledged write that a state does not show although it was asked for later; undefined when none is missing.
-     * @param belongs whether the write of this number went to what was read; all did when it is left out
+     * A write that was acknowledged before `readAt`, but is missing from the state.
+     * @param belongs whether a write went to the object that was read; by default, all did
      */
-    missing(state: State, asked: number, belongs?: (sequence: number) => boolean): KeptWrite | undefined;
+    missing(state: State, readAt: number, belongs?: (sequence: number) => boolean): KeptWrite | undefined;
 }
 
-/** So many writes are told apart, each place in one object; at most as many may be under way without blurring it. */
-const PLACES = 8 * CANARY_OBJECTS;
+/** Writes rotate over this many keys. With more writes in flight, one could hide the loss of another. */
+const SLOTS = 8 * CANARY_OBJECTS;
 
-/** The change that a write makes: its number, and the same in a place that later writes leave alone for a while. */
+/** The data of a write: its sequence number, also under a key that the next writes do not overwrite. */
 export function writtenData(sequence: number): State {
-    return { sequence: String(sequence), [placeOf(sequence)]: String(sequence) };
+    return { sequence: String(sequence), [slotOf(sequence)]: String(sequence) };
 }
 
 /**
- * Numbers of our own, because resource versions alone would not do: a restore with `--bump-revision` raises them, and the
- * next write hides that those before it are gone.
+ * Uses its own sequence numbers, because resource versions cannot show a loss: a restore with `--bump-revision` raises
+ * them, and the next write hides that earlier ones are gone.
  */
 export function keptWrites(): KeptWrites {
-    const places = new Map<string, KeptWrite[]>();
+    const slots = new Map<string, KeptWrite[]>();
     const shows = (state: State, write: KeptWrite) => {
-        const place = placeOf(write.sequence);
-        const found = state[place];
+        const slot = slotOf(write.sequence);
+        const found = state[slot];
         if (found === undefined) return false;
         if (Number(found) === write.sequence) return true;
-        const other = places.get(place)?.findLast(({ sequence }) => sequence === Number(found));
-        // One that was never acknowledged may have been carried out at any time since.
+        const other = slots.get(slot)?.findLast(({ sequence }) => sequence === Number(found));
+        // A write that was never acknowledged may have been applied at any later time.
         return other === undefined || other.acknowledged >= write.sent;
     };
     return {
         acknowledge(write) {
-            const place = placeOf(write.sequence);
-            const writes = places.get(place);
-            if (writes === undefined) places.set(place, [write]);
+            const slot = slotOf(write.sequence);
+            const writes = slots.get(slot);
+            if (writes === undefined) slots.set(slot, [write]);
             else writes.push(write);
         },
         shows,
-        missing(state, asked, belongs = () => true) {
-            return [...places.values()]
-                .map((writes) => writes.findLast(({ acknowledged }) => acknowledged < asked))
+        missing(state, readAt, belongs = () => true) {
+            return [...slots.values()]
+                .map((writes) => writes.findLast(({ acknowledged }) => acknowledged < readAt))
                 .find((write) => write !== undefined && belongs(write.sequence) && !shows(state, write));
         },
     };
 }
 
-function placeOf(sequence: number): string {
-    return `write-${sequence % PLACES}`;
+function slotOf(sequence: number): string {
+    return `write-${sequence % SLOTS}`;
 }

@@ -7,20 +7,20 @@ const phaseEvent = z.object({
     time,
     host: z.string(),
     phase: z.string(),
-    /** One of ours, or whatever another program says. */
+    /** One of quorate's purposes, or any text from another program. */
     purpose: z.string().optional(),
-    /** Whose failures the operator has accepted from here on: `api`, `ingress`. */
+    /** Whose failures the operator accepts from now on: `api`, `ingress`. */
     downtime: z.array(z.string()).optional().catch(undefined),
     state: z.enum(["started", "finished", "failed"]),
 });
 
 const laneEvent = z.object({
     time,
-    /** What is observed. */
+    /** The kind of state that is observed. */
     lane: z.enum(["virtual-address", "balancer-server", "etcd-leader", "node"]),
-    /** Of what: the address, `lb1/ingress-http/cp1`, the cluster, the node. */
+    /** Whose state it is: the VIP, a backend server (`lb1/ingress-http/cp1`), the cluster or a node. */
     subject: z.string(),
-    /** Its state from this time on: the owner, `maint`, the leader, `Ready`. */
+    /** The state from this time on, such as the VIP's owner, `maint`, etcd's leader or `Ready`. */
     value: z.string(),
 });
 
@@ -34,7 +34,7 @@ export type LaneEvent = z.output<typeof laneEvent>;
 export interface MaintenanceEvents {
     readonly phases: readonly PhaseEvent[];
     readonly lanes: readonly LaneEvent[];
-    /** Lines that are no event. Their writer may have been killed in the middle of one; nothing is thrown for them. */
+    /** The number of invalid lines. They are no error, because the writer may have been killed in mid-line. */
     readonly unreadableLines: number;
 }
 

@@ -3,18 +3,18 @@ import type { Pause, SessionCounts } from "./reportShape";
 import type { Sample } from "./sample";
 import type { Target } from "./target";
 
-/** Requests of one target that the plan had, and those that were not sent for the prober's own reasons. */
+/** How many requests were planned for a target, and how many of them the prober did not send. */
 export interface Dispatch {
     readonly planned: number;
-    /** Too many were under way. */
+    /** Not sent because too many were in flight. */
     readonly crowded: number;
-    /** The prober came too late for them. */
+    /** Not sent because the prober was too late. */
     readonly missed: number;
     /** Only for WebSockets. */
     readonly sessions?: SessionCounts;
 }
 
-/** Everything that a run has measured, before it is judged. */
+/** The raw results of a run, before they are compared with the error budget. */
 export interface Measurement {
     readonly cluster: string;
     readonly seed: number;

@@ -25,7 +25,7 @@ export class NaiveClient {
     ) {}
 
     /** Sends once, on a new connection if the previous request is still in flight. @param timeout milliseconds */
-    async send(ask: HttpRequest, timeout: number): Promise<Exchange> {
+    async send(request: HttpRequest, timeout: number): Promise<Exchange> {
         const now = this.moment();
         if (this.idle !== undefined && now.at - this.idle.since > MAX_IDLE_MS) this.close();
         if (this.idle?.socket.writable === false) {
@@ -34,7 +34,7 @@ export class NaiveClient {
         }
         const agent = this.idle?.agent ?? this.newAgent();
         this.idle = undefined;
-        const result = await exchange(ask, agent, timeout, this.moment);
+        const result = await exchange(request, agent, timeout, this.moment);
         this.keep(agent, result);
         return result;
     }

@@ -2,35 +2,33 @@ import type { Dispatch } from "./measurement";
 import { preciseNow } from "./preciseClock";
 import { plannedAt } from "./schedule";
 
-/** A target as the loop sees it. */
+/** The sender of one target's requests. */
 export interface Lane {
     readonly name: string;
     readonly rate: number;
     readonly channels: number;
-    /** Sends a request and ends when its outcome is recorded. */
+    /** Sends a request, and resolves when its outcome is recorded. */
     send(request: PlannedRequest): Promise<void>;
 }
 
-/** One request of the plan. */
 export interface PlannedRequest {
     readonly channel: number;
     /** Milliseconds since 1970. */
     readonly planned: number;
-    /** How long an answer may take, in milliseconds. */
-    readonly patience: number;
+    readonly timeoutMs: number;
 }
 
-/** How the loop runs. Lengths in milliseconds, times in milliseconds since 1970. */
+/** The settings of {@link openLoop}. Durations are in milliseconds, and times in milliseconds since 1970. */
 export interface OpenLoop {
     readonly lanes: readonly Lane[];
     readonly seed: number;
     readonly start: number;
-    /** Infinity to go on until stopped. */
+    /** Infinity to run until stopped. */
     readonly end: number;
-    readonly patience: number;
-    /** How far behind its plan a request is still sent: later it would not tell of the time it was planned for. */
+    readonly timeoutMs: number;
+    /** How late a request may still be sent. A later one would say nothing about its planned time. */
     readonly latest: number;
-    /** Requests under way at most; beyond, a request is counted as not sent, and the run is invalid. */
+    /** Requests beyond this limit are counted as not sent, which makes the run invalid. */
     readonly maxInFlight: number;
     readonly stop: AbortSignal;
 }
@@ -44,12 +42,12 @@ interface Cursor {
 }
 
 /**
- * Sends each request at its planned time, whatever became of the earlier ones, until the end or until stopped, and waits
- * for those under way. What the prober comes too late for, as after a suspension, is not sent: all of it at once would be a
- * load of its own. @returns what was planned and not sent, by lane
+ * Sends each request at its planned time, without waiting for earlier ones, and finally waits for those in flight.
+ * Overdue requests, as after a suspend, are dropped, because sending them all at once would be a load spike.
+ * @returns the counts of planned and unsent requests for each lane
  */
 export async function openLoop(loop: OpenLoop): Promise<Map<string, Dispatch>> {
-    const underWay = new Set<Promise<void>>();
+    const inFlight = new Set<Promise<void>>();
     const cursors = loop.lanes.map((lane): Cursor => {
         return { lane, index: 0, crowded: 0, missed: 0, next: timeOf(loop, lane, 0) };
     });
@@ -57,16 +55,16 @@ export async function openLoop(loop: OpenLoop): Promise<Map<string, Dispatch>> {
         const next = Math.min(...cursors.map((cursor) => cursor.next));
         if (next >= loop.end) break;
         await wait(next - preciseNow(), loop.stop);
-        // After a standstill, connections that were closed meanwhile are found before anything is sent on them.
-        if (preciseNow() - next > STANDSTILL) await new Promise(setImmediate);
-        if (!loop.stop.aborted) sendDue(loop, cursors, underWay);
+        // After a stall, let the event loop notice closed connections before sending on them.
+        if (preciseNow() - next > STALL_MS) await new Promise(setImmediate);
+        if (!loop.stop.aborted) sendDue(loop, cursors, inFlight);
     }
     await wait(loop.end - preciseNow(), loop.stop);
-    await Promise.all(underWay);
+    await Promise.all(inFlight);
     return new Map(cursors.map(({ lane, index, crowded, missed }) => [lane.name, { planned: index, crowded, missed }]));
 }
 
-function sendDue(loop: OpenLoop, cursors: readonly Cursor[], underWay: Set<Promise<void>>): void {
+function sendDue(loop: OpenLoop, cursors: readonly Cursor[], inFlight: Set<Promise<void>>): void {
     const now = preciseNow();
     for (const cursor of cursors) {
         for (; cursor.next <= now && cursor.next < loop.end && !loop.stop.aborted; advance(loop, cursor)) {
@@ -74,14 +72,14 @@ function sendDue(loop: OpenLoop, cursors: readonly Cursor[], underWay: Set<Promi
                 cursor.missed += 1;
                 continue;
             }
-            if (underWay.size >= loop.maxInFlight) {
+            if (inFlight.size >= loop.maxInFlight) {
                 cursor.crowded += 1;
                 continue;
             }
             const channel = cursor.index % cursor.lane.channels;
-            const sent = cursor.lane.send({ channel, planned: cursor.next, patience: loop.patience });
-            underWay.add(sent);
-            void sent.finally(() => underWay.delete(sent));
+            const sent = cursor.lane.send({ channel, planned: cursor.next, timeoutMs: loop.timeoutMs });
+            inFlight.add(sent);
+            void sent.finally(() => inFlight.delete(sent));
         }
     }
 }
@@ -95,13 +93,13 @@ function timeOf({ seed, start }: OpenLoop, { name, rate }: Lane, index: number):
     return Math.round((start + plannedAt({ seed, stream: name, rate }, index)) * 10) / 10;
 }
 
-/** Further behind its plan than this, in milliseconds, the loop has not merely been busy. */
-const STANDSTILL = 100;
+/** A loop that is further behind schedule than this has stalled, and was not merely busy. */
+const STALL_MS = 100;
 
-/** Node's longest timer; a longer wait is cut into several by the caller's loop. */
+/** The longest timer of Node.js. The caller's loop splits a longer wait. */
 const LONGEST_TIMER = 2 ** 31 - 1;
 
-/** Ends after so long, or when stopped. */
+/** Resolves after this time, or when stopped. */
 export function wait(milliseconds: number, stop: AbortSignal): Promise<void> {
     if (milliseconds <= 0 || stop.aborted) return Promise.resolve();
     return new Promise((resolve) => {

@@ -1,6 +1,6 @@
 import { groupBy } from "../../model/groupBy";
 
-/** What an outage is made from. */
+/** The part of a sample that outages are computed from. */
 export interface Outcome {
     readonly channel: number;
     readonly planned: number;
@@ -8,8 +8,8 @@ export interface Outcome {
 }
 
 /**
- * Longest span, in milliseconds, from a request that failed to the next one that succeeded, by planned times, or to the
- * end of the run. Each kept connection is looked at on its own: one that is broken would hide among healthy ones.
+ * The longest time, in milliseconds, from a failed request to the next successful one or to the end of the run, by
+ * planned times. Each keep-alive connection is evaluated separately, because healthy ones would hide a broken one.
  */
 export function longestOutage(outcomes: readonly Outcome[], runEnd: number): number {
     const channels = groupBy(outcomes, ({ channel }) => channel);

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { Measurement } from "./measurement";
 
-/** Starts counting what the prober itself uses, and how long it was kept from it. */
+/** Starts measuring the prober's own CPU time and memory, and how long it waits for a CPU. */
 export function watchCost(): () => Measurement["cost"] {
     const usage = process.cpuUsage();
     const waited = waitedSeconds();
@@ -17,8 +17,8 @@ export function watchCost(): () => Measurement["cost"] {
 }
 
 /**
- * Seconds for which the main thread was ready to run and had no processor: the second figure, in nanoseconds (Linux,
- * Documentation/scheduler/sched-stats.rst). Null where the kernel does not tell.
+ * Seconds that the main thread has waited for a CPU: the second field of schedstat, in nanoseconds (Linux,
+ * Documentation/scheduler/sched-stats.rst). Null if the kernel does not report it.
  */
 function waitedSeconds(): number | null {
     try {

@@ -7,39 +7,43 @@ import { unwatched } from "./stallWatch";
 import type { HttpTarget } from "./target";
 import { toSample } from "./toSample";
 
-/** So many answers must agree, each over a connection of its own: one server among several may be the odd one. */
-export const LOOKS = 5;
+/** This many responses must agree, each on a new connection, because one backend may differ from the others. */
+export const ATTEMPTS = 5;
 
 /**
- * Asks a target a few times before the run. Nothing to say when an answer counts as served.
- * @returns a warning when it fails, which may be what is to be measured
- * @throws ConfigError when it only gives answers that ask for another question (3xx, 4xx): a run could but fail
+ * Sends a few requests to a target before the run.
+ * @returns a warning if the target is down, which may be what is to be measured; undefined on success
+ * @throws ConfigError if it only responds with an unexpected 3xx or 4xx, since every request of a run would fail
  */
-export async function precheckTarget(target: HttpTarget, patience: number): Promise<string | undefined> {
-    const caller = openCaller(target, target.question.secure, unwatched);
-    for (let looks = 1; ; looks++) {
-        const request = { channel: 0, planned: preciseNow(), patience };
-        const sample = toSample(target, request, await caller.call({ method: "GET", ...target.question }, 0, patience));
+export async function precheckTarget(target: HttpTarget, timeoutMs: number): Promise<string | undefined> {
+    const caller = openCaller(target, target.endpoint.secure, unwatched);
+    for (let attempts = 1; ; attempts++) {
+        const request = { channel: 0, planned: preciseNow(), timeoutMs };
+        const sample = toSample(
+            target,
+            request,
+            await caller.call({ method: "GET", ...target.endpoint }, 0, timeoutMs),
+        );
         if (sample.ok) return undefined;
-        // An application that HTTP/1.1 reaches has the right URL.
+        // If HTTP/1.1 reached the application, the URL is right, so an HTTP/2 failure is only a warning.
         if (sample.status === null || sample.status >= 500 || target.protocol === "HTTP/2") {
-            return `${target.name} fails before the measurement starts: ${words(sample)}`;
+            return `${target.name} fails before the measurement starts: ${outcomeText(sample)}`;
         }
-        if (looks === LOOKS) throw refusal(target, sample);
+        if (attempts === ATTEMPTS) throw refusal(target, sample);
     }
 }
 
-function refusal({ question, protocol, served = SUCCESS }: HttpTarget, sample: Sample): ConfigError {
-    const to = question.method === undefined ? "" : ` to ${question.method}`;
+function refusal({ endpoint, protocol, served = SUCCESS }: HttpTarget, sample: Sample): ConfigError {
+    const to = endpoint.method === undefined ? "" : ` to ${endpoint.method}`;
     const expected =
         protocol === "WebSocket"
             ? "does not open a WebSocket; use a URL at which the application accepts one"
             : `does not count as success; expected ${served.text}: use a URL that the application serves, or list ` +
               "the expected statuses with --expect-status (during a run: --probe-expect-status)";
-    const message = `${question.host} responds${to} with ${words(sample)}, which ${expected}`;
+    const message = `${endpoint.host} responds${to} with ${outcomeText(sample)}, which ${expected}`;
     return new ConfigError("command line", [{ path: "--ingress-url", message }]);
 }
 
-function words({ status, error, detail }: Sample): string {
+function outcomeText({ status, error, detail }: Sample): string {
     return `${error === "status" ? `HTTP ${status}` : error}${detail === "" ? "" : ` (${detail})`}`;
 }

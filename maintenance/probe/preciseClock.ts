@@ -7,10 +7,7 @@ const now = steadyClock({
     uptime: () => os.uptime() * 1000,
 });
 
-/**
- * Milliseconds since 1970, to a tenth. A corrected clock neither makes nor hides an outage, and the time of a suspension is
- * not lost.
- */
+/** Milliseconds since 1970, to a tenth. Unaffected by corrections of the clock, and includes time in suspend. */
 export function preciseNow(): number {
     return Math.round(now() * 10) / 10;
 }

@@ -8,9 +8,9 @@ import { fixedLookup } from "./fixedLookup";
 import type { HttpTarget, HttpEndpoint } from "./target";
 
 /**
- * The applications' targets, with addresses that stay the same, after a first look at their certificates, protocols and responses.
+ * The ingress targets, with their names resolved once, after a check of their certificates, protocols and responses.
  * @param timeout milliseconds
- * @throws ConfigError for an unknown name, a bad certificate, or responses with which a run could only fail
+ * @throws ConfigError for an unknown name, a bad certificate, or a status that would fail every request
  */
 export async function prepareIngress(
     inventory: ClusterInventory,
@@ -20,19 +20,19 @@ export async function prepareIngress(
 ): Promise<HttpTarget[]> {
     // As in Go, any certificate of the file is trusted, also one that is not a root.
     const secureContext = createSecureContext(plan.ingressCa && { ca: plan.ingressCa, allowPartialTrustChain: true });
-    const prepared = async (question: HttpEndpoint): Promise<HttpEndpoint> => {
-        return { ...question, secureContext, lookup: await fixedLookup(question.host) };
+    const prepared = async (endpoint: HttpEndpoint): Promise<HttpEndpoint> => {
+        return { ...endpoint, secureContext, lookup: await fixedLookup(endpoint.host) };
     };
     const withHttp2 = new Set<string>();
     for (const application of applicationsOf(plan.ingressUrl, plan.ingressHost)) {
-        const question = parseEndpoint(application.url, application.host);
+        const endpoint = parseEndpoint(application.url, application.host);
         // A server that is down may offer HTTP/2 when it is back; if it does not, the client falls back.
-        if (question.secure && (await firstHandshake(await prepared(question), timeout)) !== false)
+        if (endpoint.secure && (await firstHandshake(await prepared(endpoint), timeout)) !== false)
             withHttp2.add(JSON.stringify(application));
     }
     const planned = ingressTargets(inventory, plan, (application) => withHttp2.has(JSON.stringify(application)));
     const targets = await Promise.all(
-        planned.map(async (target) => ({ ...target, question: await prepared(target.question) })),
+        planned.map(async (target) => ({ ...target, endpoint: await prepared(target.endpoint) })),
     );
     const fresh = targets.filter(({ counted, connection }) => counted && connection === "new");
     for (const target of fresh) {

@@ -21,32 +21,32 @@ import { followReadyServer, READY_CHECK_MS, serversToFollow } from "./readyServe
 /** A run of the prober. */
 export interface ProbeRun {
     readonly inventory: ClusterInventory;
-    /** Not needed when the API is left out. */
+    /** Undefined if the API is not probed. */
     readonly access: ClusterAccess | undefined;
     readonly plan: ProbePlan;
     readonly namespace: string;
     readonly seed: number;
-    /** Until stopped when left out. */
+    /** Undefined to run until stopped. */
     readonly duration: Duration | undefined;
     readonly deadline: Duration;
-    /** How far behind its plan a request is still sent; never further than the deadline. */
+    /** How late a request may still be sent; capped at `deadline`. */
     readonly latest: Duration;
     readonly maxInFlight: number;
     readonly log: SampleLog;
-    /** Ends the run early; what was measured until then counts. */
+    /** Stops the run early. What was measured until then counts. */
     readonly stop: AbortSignal;
-    /** Told once, when the first request is planned. */
+    /** Called once, before the first request. */
     started(targets: readonly Target[]): void;
     warn(line: string): void;
 }
 
-/** Tokens of credential plugins live for a quarter of an hour at least. */
+/** Tokens of credential plugins are valid for at least 15 minutes. */
 const CREDENTIALS_EVERY = Duration.seconds(60);
 
 /**
- * Probes until the end or until stopped, and clears away what it has made.
- * @throws ConfigError when what is to be probed has an unknown name, or answers as nobody who is served would be answered
- * @throws Error when the API cannot be probed at all, because its ConfigMaps cannot be made
+ * Probes for the given duration or until stopped, then deletes its ConfigMaps.
+ * @throws ConfigError if a target's name cannot be resolved, or its status would fail every request
+ * @throws Error if the ConfigMaps for probing the API cannot be created
  */
 export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">> {
     const ingress = await prepareIngress(run.inventory, run.plan, run.deadline.milliseconds, run.warn);
@@ -95,23 +95,23 @@ export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">>
     }
 }
 
-/** The last acknowledged writes must still be there when nobody writes any more. */
+/** Checks that the last acknowledged writes are still there after all writing has stopped. */
 async function readOnceMore(lanes: readonly OpenLane[], dispatch: Map<string, Dispatch>, deadline: Duration) {
     const reader = lanes.find(({ name }) => name === "api-read/new");
     const sent = dispatch.get("api-read/new");
     if (reader === undefined || sent === undefined) return;
-    const read = () => reader.send({ channel: 0, planned: preciseNow(), patience: deadline.milliseconds });
+    const read = () => reader.send({ channel: 0, planned: preciseNow(), timeoutMs: deadline.milliseconds });
     await Promise.all(Array.from({ length: CANARY_OBJECTS }, read));
     dispatch.set(reader.name, { ...sent, planned: sent.planned + CANARY_OBJECTS });
 }
 
 function loopOf({ seed, duration, deadline, latest, maxInFlight, stop }: ProbeRun, start: number) {
     const end = duration === undefined ? Infinity : start + duration.milliseconds;
-    const patience = deadline.milliseconds;
-    return { seed, start, end, patience, latest: Math.min(patience, latest.milliseconds), maxInFlight, stop };
+    const timeoutMs = deadline.milliseconds;
+    return { seed, start, end, timeoutMs, latest: Math.min(timeoutMs, latest.milliseconds), maxInFlight, stop };
 }
 
-/** The run ends when it is stopped, not when the last answer has come. */
+/** A run's end is the time of the stop signal, not that of the last response. */
 function timeOfAbort(stop: AbortSignal): () => number | undefined {
     let time = stop.aborted ? preciseNow() : undefined;
     stop.addEventListener("abort", () => (time ??= preciseNow()));

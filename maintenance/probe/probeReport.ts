@@ -12,7 +12,7 @@ import { timeline } from "./timeline";
 
 const NOTHING = { planned: 0, crowded: 0, missed: 0 };
 
-/** Judges a run. A run that proves nothing is invalid, whatever it has found. */
+/** Evaluates a measurement against the error budget. An inconclusive run is `invalid`, whatever it found. */
 export function probeReport(run: Measurement, budget: Budget): ProbeReport {
     const byTarget = groupBy(run.samples, ({ target }) => target);
     const summaries = targetSummaries(run, byTarget);
@@ -22,7 +22,7 @@ export function probeReport(run: Measurement, budget: Budget): ProbeReport {
         summaries.map(({ budgeted }) => budgeted),
         budget,
     );
-    // The events of a run that goes on begin with those of its earlier attempts.
+    // The events of a resumed run start with those of its earlier attempts.
     const isMeasured = ({ end }: { readonly end: number }) => end > run.start;
     const phases = phaseSpans(run.events.phases, run.end).filter(isMeasured);
     const countedNames = new Set(targets.filter(({ counted }) => counted).map(({ name }) => name));

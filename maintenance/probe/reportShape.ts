@@ -5,7 +5,7 @@ import { sampleSchema } from "./sample";
 import { laneSpanSchema, phaseSpanSchema } from "./spans";
 import { PROTOCOLS } from "./target";
 
-/** Version of the shape of report.json; raised when a field changes its meaning or goes away. */
+/** The schema version of report.json. Raise it when a field changes its meaning or is removed. */
 export const PROBE_SCHEMA_VERSION = STORED_FORMATS.probeReport.version;
 
 const count = z.number().int().nonnegative();
@@ -17,21 +17,21 @@ const targetReport = z.object({
     name: z.string(),
     kind: sampleSchema.shape.kind,
     protocol: z.enum(PROTOCOLS).default("HTTP/1.1"),
-    /** Of an application, without its query. */
+    /** The application's URL, without its query. */
     url: z.string().optional(),
     connection: sampleSchema.shape.connection,
     /** Whether failures count against the budget. */
     counted: z.boolean(),
-    /** Requests whose time had come; events expected, for the watch. */
+    /** Requests that were due. For the watch, the expected events. */
     planned: count,
     sent: count,
     ok: count,
     failed: count,
     /** Of `failed`: during downtime that the operator has accepted, so outside the error budget. Missing if there are none. */
     accepted: count.optional(),
-    /** Planned, and nothing was learned about the cluster, for the prober's own reasons. */
+    /** Requests that were not sent or are inconclusive, because of the prober itself. */
     notJudged: count,
-    /** HTTP statuses, and what became of requests without one, of all that is judged. */
+    /** The conclusive requests by HTTP status, or by failure class if they have no status. */
     answers: z.array(z.object({ answer: z.string(), count })),
     /** HTTP/1.1: GETs whose keep-alive connection broke. HTTP/2: streams that the server refused. */
     retriedOnFreshConnection: count,
@@ -41,7 +41,7 @@ const targetReport = z.object({
     longestOutage: z.number(),
     /** From the planned time, in milliseconds, failures included. */
     latency: z.object({ p50: z.number(), p95: z.number(), p99: z.number(), max: z.number() }),
-    /** `sent` a second, over the whole run. */
+    /** Requests sent per second, over the whole run. */
     achievedRate: z.number(),
 });
 
@@ -51,7 +51,7 @@ const failure = sampleSchema
 
 const pause = z.object({ at: z.number(), milliseconds: z.number() });
 
-/** Requests of one group of counted targets in consecutive spans of time. */
+/** The counted requests of one group, per time bucket. */
 const timelineSeries = z.object({
     group: z.enum(["ingress", "api"]),
     sent: z.array(count),
@@ -72,10 +72,10 @@ export const probeReportSchema = z.object({
     endedAt: z.iso.datetime(),
     start: z.number(),
     end: z.number(),
-    /** Makes the same plan again. */
+    /** Reproduces the schedule of requests. */
     seed: z.number(),
     verdict: z.enum(["within budget", "over budget", "invalid"]),
-    /** Why the run proves nothing; empty for a valid one. */
+    /** Why the run is inconclusive; empty if it is valid. */
     invalid: z.array(z.string()),
     /** Which budgets were exceeded, and by how much. */
     exceeded: z.array(z.string()),
@@ -84,13 +84,15 @@ export const probeReportSchema = z.object({
     /** From the cluster's routes, if no application was measured. */
     suggestedApplication: suggestedApplication.optional(),
     closedLoop: z.array(z.object({ target: z.string(), requests: count, failed: count })),
-    /** Null when the API was not probed. A gap is from a watch's end to its re-opening. */
+    /** Null if the API was not probed. A gap lasts from a watch's close until it is reopened. */
     watch: z.object({ opened: count, gaps: z.array(pause) }).nullable(),
-    /** Times at which the prober itself stood still, and nothing was measured. */
+    /** Periods in which the prober itself was stalled, and measured nothing. */
     stalls: z.array(pause),
-    /** Delay of sending behind the plan. */
+    /** How late requests were sent. */
     sendLag: z.object({ p99: z.number(), max: z.number() }),
-    /** Of the prober itself. `waitedSeconds`: ready to run, without a processor; null where the kernel does not tell. */
+    /**
+     * The prober's own usage. `waitedSeconds` is time spent waiting for a CPU; null if the kernel does not report it.
+     */
     cost: z.object({ cpuSeconds: z.number(), peakMemoryMiB: z.number(), waitedSeconds: z.number().nullable() }),
     failures: z.array(failure),
     phases: z.array(phaseSpanSchema),
@@ -99,7 +101,9 @@ export const probeReportSchema = z.object({
     timeline: z.object({ width: z.number(), series: z.array(timelineSeries) }),
 });
 
-/** Version 1 judged every request, and recorded neither the answers nor the time that the prober waited for a CPU. */
+/**
+ * Version 1 treated every request as conclusive, and recorded neither status codes nor time spent waiting for a CPU.
+ */
 const firstVersion = probeReportSchema.extend({
     schemaVersion: z.literal(1),
     targets: z.array(
@@ -109,9 +113,9 @@ const firstVersion = probeReportSchema.extend({
 });
 
 /**
- * Reads report.json of any version up to the current one, in the current shape.
- * @param path of the file, for messages
- * @throws StoredFormatError for a newer version; ZodError for anything that is no report
+ * Parses report.json of any version up to the current one, and returns the current shape.
+ * @param path the file's path, for messages
+ * @throws StoredFormatError for a newer version; ZodError if it is not a report
  */
 export function parseProbeReport(text: string, path: string): ProbeReport {
     const stored = { schemaVersion: PROBE_SCHEMA_VERSION as number, ...(JSON.parse(text) as object) };
@@ -120,7 +124,6 @@ export function parseProbeReport(text: string, path: string): ProbeReport {
     return { ...schema.parse(stored), schemaVersion: PROBE_SCHEMA_VERSION };
 }
 
-/** What a run of the prober found. */
 export type ProbeReport = z.output<typeof probeReportSchema>;
 export type TargetReport = z.output<typeof targetReport>;
 export type SessionCounts = z.output<typeof sessionCounts>;

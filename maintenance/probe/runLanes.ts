@@ -10,18 +10,18 @@ import type { HttpTarget, Target } from "./target";
 import { toSample } from "./toSample";
 import type { AcknowledgedWrite } from "./writeLedger";
 
-/** A lane and the connections it keeps. */
+/** A lane with open connections. */
 export interface OpenLane extends Lane {
     close(): void;
 }
 
-/** Where the lanes' samples go, and the watch over the process that makes them. */
+/** Collects samples, and provides the clock that tracks stalls of this process. */
 export interface Recorder {
     add(sample: Sample): void;
     moment(): Moment;
 }
 
-/** The API's address and credentials, the prober's objects there, what was written to them, and a counter of writes. */
+/** The state that the API lanes share: the session, the prober's ConfigMaps, and the writes to them. */
 export interface Api {
     readonly session: ApiSession;
     readonly canary: Canary;
@@ -29,27 +29,27 @@ export interface Api {
     nextSequence(): number;
 }
 
-/** The same request every time. @param session trust for servers with the cluster's own certificates */
+/** Sends the same request every time. @param session provides the cluster's CA, for requests to API servers */
 export function httpLane(target: HttpTarget, recorder: Recorder, session?: ApiSession): OpenLane {
-    const ask: HttpRequest = { method: "GET", secureContext: session?.secureContext, ...target.question };
+    const ask: HttpRequest = { method: "GET", secureContext: session?.secureContext, ...target.endpoint };
     return lane(target, recorder, ask.secure, async (call) => recorder.add((await call(ask)).sample));
 }
 
-/** Reads of the canary's objects in turn, each of which must show every write to it that was acknowledged before. */
+/** Reads the canary ConfigMaps in rotation. Each must contain every write to it that was acknowledged earlier. */
 export function readLane(target: Target, api: Api, recorder: Recorder): OpenLane {
-    let turn = 0;
+    let reads = 0;
     return lane(target, recorder, true, async (call) => {
-        const name = api.canary.nameAt(turn++);
+        const name = api.canary.nameAt(reads++);
         const { sample, answer } = await call({
             ...api.session,
             method: "GET",
             path: `${api.canary.collection}/${name}`,
         });
-        recorder.add(sample.ok ? { ...sample, ...flawOf(answer, name, api) } : sample);
+        recorder.add(sample.ok ? { ...sample, ...readFailure(answer, name, api) } : sample);
     });
 }
 
-/** Writes to the canary, each with a number of its own. */
+/** Writes to the canary ConfigMaps, each time with a new sequence number. */
 export function writeLane(
     target: Target,
     api: Api,
@@ -79,16 +79,16 @@ function lane(target: Target, { moment }: Recorder, secure: boolean, ask: (call:
         rate: target.rate,
         channels: target.channels,
         send: (request) =>
-            ask(async (question) => {
-                const answer = await caller.call(question, request.channel, request.patience);
+            ask(async (outgoing) => {
+                const answer = await caller.call(outgoing, request.channel, request.timeoutMs);
                 return { sample: toSample(target, request, answer), answer };
             }),
         close: () => caller.close(),
     };
 }
 
-/** What is wrong with an answer that looks good; the API reads from a quorum of etcd when no version is asked for. */
-function flawOf({ body, start }: Call, name: string, { kept, canary }: Api): Partial<Sample> {
+/** Checks a successful read for a wrong object or a lost write. A GET without a resource version is a quorum read. */
+function readFailure({ body, start }: Call, name: string, { kept, canary }: Api): Partial<Sample> {
     const state = stateIn(body, name);
     if (state === undefined) {
         return { ok: false, judged: true, error: "protocol", detail: `the response is not ConfigMap ${name}` };

@@ -6,14 +6,17 @@ import type { Sample } from "./sample";
 export interface SampleLog {
     readonly samples: readonly Sample[];
     add(sample: Sample): void;
-    /** Ends when everything is on the file. @throws Error when writing failed */
+    /** Resolves when everything is written. @throws Error if writing failed */
     close(): Promise<void>;
 }
 
-/** Lines go out once a second: a write for each sample would cost more than the request. */
+/** Lines are flushed once a second, because a write for each sample would cost more than the request. */
 const FLUSH_EVERY = 1000;
 
-/** @param path NDJSON file, replaced if it is there; samples are only kept when left out. About 300 bytes of memory each. */
+/**
+ * A sample takes about 300 bytes of memory.
+ * @param path the NDJSON file to create or replace; undefined to keep samples in memory only
+ */
 export function openSampleLog(path: string | undefined): SampleLog {
     const samples: Sample[] = [];
     if (path === undefined) {

@@ -3,21 +3,21 @@ import { seeded } from "./seeded";
 /** When the requests of one target are to be sent. */
 export interface Schedule {
     readonly seed: number;
-    /** Name of the target, so that no two targets beat in time. */
+    /** The target's name, so that each target gets different jitter. */
     readonly stream: string;
-    /** Requests a second, on the average. */
+    /** Average requests per second. */
     readonly rate: number;
 }
 
 /**
- * Part of the interval by which a request is moved at most, either way. An even beat locks onto one backend of a
- * round-robin balancer and sees either all of its failures or none (TARGETS, traps in measuring availability).
+ * The largest shift of a request in either direction, as a share of the interval. A fixed rhythm can lock onto one
+ * backend of a round-robin load balancer, and see all of its failures or none.
  */
 export const JITTER = 0.4;
 
 /**
- * Milliseconds from the start to the request of this index, counted from 0. Every request has a slot of one interval and
- * lies within 40 % of its middle: order and rate are kept exactly, however long the run.
+ * Milliseconds from the start to the request with this index, counted from 0. Each request stays within its own
+ * interval, so order and rate are exact however long the run is.
  */
 export function plannedAt({ seed, stream, rate }: Schedule, index: number): number {
     const interval = 1000 / rate;

@@ -1,6 +1,6 @@
 /**
- * A number in [0, 1) that depends on nothing but seed, stream and index: the same run can be planned again, in any order.
- * Mixing as in MurmurHash3's finalizer (public domain, A. Appleby), applied to each part in turn.
+ * A pseudo-random number in [0, 1) that depends only on seed, stream and index, so a schedule is reproducible in any
+ * order. Each part is mixed in with MurmurHash3's finalizer (public domain, A. Appleby).
  */
 export function seeded(seed: number, stream: string, index: number): number {
     let state = mix(seed | 0);

@@ -1,7 +1,7 @@
-/** Which answers count as served. */
+/** The status codes that count as success. */
 export interface ServedStatuses {
     has(status: number): boolean;
-    /** As it was written. */
+    /** As the user wrote it. */
     readonly text: string;
 }
 
@@ -22,5 +22,5 @@ export function servedStatuses(text: string): ServedStatuses {
     };
 }
 
-/** A redirect is none: who follows it may find nobody. */
+/** A redirect is not a success, because its target may be down. */
 export const SUCCESS = servedStatuses("2xx");

@@ -5,7 +5,7 @@ import type { LaneEvent, PhaseEvent } from "./maintenanceEvents";
 export const phaseSpanSchema = z.object({
     host: z.string(),
     phase: z.string(),
-    /** What it is for, where its writer has said that. */
+    /** The phase's purpose, if the event has one. */
     purpose: z.string().optional(),
     start: z.number(),
     /** The run's end for a phase that has not ended. */
@@ -13,7 +13,7 @@ export const phaseSpanSchema = z.object({
     state: z.enum(["running", "finished", "failed"]),
 });
 
-/** How long something had one value. */
+/** A period in which a subject had one value. */
 export const laneSpanSchema = z.object({
     lane: z.enum(["virtual-address", "balancer-server", "etcd-leader", "node"]),
     subject: z.string(),
@@ -26,8 +26,8 @@ export type PhaseSpan = z.output<typeof phaseSpanSchema>;
 export type LaneSpan = z.output<typeof laneSpanSchema>;
 
 /**
- * Joins each start with the next end of the same phase on the same host. An end without a start is left out. What a program that died has
- * left open ends when its host is put back.
+ * Pairs each start with the next end of the same phase on the same host, and ignores an end without a start. A phase
+ * that a killed process left open fails when its host's rollback starts.
  */
 export function phaseSpans(events: readonly PhaseEvent[], runEnd: number): PhaseSpan[] {
     const open = new Map<string, PhaseEvent>();

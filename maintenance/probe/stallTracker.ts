@@ -1,33 +1,33 @@
 import type { Pause } from "./reportShape";
 
-/** A point in time, and how long this process had been able to act until then. Only differences of `awake` mean anything. */
+/** A point in time, on the wall clock and on a clock that stops while this process is stalled. */
 export interface Moment {
     /** Milliseconds since 1970. */
     readonly at: number;
-    /** Milliseconds. */
+    /** Milliseconds without stalls. Only differences are meaningful. */
     readonly awake: number;
 }
 
-/** Tells the time of the prober's own standstills from the time that the cluster had. */
+/** Tracks stalls of the prober, so that they are not blamed on the cluster. */
 export interface StallTracker {
-    /** To be called every `TICK` milliseconds, by the event loop that is watched. */
+    /** The watched event loop must call this every `TICK` milliseconds. */
     tick(now: number): void;
-    /** Knows of a standstill that has just ended before the next tick does. */
+    /** Includes a stall that has just finished, even before the next tick. */
     moment(now: number): Moment;
     readonly stalls: readonly Pause[];
 }
 
-/** How often the event loop must come by, in milliseconds. */
+/** The interval between ticks, in milliseconds. */
 export const TICK = 20;
-/** Shorter delays are part of any busy machine. */
-const WORTH_TELLING = 100;
+/** Shorter delays are normal on a busy machine. */
+const MIN_STALL_MS = 100;
 
 /** @param start milliseconds since 1970 */
 export function stallTracker(start: number): StallTracker {
     const stalls: Pause[] = [];
     let last = start;
     let lost = 0;
-    const late = (now: number) => (now - last - TICK >= WORTH_TELLING ? now - last - TICK : 0);
+    const late = (now: number) => (now - last - TICK >= MIN_STALL_MS ? now - last - TICK : 0);
     return {
         tick(now) {
             const milliseconds = late(now);
@@ -40,7 +40,7 @@ export function stallTracker(start: number): StallTracker {
     };
 }
 
-/** Milliseconds between two moments in which the process stood still. */
+/** How long the process was stalled between two moments, in milliseconds. */
 export function stalledBetween(from: Moment, to: Moment): number {
     return Math.max(0, Math.round((to.at - from.at - (to.awake - from.awake)) * 10) / 10);
 }

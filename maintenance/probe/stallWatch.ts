@@ -2,14 +2,14 @@ import { preciseNow } from "./preciseClock";
 import type { Pause } from "./reportShape";
 import { type Moment, stallTracker, TICK } from "./stallTracker";
 
-/** Notices when this process itself stands still, because then it cannot notice anything else. */
+/** Detects stalls of this process, during which it measures nothing. */
 export interface StallWatch {
     moment(): Moment;
-    /** Ends the watch and returns the stalls, in order. */
+    /** Stops watching and returns the stalls, in order. */
     stop(): Pause[];
 }
 
-/** Starts watching the event loop: starved, blocked, stopped, or on a machine that was suspended. */
+/** Starts watching the event loop for stalls: CPU starvation, blocking, SIGSTOP or a suspended machine. */
 export function watchStalls(): StallWatch {
     const found = stallTracker(preciseNow());
     const timer = setInterval(() => found.tick(preciseNow()), TICK);
@@ -23,7 +23,7 @@ export function watchStalls(): StallWatch {
     };
 }
 
-/** For requests that are made while nobody watches. */
+/** The current moment, for requests that are sent without stall tracking. */
 export function unwatched(): Moment {
     const at = preciseNow();
     return { at, awake: at };

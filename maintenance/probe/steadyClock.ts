@@ -1,23 +1,22 @@
 /** Clocks of a machine, in milliseconds. */
 export interface MachineClocks {
-    /** Never set; on Linux it stands still while the machine is suspended. */
+    /** Never adjusted. On Linux it stops while the machine is suspended. */
     monotonic(): number;
-    /** What people see; set by time servers, by hand, and after a suspension. */
+    /** Adjusted by NTP, by hand, and after a suspend. */
     wall(): number;
-    /** Since the machine's start, suspensions included; never set. It may be exact to the second only. */
+    /** Time since boot, including suspends. Never adjusted, but may have a resolution of one second. */
     uptime(): number;
 }
 
-/** Differences below this are rounding or a clock that is steered. No machine is suspended for less. */
-const WORTH_ASKING = 1000;
+/** Smaller differences are rounding or NTP slewing. No suspend is that short. */
+const MIN_JUMP_MS = 1000;
 
 /**
- * A clock that nobody can set and that goes on while the machine is suspended, so that the time slept is seen as time
- * gone by. It begins with the monotonic clock's time.
+ * A clock that is never adjusted and keeps running during a suspend. It starts at the monotonic clock's time.
  *
- * When wall and monotonic clock drift apart all at once, either the machine was suspended or the wall clock was corrected.
- * The uptime tells them apart: it has a suspension in it (CLOCK_BOOTTIME on Linux) and no correction. macOS and Windows
- * have suspensions in the monotonic clock itself (libuv#2894) and need no more.
+ * If the wall clock jumps relative to the monotonic clock, either the machine was suspended or the wall clock was
+ * corrected. Uptime distinguishes the two: it includes suspends (CLOCK_BOOTTIME on Linux), but not corrections. On
+ * macOS and Windows, the monotonic clock already includes suspends (libuv#2894).
  */
 export function steadyClock({ monotonic, wall, uptime }: MachineClocks): () => number {
     const uptimeAhead = uptime() - monotonic();
@@ -26,10 +25,10 @@ export function steadyClock({ monotonic, wall, uptime }: MachineClocks): () => n
     return () => {
         const now = monotonic();
         const ahead = wall() - now;
-        if (Math.abs(ahead - wallAhead) >= WORTH_ASKING) {
-            // The monotonic clock is read last: a process that is held up in between takes too little for sleep, never too much.
+        if (Math.abs(ahead - wallAhead) >= MIN_JUMP_MS) {
+            // Read the monotonic clock last, so that a delay between the reads underestimates the suspend.
             const asleep = uptime() - monotonic() - uptimeAhead;
-            if (asleep - slept >= WORTH_ASKING) slept = asleep;
+            if (asleep - slept >= MIN_JUMP_MS) slept = asleep;
         }
         wallAhead = ahead;
         return now + slept;

@@ -13,13 +13,13 @@ export const suspectSchema = z.object({
 
 export type Suspect = z.output<typeof suspectSchema>;
 
-/** An effect is looked for this long after a phase: a node's first requests, a balancer's checks, a closed connection. */
-const AFTERMATH = 10_000;
+/** A failure up to this many milliseconds after a phase may still be its effect, for example on a closed connection. */
+const AFTER_PHASE_MS = 10_000;
 
 /**
- * Phases that may have caused a failure, the likeliest first. Those that ran when the request was to be sent: the one that
- * started last has changed most recently. Then those that started while it was under way. If none ran, the one that ended
- * last, at most 10 s before.
+ * The phases that may have caused a failure, most likely first: those that were running when the request was due,
+ * latest start first; then those that started while it was in flight. If none was running, the last one that finished
+ * within the previous 10 s.
  */
 export function suspectPhases(
     { planned, end }: Pick<Sample, "planned" | "end">,
@@ -39,7 +39,7 @@ export function suspectPhases(
         }));
     }
     return phases
-        .filter((phase) => phase.end < planned && planned - phase.end <= AFTERMATH)
+        .filter((phase) => phase.end < planned && planned - phase.end <= AFTER_PHASE_MS)
         .toSorted((left, right) => right.end - left.end)
         .slice(0, 1)
         .map(({ host, phase, end: ended }) => ({

@@ -3,31 +3,33 @@ import type { SecureContext } from "node:tls";
 import type { Method } from "./ingressRequests";
 import type { ServedStatuses } from "./servedStatuses";
 
-/** What a request asks for: a page, an object read, an object written, the news of a write, or readiness. */
+/** What is probed: an application, an API read, an API write, a write's watch event, or an API server's readiness. */
 export type TargetKind = "ingress" | "api-read" | "api-write" | "api-watch" | "readyz";
 
-/** What a target's client speaks. */
 export const PROTOCOLS = ["HTTP/1.1", "HTTP/2", "WebSocket"] as const;
 export type Protocol = (typeof PROTOCOLS)[number];
 
-/** Something that is asked again and again, and judged on its own. */
+/** A stream of repeated requests whose results are evaluated together. */
 export interface Target {
     /** Unique in a run, for example `ingress/new`, `api-write/reused`, `backend/cp1`. */
     readonly name: string;
     readonly kind: TargetKind;
-    /** HTTP/1.1 when left out. */
+    /** Default: HTTP/1.1. */
     readonly protocol?: Protocol;
-    /** Of an application, with its host name, and without the credentials and the query, which may be secret. */
+    /** The application's URL with its host name, but without credentials and query, which may be secret. */
     readonly url?: string;
-    /** What the client means to use: a connection for each request, or kept ones. */
+    /** Whether each request opens a new connection, or uses a keep-alive connection. */
     readonly connection: "new" | "reused";
-    /** Kept connections that requests take in turn; 1 for new connections. WebSocket: the sessions. */
+    /** The number of keep-alive connections or WebSocket sessions; 1 for new connections. */
     readonly channels: number;
     /** Requests a second; 0 for WebSocket sessions, and for the watch, which expects one event for each write. */
     readonly rate: number;
-    /** True when clients come this way, so that a failure counts against the budget. Direct backends only inform. */
+    /**
+     * Whether failures count against the error budget. False for direct requests to backends, which clients do not
+     * send.
+     */
     readonly counted: boolean;
-    /** Answers that count as served; 200 to 299 when left out. */
+    /** The status codes that count as success. Default: 2xx. */
     readonly served?: ServedStatuses;
     /** Its keep-alive connections are those of a `NaiveClient`. */
     readonly naive?: boolean;
@@ -35,23 +37,23 @@ export interface Target {
     readonly confidential?: boolean;
 }
 
-/** Where and what to ask over HTTP. */
+/** The destination and content of an HTTP request. */
 export interface HttpEndpoint {
     readonly secure: boolean;
     readonly host: string;
     readonly port: number;
     readonly path: string;
-    /** GET when left out. */
+    /** Default: GET. */
     readonly method?: Method;
     readonly body?: string | Buffer | undefined;
     readonly headers: Readonly<Record<string, string>>;
-    /** Name that the certificate must carry; the host itself when left out. */
+    /** The name that the certificate must have. Default: `host`. */
     readonly servername?: string;
-    /** Finds the host's addresses; the system's resolver when left out. */
+    /** Default: the system's resolver. */
     readonly lookup?: LookupFunction | undefined;
-    /** Trust and client certificate, made once: making them for each connection costs more than the handshake. */
+    /** The CAs and the client certificate. Created once, because creating them costs more than a handshake. */
     readonly secureContext?: SecureContext | undefined;
-    /** Only for a kubeconfig that asks for no verification. */
+    /** False only for a kubeconfig with `insecure-skip-tls-verify`. */
     readonly rejectUnauthorized?: boolean | undefined;
 }
 
@@ -61,7 +63,6 @@ export function hostHeader({ secure, host, port }: HttpEndpoint): string {
     return port === (secure ? 443 : 80) ? name : `${name}:${port}`;
 }
 
-/** A target that is asked over HTTP. */
 export interface HttpTarget extends Target {
-    readonly question: HttpEndpoint;
+    readonly endpoint: HttpEndpoint;
 }

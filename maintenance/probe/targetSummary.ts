@@ -31,7 +31,7 @@ export function summarise(
     };
 }
 
-/** How often each answer came, the most frequent first: a status, or what became of the request without one. */
+/** Counts the samples by status code, or by failure class if they have none. Most frequent first. */
 function answersOf(samples: readonly Sample[]): TargetReport["answers"] {
     const counts = new Map<string, number>();
     for (const { error, status, fellBack } of samples) {

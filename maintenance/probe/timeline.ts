@@ -4,11 +4,11 @@ import { latencyOf, type Sample } from "./sample";
 
 type Timeline = ProbeReport["timeline"];
 
-/** Widths of a span of time, in milliseconds; the first that gives few enough spans is taken. */
+/** Bucket widths in milliseconds. The first that needs few enough buckets is used. */
 const WIDTHS = [250, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000, 300_000, 900_000, 3_600_000];
 const MOST_SPANS = 400;
 
-/** Counts and latencies of the counted samples over time, in at most 400 spans (more only beyond 16 days). */
+/** Counts and latencies of the counted samples over time, in at most 400 buckets (more only beyond 16 days). */
 export function timeline(samples: readonly Sample[], run: { readonly start: number; readonly end: number }): Timeline {
     const length = Math.max(1, run.end - run.start);
     const width = WIDTHS.find((candidate) => length / candidate <= MOST_SPANS) ?? WIDTHS.at(-1) ?? length;

@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import { checkServerIdentity, connect, type ConnectionOptions, type TLSSocket } from "node:tls";
 import type { HttpEndpoint } from "./target";
 
-/** Whom a connection trusts, and the name that it sends (SNI) and verifies. */
+/** The CAs that a connection trusts, and the name that it sends (SNI) and verifies. */
 export function tlsOptions({ servername, secureContext, rejectUnauthorized }: HttpEndpoint): ConnectionOptions {
     return {
         ...(servername !== undefined && nameOptions(servername)),
@@ -18,8 +18,8 @@ function nameOptions(name: string): ConnectionOptions {
 }
 
 /** Starts a handshake that offers HTTP/2 and HTTP/1.1, as browsers do. */
-export function connectTls(question: HttpEndpoint): TLSSocket {
-    const { host, port, lookup, servername = host } = question;
+export function connectTls(endpoint: HttpEndpoint): TLSSocket {
+    const { host, port, lookup, servername = host } = endpoint;
     const options = { host, port, lookup, ALPNProtocols: ["h2", "http/1.1"] };
-    return connect({ ...options, ...tlsOptions({ ...question, servername }) }).setNoDelay();
+    return connect({ ...options, ...tlsOptions({ ...endpoint, servername }) }).setNoDelay();
 }

@@ -6,18 +6,18 @@ import { SUCCESS } from "./servedStatuses";
 import { stalledBetween } from "./stallTracker";
 import type { Target } from "./target";
 
-/** A request of the plan: its connection, its time, and how long an answer may take, in milliseconds. */
+/** A scheduled request: its keep-alive connection, the time at which it is due, and its timeout. */
 export interface Planned {
     readonly channel: number;
     readonly planned: number;
-    readonly patience: number;
+    readonly timeoutMs: number;
 }
 
-/** Judges what came back for a request of a target. */
+/** Evaluates the result of a request. */
 export function toSample(target: Target, request: Planned, result: Call): Sample {
     const { name, kind, served = SUCCESS, confidential } = target;
     const call = confidential ? { ...result, headers: {}, body: "" } : result;
-    const { channel, planned, patience } = request;
+    const { channel, planned, timeoutMs } = request;
     const ok = call.error === null && call.status !== null && served.has(call.status);
     const outcome = {
         start: call.start.at,
@@ -29,7 +29,7 @@ export function toSample(target: Target, request: Planned, result: Call): Sample
     return {
         ...{ target: name, kind, channel, planned },
         ...outcome,
-        judged: isConclusive(outcome, patience),
+        judged: isConclusive(outcome, timeoutMs),
         status: call.status,
         detail: ok ? "" : call.detail || redirection(call) || firstLine(call.body),
         connection: call.reused && !call.retriedOnFreshConnection ? "reused" : "new",
@@ -43,7 +43,7 @@ function redirection({ headers: { location } }: Call): string {
     return location === undefined ? "" : `redirected to ${location}`;
 }
 
-/** Of an answer with a bad status: the message of a Kubernetes Status, else its first line. */
+/** The reason in an error response: the message of a Kubernetes Status, or else the first line. */
 function firstLine(body: string): string {
     const message = /"message":\s*"((?:[^"\\]|\\.)*)"/.exec(body)?.[1];
     return (message ?? body.trimStart().split("\n", 1)[0] ?? "").slice(0, 200);

@@ -13,29 +13,29 @@ export interface WatchCanary {
     readonly stream: WatchStream;
     /** To be called with every acknowledged write. */
     written(write: AcknowledgedWrite): void;
-    /** Waits until every write is seen or overdue, closes the watch, and tells how many were expected. */
+    /** Waits until every write is seen or overdue, closes the watch, and returns the number of expected events. */
     finish(): Promise<Dispatch>;
 }
 
-/** How often overdue writes are looked for, in milliseconds. */
-const LOOK_EVERY = 100;
+/** How often to check for overdue writes. */
+const POLL_MS = 100;
 
 /** @param deadline milliseconds from an acknowledgement to its event */
 export function openWatchCanary(target: Target, api: Api, deadline: number, recorder: Recorder): WatchCanary {
     let expected = 0;
-    /** A watch that begins anew shows one object after the other. */
+    /** A watch without a resource version starts with the current state, one object at a time. */
     let present: State = {};
     const ledger = writeLedger(deadline, (write) => recorder.add(sampleOf(target, write, deadline)));
     const stream = openWatchStream({
         session: api.session,
         path: `${api.canary.collection}?watch=1&labelSelector=${encodeURIComponent(api.canary.selector)}`,
-        onData(data, anew) {
-            if (!anew) return ledger.see(Number(data["sequence"] ?? "0"), recorder.moment());
+        onData(data, isInitial) {
+            if (!isInitial) return ledger.see(Number(data["sequence"] ?? "0"), recorder.moment());
             present = { ...present, ...data };
             ledger.catchUp((write) => api.kept.shows(present, keptWrite(write)), recorder.moment());
         },
     });
-    const timer = setInterval(() => ledger.expire(recorder.moment()), LOOK_EVERY);
+    const timer = setInterval(() => ledger.expire(recorder.moment()), POLL_MS);
     return {
         stream,
         written(write) {
@@ -44,7 +44,7 @@ export function openWatchCanary(target: Target, api: Api, deadline: number, reco
             ledger.acknowledge(write);
         },
         async finish() {
-            while (ledger.awaited > 0) await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY));
+            while (ledger.awaited > 0) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
             clearInterval(timer);
             stream.close();
             return { planned: expected, crowded: 0, missed: 0 };

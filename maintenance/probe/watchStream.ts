@@ -4,7 +4,7 @@ import type { ApiSession } from "./apiSession";
 import { preciseNow } from "./preciseClock";
 import type { Pause } from "./reportShape";
 
-/** An event of a watch on ConfigMaps that were made before it. */
+/** An event of a watch on existing ConfigMaps. */
 interface WatchEvent {
     readonly type: string;
     readonly object?: {
@@ -14,34 +14,33 @@ interface WatchEvent {
     };
 }
 
-/** A watch that is opened again whenever it ends, from the version it has reached. */
+/** A watch that is reopened from its last resource version whenever it closes. */
 export interface WatchStream {
     readonly opened: number;
-    /** From the end of a watch to the next opening. */
+    /** The periods between a close and the next successful open. */
     readonly gaps: readonly Pause[];
     close(): void;
 }
 
-/** What the stream is told about. */
+/** What to watch, and the callback for its events. */
 export interface WatchTarget {
     readonly session: ApiSession;
     /** Path with its query, without `resourceVersion`. */
     readonly path: string;
-    /** An object's data after a change, or, for `anew`, as a watch without a version found it. */
-    onData(data: Readonly<Record<string, string>>, anew: boolean): void;
+    /**
+     * Called with an object's data after a change. `isInitial` marks the current state that a new watch starts with.
+     */
+    onData(data: Readonly<Record<string, string>>, isInitial: boolean): void;
 }
 
 /** Between attempts, in milliseconds. */
 const RETRY_PAUSE = 200;
-/**
- * A watch on which nothing comes is given up after this many milliseconds, as client-go does: HTTP/2 ping after 30 s of
- * silence and 15 s for its answer (TRAPS 22).
- */
-const SILENCE = 45_000;
-/** An attempt without an answer is given up after this many milliseconds: client-go's bound for a TLS handshake. */
-const OPENING = 10_000;
+/** When to close an idle watch. As in client-go: an HTTP/2 ping after 30 s, and 15 s for its response (TRAPS 22). */
+const IDLE_TIMEOUT_MS = 45_000;
+/** When to abandon an attempt without a response. This is client-go's TLS handshake timeout. */
+const OPEN_TIMEOUT_MS = 10_000;
 
-/** Opens the watch; it stays until closed. */
+/** Opens the watch, and keeps it open until `close` is called. */
 export function openWatchStream(target: WatchTarget): WatchStream {
     const gaps: Pause[] = [];
     const reader = eventReader(target);
@@ -51,7 +50,7 @@ export function openWatchStream(target: WatchTarget): WatchStream {
     let retry: NodeJS.Timeout | undefined;
     let request: ClientRequest | undefined;
     const open = () => {
-        request = ask(target, reader.begin(), {
+        request = startWatch(target, reader.begin(), {
             opened() {
                 if (opened > 0) gaps.push({ at: lostAt, milliseconds: Math.round(preciseNow() - lostAt) });
                 opened += 1;
@@ -77,11 +76,11 @@ export function openWatchStream(target: WatchTarget): WatchStream {
     };
 }
 
-/** Keeps the version that the watch has reached. A version that the API has forgotten (410) begins anew. */
+/** Tracks the last resource version. After an error, such as 410 Gone, the watch restarts from the current state. */
 function eventReader({ onData }: WatchTarget) {
     let version: string | undefined;
     return {
-        /** The version to begin from, or nothing for the present state. */
+        /** The version to resume from; undefined to start from the current state. */
         begin: () => version,
         read(line: string) {
             const event = parse(line);
@@ -90,15 +89,15 @@ function eventReader({ onData }: WatchTarget) {
                 version = undefined;
                 return;
             }
-            const anew = event.type === "ADDED";
-            // The present state comes in no order of versions: from one of those a watch would miss changes of the others.
-            if (!anew) version = event.object?.metadata?.resourceVersion ?? version;
-            onData(event.object?.data ?? {}, anew);
+            const isInitial = event.type === "ADDED";
+            // Initial events are not ordered by version, so resuming from one of them could miss changes.
+            if (!isInitial) version = event.object?.metadata?.resourceVersion ?? version;
+            onData(event.object?.data ?? {}, isInitial);
         },
     };
 }
 
-/** What a proxy in between may say is not news. */
+/** Ignores lines that are not JSON, such as a proxy's error page. */
 function parse(line: string): WatchEvent | undefined {
     try {
         return JSON.parse(line) as WatchEvent;
@@ -114,16 +113,16 @@ interface Listener {
     ended(wasOpen: boolean): void;
 }
 
-function ask({ session, path }: WatchTarget, version: string | undefined, listener: Listener): ClientRequest {
+function startWatch({ session, path }: WatchTarget, version: string | undefined, listener: Listener): ClientRequest {
     const { secure: _secure, ...options } = session;
     const from = version === undefined ? "" : `&resourceVersion=${encodeURIComponent(version)}`;
-    const request = https.get({ ...options, path: `${path}${from}`, agent: false, timeout: OPENING });
+    const request = https.get({ ...options, path: `${path}${from}`, agent: false, timeout: OPEN_TIMEOUT_MS });
     let open = false;
     let rest = "";
     request.on("response", (response) => {
         open = response.statusCode === 200;
         if (open) listener.opened();
-        request.setTimeout(SILENCE);
+        request.setTimeout(IDLE_TIMEOUT_MS);
         response.setEncoding("utf8");
         response.on("data", (chunk: string) => {
             const lines = (rest + chunk).split("\n");

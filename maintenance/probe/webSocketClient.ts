@@ -32,14 +32,14 @@ const PING_EVERY_MS = 2000;
 const ABNORMAL_CLOSURE = 1006;
 
 /** Makes one attempt. Never throws. @param timeout milliseconds, as for `exchange`, for the handshake and for each ping */
-export function openWebSocket(question: HttpEndpoint, timeout: number, moment: () => Moment): Promise<Opening> {
+export function openWebSocket(endpoint: HttpEndpoint, timeout: number, moment: () => Moment): Promise<Opening> {
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- only a ws or wss URL needs it
     const { WebSocket } = require("ws") as { WebSocket: new (url: string, options: object) => WebSocket };
-    const { secure, path, headers, lookup } = question;
-    const options = { headers, lookup, perMessageDeflate: false, ...(secure && tlsOptions(question)) };
+    const { secure, path, headers, lookup } = endpoint;
+    const options = { headers, lookup, perMessageDeflate: false, ...(secure && tlsOptions(endpoint)) };
     return new Promise((resolve) => {
         const start = moment();
-        const url = `${secure ? "wss" : "ws"}://${hostHeader(question)}${path}`;
+        const url = `${secure ? "wss" : "ws"}://${hostHeader(endpoint)}${path}`;
         const socket = new WebSocket(url, options);
         const callOf = (outcome: Partial<Call>): Call => {
             cancelTimeout();
@@ -91,11 +91,11 @@ function watchSession(socket: WebSocket, timeout: number, moment: () => Moment):
             socket.terminate();
         });
     }, PING_EVERY_MS);
-    const heard = (): void => {
+    const onActivity = (): void => {
         cancelTimeout?.();
         cancelTimeout = undefined;
     };
-    socket.on("pong", heard).on("message", heard);
+    socket.on("pong", onActivity).on("message", onActivity);
     return new Promise((resolve) =>
         socket.on("close", (code) => {
             clearInterval(pings);

@@ -33,8 +33,8 @@ export function holdSessions(target: HttpTarget, timeout: number, { add, moment 
         let closeSession: (() => void) | undefined;
         signal.addEventListener("abort", () => closeSession?.());
         for (let isDown = false; !signal.aborted;) {
-            const request = { channel, planned: preciseNow(), patience: timeout };
-            const { call, session } = await openWebSocket(target.question, timeout, moment);
+            const request = { channel, planned: preciseNow(), timeoutMs: timeout };
+            const { call, session } = await openWebSocket(target.endpoint, timeout, moment);
             const sample = toSample(target, request, call);
             if (sample.ok || !isDown) {
                 planned += 1;

@@ -7,30 +7,30 @@ export interface AcknowledgedWrite {
     readonly acknowledged: Moment;
 }
 
-/** What became of it: its event came in time, or it is given up. */
+/** A write whose watch event has arrived, or has timed out. */
 export interface SettledWrite extends AcknowledgedWrite {
     readonly seen: boolean;
     readonly settled: Moment;
 }
 
-/** Joins writes with the events that tell of them. */
+/** Matches acknowledged writes with their watch events. */
 export interface WriteLedger {
     acknowledge(write: AcknowledgedWrite): void;
-    /** The watch has told of a write; it may come before the acknowledgement. */
+    /** Records a write's event, which may arrive before the acknowledgement. */
     see(sequence: number, at: Moment): void;
     /**
-     * A watch begun anew has shown the present state instead of each change. It stands for the writes that it shows, also
-     * for those sent before it and acknowledged later. What it does not show may come yet, or is lost.
+     * Records the current state that a restarted watch delivers instead of single changes. It settles the writes that
+     * it contains, including those sent before it and acknowledged later. Other writes are still awaited.
      */
     catchUp(shows: (write: AcknowledgedWrite) => boolean, at: Moment): void;
-    /** Gives up on writes whose deadline is over. */
+    /** Fails the writes whose deadline has passed. */
     expire(now: Moment): void;
     /** Writes whose event is still awaited. */
     readonly awaited: number;
 }
 
 /**
- * @param deadline milliseconds from the acknowledgement to the event, in which this process was awake
+ * @param deadline milliseconds from the acknowledgement to the event, not counting stalls of this process
  * @param settle called once for each acknowledged write
  */
 export function writeLedger(deadline: number, settle: (write: SettledWrite) => void): WriteLedger {

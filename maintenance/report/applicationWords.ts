@@ -7,7 +7,7 @@ export function applicationLines(targets: readonly TargetReport[]): string[] {
     return lines.size > 1 ? [...lines] : [];
 }
 
-/** What became of the WebSocket sessions of these targets together; undefined if they have none. */
+/** How the WebSocket sessions of these targets closed; undefined if they have none. */
 export function sessionsInWords(targets: readonly TargetReport[]): string | undefined {
     const all = targets.flatMap(({ sessions, failed }) => (sessions ? [{ ...sessions, failed }] : []));
     if (all.length === 0) return undefined;

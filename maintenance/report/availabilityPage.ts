@@ -7,7 +7,7 @@ import { STYLE } from "./availability/style";
 import { failureTable, phaseTable, targetTable } from "./availability/tables";
 import { totals } from "./totals";
 
-/** Nothing may be loaded from anywhere: the page holds all it needs. */
+/** The Content Security Policy. The page is self-contained, so it may load nothing. */
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'";
 
 /**

@@ -7,17 +7,17 @@ import { printable } from "../base/textWidth";
 import { applicationAdvice, isApiOnly, verdictInWords } from "./runVerdict";
 import { totals } from "./totals";
 
-/** Failures shown one by one; the files have all. */
+/** How many failures are listed. The report's files have all. */
 const SHOWN = 10;
 
-/** The summary of a run for people: targets, failures, one line with the verdict. Ends without a newline. */
+/** A run's summary for a terminal: targets, failures and the verdict, without a final newline. */
 export function availabilityTable(report: ProbeReport, paint: Paint): string {
     const advice = printable(applicationAdvice(report, "--ingress-url", "--ingress-host-header"));
     const scope = isApiOnly(report) ? `Only the API was measured, no application; ${advice}\n` : "";
     return `${availabilityDetails(report, paint)}\n\n${scope}${verdict(report, paint)}`;
 }
 
-/** The same without the verdict. */
+/** {@link availabilityTable} without the verdict. */
 export function availabilityDetails(report: ProbeReport, paint: Paint): string {
     return [targetTable(report, paint), ...failureLines(report, paint), ...notes(report)].join("\n\n");
 }
@@ -90,11 +90,11 @@ function notes(report: ProbeReport): string[] {
     const gaps = watch === null || watch.gaps.length === 0 ? [] : [gapLine(watch.gaps)];
     const share = seconds > 0 ? Math.round((cost.cpuSeconds / seconds) * 100) : 0;
     const own = `The prober: at most ${Math.round(sendLag.max)} ms behind its plan, ${share} % of a CPU, ${cost.peakMemoryMiB} MiB.`;
-    return [[...closed, ...gaps, own, ...standstills(report)].join("\n")];
+    return [[...closed, ...gaps, own, ...stallLines(report)].join("\n")];
 }
 
-/** The prober's own trouble, apart from the cluster's. */
-function standstills(report: ProbeReport): string[] {
+/** Lines about stalls of the prober itself. */
+function stallLines(report: ProbeReport): string[] {
     const { stalls, cost } = report;
     const { notJudged } = totals(report);
     if (stalls.length === 0 && notJudged === 0) return [];

@@ -15,14 +15,14 @@ export interface ListedCertificate {
     readonly path: string;
     /** ISO 8601, UTC. */
     readonly notAfter: string;
-    /** Whole days, rounded down; negative once it has ended. */
+    /** Whole days, rounded down; negative once it has expired. */
     readonly daysLeft: number;
     readonly renewedBy: Renewer;
 }
 
 export interface CertificateList {
     readonly cluster: string;
-    /** The soonest to end first. */
+    /** Sorted by expiry, soonest first. */
     readonly certificates: readonly ListedCertificate[];
     readonly unread: readonly { readonly host: string; readonly why: string }[];
 }
@@ -42,7 +42,7 @@ export function certificateList(cluster: string, found: HostCertificates, now: D
     };
 }
 
-/** A certificate in a report. @param host who has it */
+/** A certificate's entry in a report. */
 export function listedCertificate(
     host: string,
     { path, notAfter, isUnmanaged }: Pick<CertificateFacts, "path" | "notAfter" | "isUnmanaged">,

@@ -8,7 +8,7 @@ const COLUMNS = ["host", "certificate", "expires", "days left", "renewed by"];
 /** How tables print values of `renewedBy` that are no program's name. JSON keeps the released values. */
 export const RENEWERS: Partial<Record<Renewer, string>> = { "whoever made it": "unmanaged", nobody: "not renewable" };
 
-/** The list for people. Ends without a newline. */
+/** The list as a table, without a final newline. */
 export function certificateTable({ cluster, certificates, unread }: CertificateList, paint: Paint): string {
     const rows = certificates.map(({ host, path, notAfter, daysLeft, renewedBy }) => {
         const look = daysLeft < LAST_DAYS ? paint.bad : daysLeft < WARN_DAYS ? paint.warn : String;

@@ -1,16 +1,16 @@
 import { stringify } from "yaml";
 
-/** How programs are told. */
+/** The machine-readable output formats. */
 export type DataFormat = "json" | "yaml";
 
-/** A whole document, with a newline at its end. */
+/** A complete document, with a final newline. */
 export function dataText(value: unknown, format: DataFormat): string {
-    // Through JSON, so that both say the same of values that JSON leaves out.
+    // YAML is made from the JSON, so that both formats omit the same values.
     const text = JSON.stringify(value, null, 2);
     return format === "json" ? `${text}\n` : stringify(JSON.parse(text));
 }
 
-/** One of many values, as they come: a line of JSON, or of a YAML list. */
+/** One item of a stream: a line of JSON, or of a YAML list. */
 export function dataLine(value: unknown, format: DataFormat): string {
     return `${format === "json" ? "" : "- "}${JSON.stringify(value)}\n`;
 }

@@ -2,7 +2,7 @@ import { MAX_LISTED } from "../base/shortList";
 import { WARN_DAYS } from "../cluster/certificates";
 import type { StatusReport } from "./statusShape";
 
-/** The report for the tables. With many workers, each table keeps only the workers of which it has something to report. */
+/** The report to print as tables. With many workers, each table keeps only those that have something to report. */
 export function withoutHealthyWorkers(report: StatusReport): StatusReport {
     const { hosts, nodes, certificates, balancerServers } = report;
     const workers = new Set(hosts.filter(({ role }) => role === "worker").map(({ name }) => name));

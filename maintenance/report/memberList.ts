@@ -7,14 +7,14 @@ import type { EtcdRow } from "./statusShape";
 /** What `quorate etcd members` prints with `-o json`. */
 export interface MemberList {
     readonly cluster: string;
-    /** Declared ones first. */
+    /** Declared members first. */
     readonly members: readonly EtcdRow[];
 }
 
 const COLUMNS = ["member", "id", "role", "health", "version", "database", "in use", "behind", "alarms"];
 const NUMBERS = ["database", "in use", "behind"];
 
-/** The list for people. Ends without a newline. */
+/** The list as a table, without a final newline. */
 export function memberTable({ cluster, members }: MemberList, paint: Paint): string {
     const rows = members.map((member) => [
         member.host ?? `${member.name || "no name"} (undeclared)`,

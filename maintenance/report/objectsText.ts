@@ -5,7 +5,7 @@ import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
 import { printable } from "../base/textWidth";
 
-/** What an export holds and what it does not, for people. Ends without a newline. */
+/** The summary of what was exported and excluded, without a final newline. */
 export function exportText(folder: string, summary: ExportSummary, paint: Paint): string {
     const { written, leftOut, omitted, notRead, silent } = summary;
     const total = Object.values(written).reduce((sum, one) => sum + one, 0);
@@ -37,7 +37,7 @@ function firstOf(names: readonly string[]): string {
     return printable(names.slice(0, MAX_NAMES).join(", ")) + more;
 }
 
-/** In this order. */
+/** The outcomes, in the order in which they are printed. */
 const RESULTS = {
     created: "created",
     changed: "changed",
@@ -46,7 +46,7 @@ const RESULTS = {
     failed: "failed",
 } as const;
 
-/** What became of each object that is not as it was, and how many there are of each. Ends without a newline. */
+/** The outcome for each object that is not unchanged, and the totals, without a final newline. */
 export function importText(imported: readonly Imported[], dryRun: boolean, paint: Paint): string {
     const counts = Object.entries(RESULTS)
         .map(([result, words]) => ({ words, found: imported.filter((one) => one.result === result).length }))

@@ -1,4 +1,4 @@
-/** Colours words, or leaves them as they are. */
+/** Colours text, or leaves it unchanged. */
 export interface Paint {
     good(text: string): string;
     bad(text: string): string;
@@ -13,15 +13,14 @@ const plain = (text: string) => text;
 /** Colours for a terminal. */
 export const colours: Paint = { good: ansi(32), bad: ansi(31), warn: ansi(33), title: ansi(1), faint: ansi(2) };
 
-/** The same words without colours. */
 export const noColours: Paint = { good: plain, bad: plain, warn: plain, title: plain, faint: plain };
 
-/** A terminal as a program finds it. */
+/** An output stream, which may be a terminal. */
 interface Stream {
     readonly isTTY?: boolean;
 }
 
-/** Whether the cursor can be moved there: not in files and pipes, nor on terminals that call themselves dumb. */
+/** Whether the stream supports cursor movement. Files, pipes and `TERM=dumb` do not. */
 export function isCapable({ isTTY }: Stream, { TERM }: NodeJS.ProcessEnv): boolean {
     return isTTY === true && TERM !== "dumb";
 }

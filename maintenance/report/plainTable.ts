@@ -1,7 +1,7 @@
 import Table from "cli-table3";
 import type { Paint } from "./paint";
 
-/** Only columns, no lines: readable in a terminal, a log and a mail alike. */
+/** No borders, so that a table is readable in a terminal, a log and an email. */
 const NO_BORDERS = Object.fromEntries(
     [
         ...["top", "top-mid", "top-left", "top-right", "bottom", "bottom-mid", "bottom-left", "bottom-right"],
@@ -9,7 +9,7 @@ const NO_BORDERS = Object.fromEntries(
     ].map((name) => [name, ""]),
 );
 
-/** A table, indented by two. @param left names of the columns whose cells begin at the left; all when left out */
+/** A table, indented by two spaces. @param left the left-aligned columns; by default all */
 export function plainTable(
     columns: readonly string[],
     rows: readonly (readonly (string | number)[])[],

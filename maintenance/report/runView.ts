@@ -1,28 +1,28 @@
 import type { RunEvent } from "../base/runReporter";
 
-/** What the person sees of one host. */
+/** One host's row in the live table. */
 export interface HostRow {
     readonly host: string;
     readonly role: string;
     readonly state: "waiting" | "working" | "done" | "put-back" | "skipped" | "failed";
     readonly phase: string;
-    /** Phases that it has come through, each once. */
+    /** The distinct phases that it has finished. */
     readonly finished: readonly string[];
-    /** Beginnings of those that are under way, side by side or one within the other; the last is shown. */
+    /** The start events of the phases in progress, which may be concurrent or nested. The last is shown. */
     readonly open: readonly RunEvent[];
     readonly phases: number;
-    /** Milliseconds since 1970; of the host's first phase and of the present one. */
+    /** When the host's first phase and its current phase started, in milliseconds since 1970. */
     readonly since: number | undefined;
     readonly phaseSince: number | undefined;
     readonly until: number | undefined;
     readonly deadlineMs: number | undefined;
-    /** What was seen last, or why the turn ended. */
+    /** The latest observation, or the reason for the host's final state. */
     readonly note: string;
 }
 
 export type RunView = ReadonlyMap<string, HostRow>;
 
-/** Before anything has begun. @param hosts in the order of the plan, each with the number of its phases */
+/** The view before the run starts. @param hosts in the order of the plan, each with its number of phases */
 export function emptyView(
     hosts: readonly { readonly host: string; readonly role: string; readonly phases: number }[],
 ): RunView {
@@ -53,7 +53,7 @@ export function withEvent(view: RunView, event: RunEvent): RunView {
     });
 }
 
-/** Between two phases the one before stays. */
+/** Between two phases, the previous one stays on display. */
 function showing(open: readonly RunEvent[]): Partial<HostRow> {
     const last = open.at(-1);
     if (last === undefined) return { open };
@@ -65,7 +65,7 @@ export function withNote(view: RunView, host: string, note: string): RunView {
     return change(view, host, (row) => ({ ...row, note }));
 }
 
-/** The view after a host's turn. Pure. */
+/** The view after a host has reached its final state. Pure. */
 export function withEnd(view: RunView, host: string, state: HostRow["state"], note: string, time: number): RunView {
     return change(view, host, (row) => ({ ...row, state, note, until: time }));
 }

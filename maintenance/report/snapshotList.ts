@@ -4,10 +4,10 @@ import { unreadIn, type PlaceContents, type SnapshotManifest } from "../cluster/
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
 
-/** One snapshot, as `-o json` prints it: its manifest, and where it lies. */
+/** One snapshot, as `-o json` prints it: its manifest, and where it is stored. */
 export interface ListedSnapshot extends SnapshotManifest {
     readonly places: readonly string[];
-    /** Whether it is of this very cluster, and not of an earlier one of its name. */
+    /** False if it is from an earlier cluster with the same name. */
     readonly own: boolean;
 }
 
@@ -42,7 +42,7 @@ export function snapshotList(
 const COLUMNS = ["snapshot", "taken", "revision", "keys", "MiB", "in"];
 const NUMBERS = ["revision", "keys", "MiB"];
 
-/** The list for people. Ends without a newline. */
+/** The list as a table, without a final newline. */
 export function snapshotTable({ cluster, snapshots, unread }: SnapshotList, paint: Paint): string {
     const hasLabels = snapshots.some(({ label }) => label !== undefined);
     const rows = snapshots.map(({ name, takenAt, database, bytes, places, own, label = "" }) => [

@@ -3,13 +3,13 @@ import { resourceName } from "../cluster/snapshots";
 /** One copy of a snapshot. */
 export interface Copy {
     readonly place: string;
-    /** What is wrong with it; missing when it is as it was taken. */
+    /** Missing if the copy is intact. */
     readonly problem?: string;
 }
 
-/** What was found inside. */
+/** The content of the decrypted snapshot. */
 export interface Opened {
-    /** How many of each kind; empty when nobody counted. */
+    /** The number of objects of each kind; empty if they were not counted. */
     readonly objects: Readonly<Record<string, number>>;
     readonly problem?: string;
 }
@@ -19,11 +19,11 @@ export interface SnapshotProof {
     readonly name: string;
     readonly sha256: string;
     readonly copies: readonly Copy[];
-    /** Missing when nobody had a key, or no copy was whole. */
+    /** Missing if there was no decryption key, or no intact copy. */
     readonly opened?: Opened;
 }
 
-/** The same for people. */
+/** The result as text. */
 export function snapshotProof({ name, copies, opened }: SnapshotProof): string {
     const objects = Object.entries(opened?.objects ?? {})
         .filter(([kind]) => resourceName(kind) !== null)

@@ -1,6 +1,6 @@
 import type { TargetReport } from "../probe/reportShape";
 
-/** The mix of answers with their shares: `200 99.9 %, 503 0.1 %`, or only `200` when all are the same. */
+/** The status codes with their shares: `200 99.9 %, 503 0.1 %`, or just `200` if there is only one. */
 export function statusCodesText({ answers }: Pick<TargetReport, "answers">): string {
     const [first, ...others] = answers;
     if (first === undefined) return "-";
@@ -9,7 +9,7 @@ export function statusCodesText({ answers }: Pick<TargetReport, "answers">): str
     return answers.map(({ answer, count }) => `${answer} ${percent(count / total)} %`).join(", ");
 }
 
-/** What occurred is never 0 %, and what is not all is never 100 %. */
+/** Never rounds to 0 % or 100 %. */
 function percent(share: number): string {
     const rounded = Math.round(share * 1000) / 10;
     if (rounded === 0) return "<0.1";

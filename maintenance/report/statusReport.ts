@@ -19,7 +19,7 @@ import { unattendedReport } from "./unattendedReport";
 /** The only version that did not record itself in the stack. */
 const UNRECORDED_VERSION = "0.1.0";
 
-/** Judges an observation and lays it out. Pure. */
+/** Runs the health checks on an observation, and builds the report. Pure. */
 export function statusReport(observation: Observation): StatusReport {
     const { inventory, facts } = observation;
     const findings = statusFindings(observation).map((finding) => ({
@@ -77,7 +77,7 @@ function vipRow({ inventory, facts }: Observation): StatusReport["virtualAddress
     return { address, owners, ownerUnknown: owners.length === 0 && !isComplete };
 }
 
-/** Everything that is not as it should be, root causes first and problems before warnings. */
+/** All findings: problems before warnings, and root causes first. */
 export function statusFindings(observation: Observation): DiagnosedFinding[] {
     const judged = observedInService(observation);
     const view = { ...sharedFacts(judged), ...judged, unfiltered: sharedFacts(observation), going: [], runId: "" };

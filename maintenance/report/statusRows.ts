@@ -10,7 +10,7 @@ import { apiFrontendPort, apiServerPort, directBalancers } from "../facts/topolo
 import { serversOf } from "../endpoints/serverViews";
 import type { ApiServerRow, BalancerServerRow, EtcdRow, HostRow, NodeRow } from "./statusShape";
 
-/** One row a host of the inventory. */
+/** One row per host of the inventory. */
 export function hostRows({ inventory, facts }: Observation): HostRow[] {
     return inventory.hosts.map(({ name, role, address }) => {
         const units = facts.units[name];
@@ -25,12 +25,12 @@ export function hostRows({ inventory, facts }: Observation): HostRow[] {
     });
 }
 
-/** What is known of etcd alone. */
+/** The part of an observation that concerns etcd. */
 export interface EtcdObservation extends Pick<Observation, "inventory"> {
     readonly facts: Pick<Observation["facts"], "etcd">;
 }
 
-/** One row a member, declared ones first: those of the live list, or the declared ones when nobody tells the list. */
+/** One row per member, declared ones first. If the member list is unavailable, only the declared ones. */
 export function etcdRows(observation: EtcdObservation): EtcdRow[] {
     const { inventory, facts } = observation;
     const live = knownMembers(facts);
@@ -74,7 +74,7 @@ function roleOf(member: EtcdMember | undefined, leaderId: string | undefined): E
     return leaderId === member.id ? "leader" : "follower";
 }
 
-/** One row a way to the API: `via` is `direct`, `balancer` or `endpoint`. */
+/** One row per route to the API: `via` is `direct`, `balancer` or `endpoint`. */
 export function apiServerRows({ inventory, facts }: Observation): ApiServerRow[] {
     const { direct, throughBalancer, endpoint, byName } = facts.apiServers;
     const { address: endpointAddress, name: endpointName, port: endpointPort } = inventory.endpoint;
@@ -112,7 +112,7 @@ function apiServerRow(
     };
 }
 
-/** One row a server of the declared backends; every one of a balancer that is the user's own. */
+/** One row per server of the declared backends. For an external load balancer, all of its servers. */
 export function balancerRows({ inventory, facts }: Observation): BalancerServerRow[] {
     return Object.entries(facts.balancers).flatMap(([balancer, answer]) => {
         const servers = valueOf(answer) ?? [];
@@ -122,7 +122,7 @@ export function balancerRows({ inventory, facts }: Observation): BalancerServerR
     });
 }
 
-/** One row a node: the live ones, then the declared ones that are missing. */
+/** One row per node: the existing ones, then the declared ones that are missing. */
 export function nodeRows({ inventory, facts }: Observation): NodeRow[] {
     const live = valueOf(facts.kubernetes)?.nodes;
     if (live === undefined) return [];

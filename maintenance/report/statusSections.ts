@@ -5,7 +5,6 @@ import { RENEWERS } from "./certificateTable";
 import type { Paint } from "./paint";
 import type { StatusReport } from "./statusShape";
 
-/** What a table shows in one place. */
 export type Cell = string | number;
 
 /** One table of the report. */
@@ -17,7 +16,7 @@ export interface Section {
 
 const NONE = "-";
 
-/** The tables of `quorate status` from the ground up. */
+/** The tables of `quorate status`, from the hosts up. */
 export const SECTIONS: readonly Section[] = [
     {
         title: "Hosts",

@@ -9,12 +9,12 @@ import type { ListedCertificate } from "./certificateList";
 import type { UnattendedReport } from "./unattendedReport";
 import type { BalancerServer } from "../cluster/balancers";
 
-/** Version of the shape of `quorate status --json`; raised when a field changes its meaning or goes away. */
+/** The schema version of `quorate status --json`. Raise it when a field changes its meaning or is removed. */
 export const STATUS_SCHEMA_VERSION = 1;
 
 /**
- * What `quorate status --json` prints and the tables show. Programs read `healthy` and `findings`; the rest is what they
- * were judged from. What could not be observed is null, or missing from its list.
+ * What `quorate status --json` prints and the tables show. Scripts read `healthy` and `findings`; the rest is the
+ * evidence. Anything that could not be observed is null, or missing from its list.
  */
 export interface StatusReport {
     readonly schemaVersion: typeof STATUS_SCHEMA_VERSION;
@@ -33,7 +33,7 @@ export interface StatusReport {
     readonly etcd: readonly EtcdRow[];
     readonly apiServers: readonly ApiServerRow[];
     readonly balancerServers: readonly BalancerServerRow[];
-    /** The endpoint's address and the load balancers that have it; exactly one should. */
+    /** The endpoint's address, and the load balancers that hold it. Exactly one should. */
     readonly virtualAddress: {
         readonly address: string;
         readonly owners: readonly string[];
@@ -43,13 +43,15 @@ export interface StatusReport {
     readonly leases: readonly LeaseRow[];
     readonly nodes: readonly NodeRow[];
     readonly versions: readonly ObservedVersion[];
-    /** By host, the soonest to end first. */
+    /** By host, sorted by expiry. */
     readonly certificates: readonly ListedCertificate[];
     readonly daemonSets: readonly ReplicaCount[];
-    /** Of kube-system. */
+    /** The Deployments in kube-system. */
     readonly deployments: readonly ReplicaCount[];
     readonly healthChecks: readonly HealthSummary[];
-    /** The newest of each store, or of each control plane that keeps its own; empty without a policy. */
+    /**
+     * The newest snapshot in each store, or on each control plane that keeps local ones. Empty if none are scheduled.
+     */
     readonly snapshots: readonly SnapshotRow[];
     /** Hosts that `quorate drain` has taken out of service. They are not in `hosts`. */
     readonly drained: readonly Omit<DrainedHost, "duties">[];
@@ -58,7 +60,7 @@ export interface StatusReport {
     readonly unattended: UnattendedReport | null;
 }
 
-/** A finding; `message` is its sentence, made of subject, found, expected and next. */
+/** A finding. `message` combines its subject, found, expected and next. */
 export interface ReportedFinding extends DiagnosedFinding {
     readonly message: string;
 }
@@ -69,9 +71,9 @@ export interface HostRow {
     readonly address: string;
     /** Whether SSH works. */
     readonly reachable: boolean;
-    /** Why it does not. */
+    /** Why SSH fails. */
     readonly error: string | null;
-    /** systemd's state of each unit that the role needs; `active` is right. */
+    /** The systemd state of each unit that the role needs. It should be `active`. */
     readonly units: Readonly<Record<string, string>>;
 }
 
@@ -83,14 +85,14 @@ export interface EtcdRow {
     /** Hexadecimal, as etcdctl takes it. */
     readonly id: string | null;
     readonly role: "leader" | "follower" | "learner" | "unstarted" | "unknown";
-    /** Whether it answers a linearizable read. */
+    /** Whether it serves a linearizable read. */
     readonly healthy: boolean;
-    /** Why it does not. */
+    /** Why it is unhealthy. */
     readonly reason: string;
     readonly revision: number | null;
     /** Revisions behind the newest one seen. */
     readonly revisionLag: number | null;
-    /** Entries of the log behind the newest one seen. */
+    /** Raft log entries behind the newest one seen. */
     readonly raftLag: number | null;
     readonly databaseBytes: number | null;
     readonly databaseBytesInUse: number | null;
@@ -99,7 +101,7 @@ export interface EtcdRow {
 }
 
 export interface ApiServerRow {
-    /** Straight to a control plane, through one balancer's own address, or at the address that clients dial. */
+    /** Directly to a control plane, through one load balancer's own address, or through the cluster's endpoint. */
     readonly via: "direct" | "balancer" | "endpoint";
     /** The control plane, the balancer, or `endpoint`. */
     readonly name: string;
@@ -141,14 +143,14 @@ export interface SnapshotRow {
     readonly takenAt: string | null;
 }
 
-/** A schedule of Velero with the last backup that has ended. */
+/** A Velero schedule with its last finished backup. */
 export interface BackupRow {
     readonly namespace: string;
     readonly schedule: string;
     /** Null before the first one. */
     readonly backup: string | null;
-    /** As Velero calls it; `Completed` is right. */
+    /** Velero's phase. It should be `Completed`. */
     readonly phase: string | null;
-    /** When it was begun: ISO 8601, UTC. */
+    /** When the backup started: ISO 8601, UTC. */
     readonly takenAt: string | null;
 }

@@ -8,7 +8,7 @@ import { plainTable } from "./plainTable";
 import type { ReportedFinding, StatusReport } from "./statusShape";
 import { SECTIONS } from "./statusSections";
 
-/** The report for people: tables, then findings, then one line with the verdict. Ends without a newline. */
+/** The report as text: tables, findings and the verdict, without a final newline. */
 export function statusTable(report: StatusReport, paint: Paint): string {
     const shown = withoutHealthyWorkers(report);
     const sections = SECTIONS.flatMap((section) => {

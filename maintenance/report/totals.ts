@@ -1,8 +1,8 @@
 import type { ProbeReport } from "../probe/reportShape";
 
-/** Sums over the targets that count. */
+/** Sums over the targets that count against the error budget. */
 export interface Totals {
-    /** Requests that tell about the cluster. */
+    /** Conclusive requests. */
     readonly judged: number;
     readonly failed: number;
     readonly notJudged: number;

@@ -12,7 +12,6 @@ export interface UnattendedReport {
     }[];
 }
 
-/** Pure. */
 export function unattendedReport(state: UnattendedState, now: Date): UnattendedReport {
     return {
         pause: activePause(state, now) ?? null,

@@ -17,9 +17,9 @@ export interface HttpResponse {
 
 const OPTIONS = "--silent --show-error --globoff --location --netrc-optional --connect-timeout 15 --max-time 60";
 
-/** Rate limits and outages that may pass. */
+/** Status codes of rate limits and temporary outages. */
 const BUSY = [429, 500, 502, 503, 504];
-/** Before each retry, unless the response has Retry-After. */
+/** The pause before each retry, unless the response has Retry-After. */
 const PAUSES = [1, 2, 4].map((seconds) => Duration.seconds(seconds));
 const LONGEST_PAUSE = Duration.seconds(60);
 

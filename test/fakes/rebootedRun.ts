@@ -106,7 +106,7 @@ async function laneEvents(): Promise<LaneEvent[]> {
     for (let second = 0; second < RUN_SECONDS; second++) {
         for (const question of laneQueries(inventory, sourcesAt(second))) {
             const before = known.get(question.lane) ?? new Map<string, string>();
-            const values = await question.ask().catch(() => unreachableValues(question));
+            const values = await question.poll().catch(() => unreachableValues(question));
             events.push(...laneChanges(question.lane, before, values, START + second * 1000));
             known.set(
                 question.lane,

@@ -29,8 +29,8 @@ import { settableBalancers } from "../../cluster/balancers";
 const unresolved: Resolver = (name) => name;
 
 /**
- * What makes requests fail during maintenance of another installer's cluster, as its hosts are now. Changes nothing. A host that
- * cannot be inspected is a gap, too. Empty for quorate's own clusters.
+ * Finds the settings that would make requests fail during maintenance of an existing cluster. Read-only. A host that
+ * cannot be inspected is a gap, too. Empty for clusters that quorate created.
  */
 export async function availabilityGaps(remote: Remote, inventory: ClusterInventory): Promise<AvailabilityGap[]> {
     const { hasAvailabilityGaps, remedies } = distributionOf(inventory);
@@ -49,7 +49,7 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
             },
         );
     const controlPlanes = inventoryHosts(inventory, "control-plane");
-    // Workers are set up alike.
+    // One worker stands for all, because workers are set up alike.
     const readingNodes = [...controlPlanes, ...inventoryHosts(inventory, "worker").slice(0, 1)].map((host) =>
         inspect(host, async () => ({ host, node: await describedBy(remote, host, SHOW_NODE, "inspecting the node") })),
     );
@@ -143,7 +143,7 @@ function endpointGaps(
     );
 }
 
-/** One gap for all hosts that need the same change. */
+/** Merges the gaps of hosts that need the same change. */
 function merged(gaps: readonly AvailabilityGap[]): AvailabilityGap[] {
     const groups = groupBy(gaps, (gap) => JSON.stringify({ ...gap, hosts: [], affects: [] }));
     return [...groups.values()].flatMap((group) => {

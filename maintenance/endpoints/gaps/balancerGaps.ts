@@ -33,7 +33,7 @@ export interface BalancerSetup {
     readonly balancer: InventoryHandWritten;
     readonly haproxy: HaproxySetup | undefined;
     readonly keepalived: KeepalivedSetup | undefined;
-    /** For the names in HAProxy's configuration. */
+    /** Resolves the host names in HAProxy's configuration. */
     readonly resolve: Resolver;
     /** The result of `tryReadyz` for {@link withoutReadyz}. */
     readonly readyz: Described;

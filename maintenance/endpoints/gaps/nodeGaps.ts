@@ -5,7 +5,7 @@ import type { Described } from "../../adapters/host/described";
 
 const DELAY = "shutdown-delay-duration";
 const RETRY_AFTER = "shutdown-send-retry-after";
-/** For kube-proxy to drop the server from the `kubernetes` Service. */
+/** The time that kube-proxy needs to drop the server from the `kubernetes` Service. */
 const MIN_DELAY_SECONDS = 5;
 const SUGGESTED_DELAY_SECONDS = 15;
 /** Kubernetes' default. */

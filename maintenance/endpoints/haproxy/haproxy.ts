@@ -12,14 +12,14 @@ import { execOk, RemoteError } from "../../adapters/ssh/remote";
 import { type Balancer, isOneOf, type Servers } from "../balancer";
 import type { EndpointContext } from "../context";
 
-/** For connections to have a moment without a request under way. */
+/** How long to wait for a moment in which a connection has no request in flight. */
 const QUIET_SECONDS = 15;
-/** Until those of one backend have ended, or are counted. */
+/** The timeout for closing the connections of one backend. */
 export const END_CONNECTIONS_DEADLINE = Duration.seconds(QUIET_SECONDS).plus(SOCKET_TIMEOUT);
 
 type Route = Pick<ServerRoute, "backend" | "server">;
 
-/** A HAProxy's socket, and what it calls the servers of the inventory. */
+/** An HAProxy's admin socket, and its names for the servers of the inventory. */
 interface Control {
     readonly adminSocket: string;
     readonly servers: readonly { readonly backend: string; readonly name: string; readonly label?: string }[];

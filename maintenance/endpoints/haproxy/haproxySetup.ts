@@ -25,7 +25,7 @@ export interface Section {
     readonly own: readonly Directive[];
     /** Those of its `defaults` section, then its own. */
     readonly effective: readonly Directive[];
-    /** What the running HAProxy reports; each is undefined without a socket that tells. */
+    /** What the running HAProxy reports. Undefined without a socket to query. */
     readonly servers?: readonly RunningServer[] | undefined;
     readonly listeners?: readonly Socket[] | undefined;
     /** Whether a server has passed its last health check with a mere TCP or TLS handshake. */
@@ -35,12 +35,12 @@ export interface Section {
 /** A running HAProxy, with its configuration as it is on disk. */
 export interface HaproxySetup {
     readonly pid: number;
-    /** Of all frontends, as the kernel lists them. */
+    /** The listening sockets of all frontends, as the kernel lists them. */
     readonly listeners: readonly Socket[];
     readonly supervisor: Supervisor;
     /** The process that reloads it; undefined without master-worker mode. */
     readonly master: number | undefined;
-    /** Undefined if it has none, or the host has no program to talk to one. */
+    /** Undefined if it has none, or the host has no tool to connect to one. */
     readonly adminSocket: string | undefined;
     readonly isSocketConfigured: boolean;
     readonly hasSocketClient: boolean;

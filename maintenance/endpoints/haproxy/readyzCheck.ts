@@ -15,11 +15,11 @@ import {
     valueAfter,
 } from "./haproxySetup";
 
-/** With these, a check goes elsewhere than to the API server, or has credentials that stay on the host. */
+/** With these options, a check goes elsewhere than to the API server, or needs credentials that stay on the host. */
 const CUSTOM = /^(port|addr|track|no-check|\(hidden\))$/;
 const RETRY = "run `quorate doctor` for the lines to add";
 
-/** Those that select or define a health check. */
+/** The directives that select or define a health check. */
 export function checkDirectives(directives: readonly Directive[]): Directive[] {
     return directives.filter(({ words }) =>
         /^(option (httpchk|ssl-hello-chk|tcp-check)|http-check|tcp-check)( |$)/.test(words.join(" ")),
@@ -87,7 +87,10 @@ function serverNames(backends: readonly Section[], resolve: Resolver): string[] 
     return backends.flatMap((backend) => enabledServers(backend, resolve).map(({ name }) => `${backend.name}/${name}`));
 }
 
-/** Has the load balancer's own HAProxy binary perform the check of {@link readyzLines}. Never throws: a failed trial has no results. */
+/**
+ * Tries the check of {@link readyzLines} with the load balancer's own HAProxy binary. Never throws: a failed trial has
+ * no results.
+ */
 export async function tryReadyz(
     remote: Remote,
     host: RemoteHost,

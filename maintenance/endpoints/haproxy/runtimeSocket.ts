@@ -4,19 +4,19 @@ import { execOk, RemoteError, type Remote, type RemoteHost } from "../../adapter
 import { parseServers } from "./haproxyOutput";
 import type { BalancerServer } from "../../cluster/balancers";
 
-/** For one round trip. */
+/** The timeout for one round trip. */
 export const SOCKET_TIMEOUT = Duration.seconds(5);
 const SHOW = ["show servers state", "show stat"];
 
-/** One HAProxy, and the socket on its host that takes commands. */
+/** One HAProxy, and the path of its admin socket. */
 export interface RuntimeSocket {
     readonly host: RemoteHost;
     readonly adminSocket: string;
 }
 
 /**
- * All servers of one HAProxy, as they are after these commands; one round trip.
- * @throws RemoteError with HAProxy's words when it refuses one
+ * Runs these commands and then lists all servers, in one round trip.
+ * @throws RemoteError with HAProxy's message if it rejects a command
  */
 export async function haproxyServers(
     remote: Remote,
@@ -28,7 +28,7 @@ export async function haproxyServers(
         timeout: SOCKET_TIMEOUT,
         what: `HAProxy "${commands.join("; ") || SHOW[0]}"`,
     });
-    // Each answer ends with an empty line. Anything before the first table is HAProxy refusing a command.
+    // Each response ends with an empty line. Anything before the first table is an error message.
     const start = answer.search(/^1\n# /m);
     const middle = answer.search(/^# pxname,/m);
     const refusal = answer.slice(0, start === -1 ? undefined : start).trim();

@@ -9,18 +9,18 @@ import { label, parseStates, serversOf, type Server } from "./hookOutput";
 import { callHook, type CallHook } from "./hookProgram";
 import type { Balancer, Servers } from "../balancer";
 
-/** For API connections to end by themselves; watches do not, and end with their API server. */
+/** How long to wait for API connections to close. Watches stay open until their API server stops. */
 const API_CONNECTIONS = Duration.seconds(15);
 
-/** What the hook needs beside the inventory. */
+/** The hook's dependencies, other than the inventory. */
 export interface HookControlOptions {
     readonly clock?: Clock;
     readonly call?: CallHook;
 }
 
 /**
- * The balancer of the user's own, through the hook that speaks for it. One call after the other; each change is read back. A server
- * that others have in maint is drained here: the hook knows no difference.
+ * Controls an external load balancer through the user's hook. Calls run one at a time, and each change is read back.
+ * The hook has no `maint` state, so such a server is drained instead.
  */
 export function openHook(
     hook: InventoryBalancerHook,
@@ -46,16 +46,16 @@ export function openHook(
         declared: { host: OWN_BALANCER, backends: hook.backends },
         servers: (wanted) => states(wanted ? of(wanted) : serversOf(hook)),
         set: (wanted, state) => set(of(wanted), state === "ready" ? "ready" : "drain"),
-        endApiConnections: (host) => awaitEnd(() => states(of({ purpose: "api", host })), clock),
+        endApiConnections: (host) => awaitConnectionsClosed(() => states(of({ purpose: "api", host })), clock),
     };
 }
 
-/** @returns how many connections are left when the time is over */
-function awaitEnd(look: () => Promise<BalancerServer[]>, clock: Clock): Promise<number> {
+/** @returns the number of connections that are left at the timeout */
+function awaitConnectionsClosed(readServers: () => Promise<BalancerServer[]>, clock: Clock): Promise<number> {
     return untilOrLast({
         deadline: API_CONNECTIONS,
         clock,
-        observe: async () => (await look()).reduce((sum, { sessions }) => sum + sessions, 0),
+        observe: async () => (await readServers()).reduce((sum, { sessions }) => sum + sessions, 0),
         satisfied: (count) => count === 0,
     });
 }

@@ -1,7 +1,7 @@
 import type { InventoryBalancerHook } from "../../../model/inventory";
 import type { BalancerServer } from "../../cluster/balancers";
 
-/** A server as it is told to the hook. */
+/** A server as it is passed to the hook. */
 export type Server = Pick<BalancerServer, "backend" | "name" | "address" | "port">;
 
 const LINE = /^(\S+) (\S+) (ready|drain) (up|down) (\d{1,9})$/;
@@ -12,8 +12,8 @@ export function serversOf({ backends }: Pick<InventoryBalancerHook, "backends">)
 }
 
 /**
- * Reads what the hook prints after `state`: a line for each server that it was asked about.
- * @throws Error for any other line, and for a server without one
+ * Parses the output of the hook's `state` command: one line for each requested server.
+ * @throws Error for any other line, or if a server is missing
  */
 export function parseStates(output: string, asked: readonly Server[]): BalancerServer[] {
     const lines = output.split("\n").filter((line) => line.trim() !== "");
@@ -26,7 +26,7 @@ export function parseStates(output: string, asked: readonly Server[]): BalancerS
     });
 }
 
-/** As in HAProxy's words. */
+/** A server's name in HAProxy's form, `backend/server`. */
 export function label({ backend, name }: Pick<Server, "backend" | "name">): string {
     return `${backend}/${name}`;
 }

@@ -16,7 +16,10 @@ import { readKeepalived, takesVipBack } from "./keepalivedSetup";
 import { findSuccessor, type Fitness } from "./successor";
 import { IPVS, whyNotServing } from "./withoutHaproxy";
 
-/** A keepalived that others have configured. It is stopped on the owner, and the other hosts elect the next one. */
+/**
+ * A keepalived that quorate did not configure. To move the VIP, it is stopped on the owner, and the other hosts elect a
+ * new one.
+ */
 export function openExistingKeepalived(context: EndpointContext): Vip {
     const { remote, inventory, warn } = context;
     const { address, port } = inventory.endpoint;

@@ -16,7 +16,7 @@ import { API_SECONDS, LAST_REQUESTS_SECONDS } from "../forwarding";
 import type { Vip } from "../vip";
 import { findSuccessor, type Fitness } from "./successor";
 
-/** keepalived reloads; another step may hold the host's lock before. */
+/** The timeout for removing a peer: keepalived reloads, possibly after waiting for the host's lock. */
 const FORGET = Duration.seconds(60);
 
 /** quorate's own keepalived, which tracks a file: -1 gives the VIP away, 1 takes it, and 0 leaves it with its owner. */

@@ -5,22 +5,24 @@ import { RefusedError } from "../../base/refusedError";
 import { DeadlineError, until } from "../../base/until";
 import type { EndpointContext } from "../context";
 
-/** For a server that one balancer misses a little longer than the other. */
+/**
+ * How long to wait for a successor, because one load balancer may see a server as down a little longer than another.
+ */
 const DEADLINE = Duration.seconds(10);
 
 /** Whether a host could serve the VIP. */
 export interface Fitness {
-    /** @throws why that balancer cannot take the address */
+    /** @throws Error with the reason why this load balancer cannot take the VIP */
     assertCanTake(host: string): Promise<unknown>;
-    /** Its backends without a server that is up, one a line. */
+    /** Its backends that have no server up, one per line. */
     unserved(host: string): Promise<string>;
     /** Why no election may start while this host takes part. */
     vetoes?(host: string): Promise<string[]>;
 }
 
 /**
- * A balancer that can take the address, and has servers for whatever its owner has servers for.
- * @throws RefusedError when there is none; nothing has been changed then
+ * Finds a load balancer that can take the VIP, and can serve every backend that the owner serves.
+ * @throws RefusedError if there is none; nothing has been changed
  */
 export async function findSuccessor(
     { inventory, clock }: EndpointContext,
@@ -55,10 +57,10 @@ export async function findSuccessor(
     }
 }
 
-/** For each of the others why it cannot take the address; empty when it can. */
+/** For each other load balancer, why it cannot take the VIP; empty if it can. */
 async function whyUnfit(fitness: Fitness, owner: string, others: readonly string[]): Promise<string[]> {
     const unserved = async (host: string) => (await fitness.unserved(host)).split("\n").filter(Boolean);
-    // One that does not answer any more may serve nobody at all.
+    // An unreachable owner may not be serving anything, so nothing can be compared with it.
     const before = await unserved(owner).catch(() => undefined);
     return Promise.all(
         others.map(async (host) => {

@@ -66,7 +66,7 @@ export function restartKubeVip(context: EndpointContext, host: string, address?:
 /** What an election must achieve. */
 export interface Outcome {
     readonly what: string;
-    /** What is not yet so. A failed query is retried: the API's address may be moving. */
+    /** The conditions that are not met yet. A failed query is retried, because the API's VIP may be moving. */
     missing(): Promise<readonly string[]>;
     readonly report: Report;
 }

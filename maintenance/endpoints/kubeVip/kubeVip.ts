@@ -13,7 +13,7 @@ import { moveObstacles, readCandidates } from "./candidates";
 import { awaitElection, holderOf, restartKubeVip, stopKubeVip } from "./election";
 import type { KubeVipProcess } from "./processes";
 
-/** For kube-vip to restart on a host that has just returned. */
+/** How long to wait for kube-vip to restart on a host that has just returned. */
 const SETTLE = Duration.seconds(20);
 
 /** kube-vip in ARP mode. It is stopped on the owner until another host is elected, and then returns as a follower. */
@@ -68,7 +68,7 @@ async function resign(context: EndpointContext, host: string, report: Report): P
     await context.clock.pause(Math.max(...others.map(({ announceMilliseconds }) => announceMilliseconds)));
 }
 
-/** Empty once one of those has both the Lease and the address. */
+/** Empty once one of the `among` processes has both the Lease and the VIP. */
 async function missingLeader(
     context: EndpointContext,
     own: KubeVipProcess,

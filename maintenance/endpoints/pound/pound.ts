@@ -9,8 +9,8 @@ import type { Balancer } from "../balancer";
 import type { EndpointContext } from "../context";
 
 /**
- * A load balancer with Pound: it has the servers of HTTP ingress, and HAProxy on the same host has all others. A server that is disabled
- * gets no new request, not even of clients that are connected, and answers those that it has.
+ * A load balancer on which Pound serves HTTP ingress, and HAProxy everything else. A disabled server gets no new
+ * requests, even from connected clients, and finishes those in flight.
  */
 export function openPound(context: EndpointContext, balancer: InventoryPound): Balancer {
     const backends = balancer.backends.filter((backend) => !backendsOfPound(balancer).includes(backend));
@@ -30,7 +30,7 @@ export function openPound(context: EndpointContext, balancer: InventoryPound): B
 
 type Query = (commands?: readonly string[]) => Promise<PoundServer[]>;
 
-/** Finds the places of the host's servers first, and looks afterwards at whom it has met. */
+/** Looks up the paths of the host's servers, sets their state, and then verifies that the right servers changed. */
 async function setServers(
     balancer: InventoryPound,
     host: string,

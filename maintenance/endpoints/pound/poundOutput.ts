@@ -4,7 +4,9 @@ import type { BalancerServer } from "../../cluster/balancers";
 
 /** A server as one Pound runs it. */
 export interface PoundServer extends BalancerServer {
-    /** How `poundctl` addresses it: backends by their place in the configuration, which another configuration may change. */
+    /**
+     * The server's `poundctl` path. It uses positions in the configuration, so it can change with the configuration.
+     */
     readonly path: string;
 }
 
@@ -24,15 +26,15 @@ const schema = z.object({
     ),
 });
 
-/** The backends of a balancer that Pound has; HAProxy has the others. */
+/** The backends that Pound serves on a load balancer. HAProxy serves the others. */
 export function backendsOfPound({ backends }: Pick<InventoryPound, "backends">): InventoryPound["backends"] {
     return backends.filter(({ purpose, protocol }) => purpose === "ingress" && protocol === "http");
 }
 
 /**
- * Joins what `poundctl -j list` prints with the sockets of `ss -HtinO`, both on lines of their own, and gives servers the names that
- * the inventory has for their addresses. One that it does not know has its address as its name.
- * @throws Error when the first line is not Pound's
+ * Parses the output of `poundctl -j list` (first line) and `ss -HtinO` (other lines). Servers are named after the
+ * inventory's hosts, or after their address if it is unknown.
+ * @throws Error if the first line is not Pound's output
  */
 export function parsePound(output: string, balancer: Pick<InventoryPound, "backends">): PoundServer[] {
     const [list = "", ...sockets] = output.split("\n");
@@ -62,13 +64,13 @@ export function parsePound(output: string, balancer: Pick<InventoryPound, "backe
     );
 }
 
-/** Milliseconds without a byte from the server after which an answer is taken for complete. */
-const SILENCE = 1000;
+/** A response counts as complete after this many milliseconds without data from the server. */
+const IDLE_MS = 1000;
 
-/** Pound keeps a connection to a server for the client's next request; one waits for an answer or gets one, or it is idle. */
+/** Whether a backend connection is waiting for a response or receiving one. Pound also keeps idle connections. */
 function isBusy(line: string): boolean {
     const last = (what: string) => Number(new RegExp(` ${what}:(\\d+)`).exec(line)?.[1] ?? 0);
-    return line.trim() !== "" && (last("lastsnd") < last("lastrcv") || last("lastrcv") < SILENCE);
+    return line.trim() !== "" && (last("lastsnd") < last("lastrcv") || last("lastrcv") < IDLE_MS);
 }
 
 function readList(text: string): z.output<typeof schema> {

@@ -6,7 +6,7 @@ import { backendsOfPound, parsePound, type PoundServer } from "./poundOutput";
 
 const TIMEOUT = Duration.seconds(5);
 
-/** The servers that a balancer's Pound has, after it has been told something. @param commands such as `disable /web/web/0` */
+/** Runs `poundctl` commands, then lists Pound's servers. @param commands such as `disable /web/web/0` */
 export async function poundServers(
     remote: Remote,
     host: RemoteHost,

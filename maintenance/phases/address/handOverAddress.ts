@@ -9,15 +9,15 @@ import { awaitNonePending } from "../awaitNonePending";
 import { type MovePoint, vipOf } from "../../endpoints/design";
 import { withdrawDrained } from "../traffic/withdrawDrained";
 
-/** In the notes of a load balancer that had the virtual address when its turn came. */
+/** The journal note that a load balancer held the VIP when its maintenance started. */
 export const HAD_ADDRESS = "had-address";
 
-/** keepalived decides within seconds who has it. */
+/** How long to wait for a single owner. keepalived elects one within seconds. */
 const SETTLE = Duration.seconds(20);
 
 /**
- * Gives the virtual address to another balancer while this one still serves what it has accepted (TRAPS 70). Refuses while
- * nobody has it, or several have: this one may be among them.
+ * Moves the VIP to another load balancer, while this one keeps serving its open connections (TRAPS 70). Refuses if the
+ * VIP has no owner or several, because this host may be one of them.
  */
 export const handOverAddress: Phase<HostScope> = {
     name: "hand-over-address",
@@ -39,7 +39,7 @@ export const handOverAddress: Phase<HostScope> = {
     },
 };
 
-/** The same right before the API server stops, where the VIP would otherwise stay on a host without one. */
+/** Moves the VIP right before the API server stops, where it would otherwise stay on a host without an API server. */
 export const moveVip: Phase<HostScope> = {
     ...handOverAddress,
     name: "move-vip",
@@ -53,7 +53,10 @@ function movesBefore(point: MovePoint, { host, inventory, settings }: HostScope)
     return vip.movesBefore.includes(point) && vip.candidates.includes(host.name);
 }
 
-/** Lets a balancer that has given the address away have it again: at once where the run is told to, or when another one fails. */
+/**
+ * Makes a load balancer eligible for the VIP again. It gets the VIP immediately if the run's settings ask for that, and
+ * otherwise at the next failover.
+ */
 export function mayHaveAddress({ host, ports, settings, progress }: HostScope): Promise<void> {
     const report = (line: string) => progress.report(line);
     return ports.virtualAddress.release(host.name, { now: settings.takeAddressBack, report });

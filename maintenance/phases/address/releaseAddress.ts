@@ -3,7 +3,7 @@ import { HAND_OVER_DEADLINE } from "../../endpoints/forwarding";
 import type { Phase } from "../../base/phase";
 import { HAD_ADDRESS, mayHaveAddress } from "./handOverAddress";
 
-/** A balancer that did not boot goes on leaving the virtual address to others until it is told that it may have it again. */
+/** Makes the host eligible for the VIP again. Without a reboot, it would keep its lowered priority. */
 export const releaseAddress: Phase<HostScope> = {
     name: "release-address",
     purpose: "traffic",

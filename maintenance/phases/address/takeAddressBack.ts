@@ -3,7 +3,10 @@ import { HAND_OVER_DEADLINE } from "../../endpoints/forwarding";
 import type { Phase } from "../../base/phase";
 import { HAD_ADDRESS } from "./handOverAddress";
 
-/** Gives a balancer the virtual address back, where the run is told to; otherwise it stays where it is (TRAPS 30). */
+/**
+ * Moves the VIP back to this load balancer if the run's settings ask for that. Otherwise it stays where it is (TRAPS
+ * 30).
+ */
 export const takeAddressBack: Phase<HostScope> = {
     name: "take-address-back",
     purpose: "traffic",

@@ -8,13 +8,13 @@ import { type HostScope, STILL_TRUE } from "../hostScope";
 
 /** After an outage, client-go waits for up to 60 s before it watches again, and as long again if it must relist. */
 const DEADLINE = Duration.seconds(150);
-/** From a change until the query. */
+/** The pause between a change and the query for its sync. */
 const SYNC_MILLISECONDS = 200;
-/** If all have synced so soon after the first change, that change was the cause. */
+/** If all proxies have synced this soon after the first change, that change was the cause. */
 const PROMPT_MILLISECONDS = 2000;
 /** Two syncs within this time are not both periodic: `syncPeriod` is 30 s by default. */
 const CONSECUTIVE_MILLISECONDS = 20_000;
-/** Rounds in a row that may fail, as API servers come and go. */
+/** How many rounds in a row may fail while API servers restart. */
 const ATTEMPTS = 3;
 
 /** What this process has seen of a cluster's proxies. */
@@ -23,7 +23,7 @@ interface Observations {
     check?: Promise<void> | undefined;
     /** By host, in monotonic time. */
     readonly checkedAt: Map<string, number>;
-    /** Instances that have let the deadline pass, and are not waited for again. */
+    /** The instances that timed out, and are not waited for again. */
     readonly stalled: Set<string>;
     /** Nodes that a warning has named as unchecked. */
     readonly unchecked: Set<string>;
@@ -82,7 +82,7 @@ class SyncRounds {
     /** Undefined until they are listed. */
     pending: readonly ServiceProxy[] | undefined;
     readonly unreachable: ServiceProxy[] = [];
-    /** Of the latest rounds. */
+    /** The failures of the latest rounds. */
     failures: readonly string[] = [];
     private start: number | undefined;
     /** By node, the latest sync since the first change. */

@@ -8,8 +8,8 @@ import { WaitingPods } from "./waitingPods";
 import { parseWorkloads, WORKLOADS_NOTE } from "../workloadRecord";
 
 /**
- * Wraps a phase that moves pods. In its scope, a workload does not lack pods that wait for the node. If it is blocked by a workload,
- * the error gets the cause, while the node is still cordoned.
+ * Wraps a phase that moves pods, so that pods which can only run on this node do not count as missing. If a workload
+ * blocks the phase, the cause is added to the error while the node is still cordoned.
  */
 export function drainStep(run: (scope: HostScope) => Promise<void>): (scope: HostScope) => Promise<void> {
     return async (scope) => {

@@ -16,7 +16,7 @@ import { SigtermDelay } from "./sigtermDelay";
 import { terminationTimeout } from "./terminationTimeout";
 import { workloadOf } from "../workloadRecord";
 
-/** Enough to be quick on a full node, few enough not to be a burden to the API server. */
+/** Enough to drain a full node quickly, without overloading the API server. */
 const CONCURRENCY = 10;
 /** How often `kubectl drain` repeats an eviction that is refused. */
 const KUBECTL_RETRY_MILLISECONDS = 5000;
@@ -26,19 +26,19 @@ const KUBECTL_RETRY_MILLISECONDS = 5000;
  */
 const STEP_DOWN_MILLISECONDS = 5000;
 
-/** A pod that was not evicted in its time. */
+/** A pod whose eviction was still blocked at the timeout. */
 export interface HeldPod {
     readonly pod: EvictablePod;
-    /** In words that name the pod. */
+    /** The reason, including the pod's name. */
     readonly why: string;
 }
 
 /**
- * Evicts pods: those of different owners side by side, of one owner one at a time, each when the owner has all its pods
- * again, so that no workload loses all of them at once where no budget keeps it from that (kubernetes#48307). Pods that
- * serve nobody wait for nothing. The drain's time counts for each wait of each pod. Once a pod is held, no other gets
- * its turn; policy `force` deletes it and goes on, and waits for no owner twice in vain.
- * @returns pods that something holds; nothing is under way any more, also when it throws
+ * Evicts pods of different owners concurrently, and those of one owner one at a time, each after the owner has all its
+ * replicas again. So a workload without a PDB does not lose all its pods at once (kubernetes#48307). Pods that serve no
+ * traffic do not wait. The drain timeout applies to each wait of each pod. Once a pod is blocked, no more evictions
+ * start. With policy `force`, a blocked pod is deleted instead, and an owner that timed out is not waited for again.
+ * @returns the blocked pods. No eviction is in flight when this returns or throws.
  */
 export async function evictOneAtATime(scope: HostScope, pods: readonly EvictablePod[]): Promise<readonly HeldPod[]> {
     const evictions = new Evictions(scope);
@@ -51,8 +51,8 @@ class Evictions {
     private readonly limit = pLimit(CONCURRENCY);
     private readonly failure = new AbortController();
     private readonly held: HeldPod[] = [];
-    /** Owners that have been waited for in vain, and those whose pod something held. */
-    private readonly inVain = { whole: new Set<string>(), granted: new Set<string>() };
+    /** The owners whose replicas, or whose pod's eviction, timed out. */
+    private readonly timedOut = { whole: new Set<string>(), granted: new Set<string>() };
     /** By pod UID, when a refused dry run is next followed by a real request. */
     private readonly nextRealRequest = new Map<string, number>();
     private readonly delay: SigtermDelay;
@@ -69,7 +69,7 @@ class Evictions {
     }
 
     async evict(pod: EvictablePod): Promise<void> {
-        // One that is ending already has nothing to ask for.
+        // A terminating pod needs no eviction.
         if (pod.ending) return this.scope.owners.noteLeaving(pod);
         try {
             await this.ask(pod);
@@ -104,7 +104,7 @@ class Evictions {
             () => this.oneAtATime(pod, attempt),
         );
         if (why === undefined) return;
-        this.inVain.granted.add(ownerKey(pod));
+        this.timedOut.granted.add(ownerKey(pod));
         if (settings.policy !== "force") return void this.held.push({ pod, why });
         await this.oneAtATime(pod, async () => {
             if (left === owners.leftBefore(pod).size || (await this.awaitOwner(pod))) await this.delete(pod, why);
@@ -142,17 +142,18 @@ class Evictions {
     }
 
     private oneAtATime<T>(pod: EvictablePod, work: () => Promise<T>): Promise<T> {
-        return isMissed(pod) ? this.scope.owners.take(pod, work) : work();
+        return mayHaveClients(pod) ? this.scope.owners.take(pod, work) : work();
     }
 
-    /** Waits until the pod's owner can do without it. @returns whether to evict it */
+    /** Waits until the pod's owner has enough other replicas. @returns whether to evict the pod */
     private async awaitOwner(pod: EvictablePod): Promise<boolean> {
         const { ports, progress, settings } = this.scope;
-        if (!isMissed(pod)) return true;
-        // Throws when a stop was asked for while others had their turns.
+        if (!mayHaveClients(pod)) return true;
+        // Throws if a stop was requested while this pod was queued.
         await ports.clock.pause(0);
         if (this.isOver()) return false;
-        // Nobody can say when an owner of another kind is whole: its pods at least do not end together.
+        // For an owner of unknown kind, the wanted replicas are unknown, so only make sure that its pods stop one at a
+        // time.
         const isKnown = kindToAwait(pod.owner) !== undefined;
         const short = await this.waitFor(pod, () => (isKnown ? this.lacking(pod) : this.endingSiblings(pod)));
         const why = `${inWords(pod)} is not safe to evict (${short})`;
@@ -169,7 +170,7 @@ class Evictions {
         return pods.lacking({ ...pod, readyBefore, waiting: present.filter((isThere) => !isThere).length });
     }
 
-    /** One that cannot even be deleted stays, and is told again when its end has been waited for. */
+    /** A pod that cannot be deleted stays, and is reported again when the wait for its termination times out. */
     private async delete(pod: EvictablePod, why: string): Promise<void> {
         const { ports, progress } = this.scope;
         progress.warn(`deleted, although ${why}`);
@@ -187,7 +188,7 @@ class Evictions {
         await this.delay.schedule(pod, { needsDelay: await this.delay.isNeeded(pod) }, remove);
     }
 
-    /** @returns what was still missing when the time was over; empty when nothing is */
+    /** @returns what was still missing at the timeout; empty on success */
     private async waitFor(pod: EvictablePod, missing: () => Promise<readonly string[]>): Promise<string> {
         try {
             const what = `${pod.owner} to tolerate the eviction of ${inWords(pod)}`;
@@ -195,14 +196,14 @@ class Evictions {
             return "";
         } catch (error) {
             if (!(error instanceof DeadlineError)) throw error;
-            this.inVain.whole.add(ownerKey(pod));
+            this.timedOut.whole.add(ownerKey(pod));
             return error.lastObservation;
         }
     }
 
     private async endingSiblings(pod: EvictablePod): Promise<string[]> {
         const { ports, together, owners } = this.scope;
-        // Node by node: for several at once all pods of the cluster would be read.
+        // Query each node separately, because a query for several would list all pods of the cluster.
         const there = await Promise.all(together.map((node) => ports.pods.evictable([node])));
         const left = owners.leftBefore(pod);
         return there
@@ -214,8 +215,8 @@ class Evictions {
 
     private patience(kind: "whole" | "granted", pod: EvictablePod): Duration {
         const owner = ownerKey(pod);
-        if (this.inVain[kind].has(owner)) return Duration.seconds(0);
-        // The one before it, with the same grace, may have to end first.
+        if (this.timedOut[kind].has(owner)) return Duration.seconds(0);
+        // The owner's previous pod, with the same grace period, may have to terminate first.
         const isBehind = kind === "whole" && this.scope.owners.leftBefore(pod).size > 0;
         return isBehind ? terminationTimeout(this.scope, [pod]) : this.scope.settings.deadlines.drain;
     }
@@ -225,8 +226,8 @@ class Evictions {
     }
 }
 
-/** Whether somebody may miss the pod while it moves. */
-function isMissed({ serves, owner }: EvictablePod): boolean {
+/** Whether clients may notice that the pod is gone while it moves. */
+function mayHaveClients({ serves, owner }: EvictablePod): boolean {
     return serves && isServingOwner(owner);
 }
 

@@ -8,18 +8,18 @@ import { evictedBefore, remember, type EvictionNote } from "./evictedPods";
 import { evictOneAtATime } from "./evictOneAtATime";
 import { terminationTimeout } from "./terminationTimeout";
 
-/** Between two looks for pods that come to the host meanwhile. */
-const LOOK_MILLISECONDS = 2000;
+/** How often to check for pods that arrive on the host during the drain. */
+const POLL_MILLISECONDS = 2000;
 
-/** Tells of the pods which of them a step takes. */
+/** Selects the pods that a phase evicts. */
 export type Choice = (pod: EvictablePod) => boolean;
 
 /**
- * Evicts the chosen pods, one of each owner at a time, and waits until they are gone. A pod that something holds is
- * asked for again until its time is over; then policy `force` deletes it. So is what comes to the host meanwhile; with
- * `force` it then stays. What is evicted is kept in the notes under `note`.
- * @returns pods that have come back and stay, because the cordon does not keep them away
- * @throws BlockedError naming the pods and what holds them (TRAPS 31)
+ * Evicts the chosen pods, one per owner at a time, and waits until they are gone. A blocked eviction is retried until
+ * its timeout; policy `force` then deletes the pod. Pods that arrive meanwhile are evicted too, but with `force` they
+ * stay after the timeout. Evicted pods are recorded in the journal note `note`.
+ * @returns the pods that came back and stay, because the cordon does not keep them away
+ * @throws BlockedError naming the pods and what blocks them (TRAPS 31)
  */
 export async function evictPods(
     scope: HostScope,
@@ -35,22 +35,22 @@ export async function evictPods(
         const leaving = pods.filter((pod) => !back.includes(pod));
         if (leaving.length === 0) return back;
         if (end !== undefined) {
-            if (ports.clock.monotonic() + LOOK_MILLISECONDS > end) {
+            if (ports.clock.monotonic() + POLL_MILLISECONDS > end) {
                 giveUp(scope, leaving);
                 return back;
             }
-            await ports.clock.pause(LOOK_MILLISECONDS);
+            await ports.clock.pause(POLL_MILLISECONDS);
         }
         await remember(scope, note, leaving, previous);
         previous.push(...leaving);
         await evictAll(scope, leaving);
-        // Each pod has had its own time by now.
+        // By now, each pod has had its own timeout.
         end ??= ports.clock.monotonic() + terminationTimeout(scope, leaving).milliseconds;
         await awaitGone(scope, leaving);
     }
 }
 
-/** Asked until a server answers, as everything in a drain. @throws DeadlineError when none does */
+/** The host's evictable pods. Retries until an API server responds. @throws DeadlineError if none does */
 export async function podsThere(scope: HostScope): Promise<readonly EvictablePod[]> {
     const { host, ports, settings } = scope;
     let pods: readonly EvictablePod[] = [];
@@ -66,9 +66,9 @@ export async function podsThere(scope: HostScope): Promise<readonly EvictablePod
 }
 
 /**
- * Whether an eviction was in vain. A pod that tolerates every taint may come back to the cordoned node as often as it is
- * evicted (cilium/cilium#28549, tigera/operator#2537), and so says that it belongs there, as a DaemonSet's pod does.
- * Any other pod may have raced the cordon once; if it returns twice, its owner bypasses the scheduler.
+ * Whether an evicted pod has come back for good. A pod that tolerates every taint returns to the cordoned node after
+ * each eviction (cilium/cilium#28549, tigera/operator#2537), so it is treated like a DaemonSet pod. Any other pod may
+ * have raced the cordon once; if it returns twice, its owner bypasses the scheduler.
  */
 export function isBack(scope: HostScope, { namespace, owner, uid, toleratesCordon }: EvictablePod): boolean {
     if (owner === "") return false;
@@ -80,7 +80,7 @@ export function isBack(scope: HostScope, { namespace, owner, uid, toleratesCordo
     return evicted.some(isSibling) && !evicted.some((old) => old.uid === uid);
 }
 
-/** Of pods that were evicted before, and do not end, `awaitGone` has told already. */
+/** Reports the pods that stay. `awaitGone` has already reported evicted pods that do not terminate. */
 function giveUp(scope: HostScope, pods: readonly EvictablePod[]): void {
     const { host, action, settings, progress } = scope;
     const known = new Set(evictedBefore(scope).map(({ uid }) => uid));
@@ -140,8 +140,8 @@ export async function awaitReplacements(scope: HostScope, pods: readonly Evicted
 }
 
 /**
- * A wait whose deadline puts the host back as it was, because that may help the pods; policy `force` goes on.
- * @param next what to do, for the person
+ * Runs a wait whose timeout rolls the host back, because that may help the pods. Policy `force` continues instead.
+ * @param next advice for the operator
  */
 export async function orBlocked(scope: HostScope, next: string, wait: () => Promise<void>): Promise<void> {
     try {

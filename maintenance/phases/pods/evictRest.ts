@@ -7,8 +7,8 @@ import { evictedBefore } from "./evictedPods";
 import { awaitReplacements, evictPods } from "./evictPods";
 
 /**
- * Evicts every pod that still stands, then waits until no endpoint names an evicted pod and their owners have their pods
- * again, apart from those that are bound to the node (TRAPS 32, 65).
+ * Evicts all remaining pods. Then waits until no endpoint refers to an evicted pod, and their owners have all replicas
+ * again, except those that are bound to the node (TRAPS 32, 65).
  */
 export const evictRest: Phase<HostScope> = {
     name: "evict-rest",
@@ -17,7 +17,7 @@ export const evictRest: Phase<HostScope> = {
 
     run: drainStep(async (scope) => {
         await moveTraffic(scope, "evicted-rest", () => true);
-        // What policy `force` has given up once would keep it waiting a second time.
+        // Do not wait again for pods that policy `force` has already given up on.
         const givenUp = new Set(evictedBefore(scope, "evicted-storage").map(({ uid }) => uid));
         const back = await evictPods(scope, "evicted-rest", ({ uid }) => !givenUp.has(uid));
         for (const pod of back) scope.progress.warn(stays(pod));

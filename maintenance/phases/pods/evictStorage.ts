@@ -6,7 +6,7 @@ import { moveTraffic } from "./moveTraffic";
 
 const hasStorage: Choice = ({ storage }) => storage;
 
-/** Evicts pods with volumes, and those that ask for it, while the rest of the node still runs (TRAPS 37). */
+/** Evicts pods that have volumes, or are marked to go first, while the node's other pods still run (TRAPS 37). */
 export const evictStorage: Phase<HostScope> = {
     name: "evict-storage",
     purpose: "pods",

@@ -4,17 +4,20 @@ import type { HostScope } from "../hostScope";
 
 const NOTES = ["evicted-storage", "evicted-rest"] as const;
 
-/** Where the notes keep what a step of the drain has evicted. */
+/** The journal note in which a drain phase records its evicted pods. */
 export type EvictionNote = (typeof NOTES)[number];
 
-/** Pods that this turn has evicted, also before a crash; those of one step only when it is given. */
+/**
+ * The pods that were evicted from this host in this run, including before a crash; only those of one phase if it is
+ * given.
+ */
 export function evictedBefore({ notes }: HostScope, only?: EvictionNote): readonly EvictedPod[] {
     const wanted = only === undefined ? NOTES : [only];
     return wanted.flatMap((note) => JSON.parse(notes.read(note) ?? "[]") as EvictedPod[]);
 }
 
 /**
- * Notes pods that are about to be evicted. Written first: after a crash nobody could tell what was evicted.
+ * Records pods before they are evicted, so that a resumed run knows about them.
  * @param previous the pods that were evicted just before these appeared
  */
 export async function remember(

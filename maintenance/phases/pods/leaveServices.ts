@@ -6,18 +6,24 @@ import { awaitNonePending } from "../awaitNonePending";
 import type { HostScope } from "../hostScope";
 import { leavesIngressRotation } from "../traffic/behindBalancers";
 
-/** How far the host's pods have come. Written before kubelet is disconnected. */
+/** The journal note for the progress of this withdrawal. Written before kubelet is disconnected. */
 const NOTE = "service-endpoints";
 type Progress = "leaving" | "left" | "failed";
 
 interface KubeletState {
     readonly isKubeletStopped?: boolean;
-    /** Whether an earlier order has rebooted the host meanwhile; its new kubelet is left alone. @throws if it is unreachable */
+    /**
+     * Whether an earlier request has rebooted the host meanwhile. Its new kubelet is left alone. @throws if it is
+     * unreachable
+     */
     readonly hasRebooted?: () => Promise<boolean>;
 }
 
 const POLL = Duration.milliseconds(250);
-/** The EndpointSlice controller may be electing a leader. With the longest SIGTERM delay, it ends before a kubelet reconnects. */
+/**
+ * Allows for a leader election of the EndpointSlice controller. Even with the longest SIGTERM delay, it expires before
+ * kubelet reconnects.
+ */
 const TIMEOUT = Duration.seconds(25);
 
 /**
@@ -51,7 +57,10 @@ export async function leaveServices(
     return "failed";
 }
 
-/** For the work that shuts the host down. If it fails, the pods return to their Services at once, not at the host's timer. */
+/**
+ * Runs the host's shutdown. If that fails, the pods return to their Services immediately, without waiting for the
+ * host's timer.
+ */
 export async function orReconnect<T>(scope: HostScope, shutDown: () => Promise<T>): Promise<T> {
     try {
         return await shutDown();

@@ -3,9 +3,9 @@ import { evictedBefore } from "./evictedPods";
 import { isBack } from "./evictPods";
 
 /**
- * Pods that have come to a drained host, in words: bound to it just before its cordon, or let in by somebody. The reboot would
- * end them without a budget's word. Those that the drain has given up on, or that are back because they tolerate the cordon,
- * have been told; one that kubelet has not taken up yet loses nothing.
+ * Describes the pods that arrived on the host after its drain: bound just before the cordon, or after somebody
+ * uncordoned it. A reboot would stop them without regard to their PDBs. Skips pods that were already reported (given up
+ * on, or tolerating the cordon), and those that kubelet has not started yet.
  */
 export async function podsSinceDrain(scope: HostScope): Promise<string[]> {
     const { host, ports } = scope;

@@ -6,18 +6,21 @@ import { LockLostError } from "../../base/lockErrors";
 import { RefusedError } from "../../base/refusedError";
 import { AFTER_SLEEP } from "../../base/until";
 
-/** A budget frees itself when a replacement is ready; asking often costs little, waiting costs the host's time. */
+/**
+ * A PDB allows the eviction as soon as a replacement is ready, so retry soon: requests are cheap, and waiting is not.
+ */
 const FIRST_PAUSE_MILLISECONDS = 250;
 const LONGEST_PAUSE_MILLISECONDS = 2000;
 
 type Blocked = Extract<EvictionResult, { kind: "blocked" }>;
 
 /**
- * Asks for one eviction until it is granted or the time is over, and tells each new reason why it is not.
- * @param deadline by the monotonic clock, read after each attempt; who has stood still until long after it asks on for a moment
- * @param evict makes one attempt, or returns undefined to give up; what it throws ends it
- * @returns why it was not granted, in words that name the pod; undefined when it was, or when the pod is gone
- * @throws RefusedError when these credentials may evict nothing: asking again would not help, nor would another host
+ * Retries an eviction until it succeeds or times out, and reports each new reason for a refusal.
+ * @param deadline on the monotonic clock, read after each attempt; a process that was suspended far past it retries
+ * briefly
+ * @param evict makes one attempt, or returns undefined to give up; its errors are passed on
+ * @returns why the eviction failed, naming the pod; undefined if it succeeded or the pod is gone
+ * @throws RefusedError if the credentials lack the RBAC permission to evict, which no retry or other host would fix
  */
 export async function requestEviction(
     { host, action, ports, progress }: HostScope,

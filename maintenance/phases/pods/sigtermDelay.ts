@@ -9,22 +9,22 @@ import { workloadOf } from "../workloadRecord";
 import { terminationTimeout } from "./terminationTimeout";
 
 const POLL = Duration.milliseconds(250);
-/** For kubelet to renew its Lease, or for the pause of a killed run to expire. */
+/** How long to wait for kubelet to renew its Lease, or for the pause of a killed run to expire. */
 const PAUSE_TIMEOUT = Duration.seconds(30);
-/** From an eviction until its endpoints are withdrawn, on a busy cluster. */
+/** The time from an eviction until its endpoints are withdrawn, on a busy cluster. */
 const WITHDRAWAL_MILLISECONDS = 3000;
-/** For so long, further evictions can join a pause. */
+/** How long further evictions can join a pause. */
 const JOIN_MILLISECONDS = 4000;
-/** Between pauses, so that kubelet's overdue probes finish, and do not time out again. */
+/** The gap between pauses, so that kubelet's overdue probes finish and do not time out again. */
 const REST_MILLISECONDS = 2000;
-/** For the dry runs of evictions that have started together. */
+/** How long to wait for the dry runs of evictions that started together. */
 const GATHER_MILLISECONDS = 500;
 /** Bounds how long a slow rollout disturbs the other pods of the node. */
 const ROLLOUT_PAUSES = 4;
 
 interface QueuedEviction {
     readonly pod: EvictablePod;
-    /** Otherwise it is queued only so that no pause starts right after its eviction. */
+    /** If false, the pod is queued only so that no pause starts right after its eviction. */
     readonly needsDelay: boolean;
     /** Makes the attempt. @returns whether the pod was evicted */
     run(): Promise<boolean>;

@@ -14,21 +14,21 @@ import { SigtermDelay } from "./sigtermDelay";
 import { terminationTimeout } from "./terminationTimeout";
 import { workloadOf } from "../workloadRecord";
 
-/** Restarts that are about to be ordered, in the notes. */
+/** The journal note of the rollout restarts. Written before they are requested. */
 export const SURGED_NOTE = "surged";
-/** As long as a host may wait before it is cordoned; one that is open after that has been put back, or is done. */
+/** How long to wait for the batch's other hosts to be cordoned. One that is not by then was rolled back, or is done. */
 const OTHERS_CORDONED = Duration.seconds(60);
 
-/** A pod whose Deployment was told to make it anew. */
+/** A pod whose Deployment is being restarted. */
 type Surged = Omit<SinglePod, "obstacle"> & {
-    /** Names the restart: the same one is not ordered twice. */
+    /** Identifies the restart, so that a resumed run does not request a second one. */
     readonly at: string;
 };
 
 /**
- * Moves the only pods of Deployments by a rollout while the node is cordoned: the new pod is ready elsewhere before the old one
- * ends, which no eviction can do (kubernetes/kubernetes#48307, #66811). The drain then finds nothing of them. A rollout that
- * somebody else has begun comes to its end first: it may have moved the pod already. A pod whose restart is reverted or paused is
+ * Moves the pods of single-replica Deployments with a rollout restart while the node is cordoned. The new pod is ready
+ * elsewhere before the old one stops, which an eviction cannot achieve (kubernetes/kubernetes#48307, #66811). A rollout
+ * that is already in progress finishes first, because it may move the pod. A pod whose restart is reverted or paused is
  * left to the drain.
  */
 export const surge: Phase<HostScope> = {
@@ -44,10 +44,10 @@ export const surge: Phase<HostScope> = {
         const next = "check why the new pod does not start (`kubectl rollout status`), then run again";
         await orBlocked(scope, next, async () => {
             await awaitRollouts(scope, [...before, ...surgedBefore(scope)]);
-            const pods = await remember(scope, await surgingPods(scope));
+            const pods = await recordRestarts(scope, await surgingPods(scope));
             const old = (await podsThere(scope)).filter(({ uid }) => pods.some((pod) => pod.uid === uid));
             const start = async (): Promise<void> => {
-                for (const pod of pods) await order(scope, pod);
+                for (const pod of pods) await requestRestarts(scope, pod);
             };
             // The wait below reports a query that keeps failing.
             const abandoned = async () =>
@@ -71,8 +71,8 @@ function surgedBefore({ notes }: HostScope): readonly Surged[] {
     return JSON.parse(notes.read(SURGED_NOTE) ?? "[]") as Surged[];
 }
 
-/** Notes restarts that are about to be ordered. @returns them; those that an earlier driver has noted are the same */
-async function remember(scope: HostScope, pods: readonly SinglePod[]): Promise<readonly Surged[]> {
+/** Records restarts before they are requested. @returns the restarts, reusing those that an interrupted run recorded */
+async function recordRestarts(scope: HostScope, pods: readonly SinglePod[]): Promise<readonly Surged[]> {
     const known = surgedBefore(scope);
     const at = scope.ports.clock.now().toISOString();
     const added = pods
@@ -82,7 +82,7 @@ async function remember(scope: HostScope, pods: readonly SinglePod[]): Promise<r
     return [...known, ...added].filter(({ uid }) => pods.some((pod) => pod.uid === uid));
 }
 
-function order(scope: HostScope, pod: Surged): Promise<void> {
+function requestRestarts(scope: HostScope, pod: Surged): Promise<void> {
     const wait = {
         what: `the rollout restart of ${ownerLabel(pod)} to be accepted`,
         deadline: scope.settings.deadlines.drain,
@@ -90,7 +90,7 @@ function order(scope: HostScope, pod: Surged): Promise<void> {
     return retryUntilAccepted(scope, wait, () => scope.ports.rollouts.restart(pod, pod.at));
 }
 
-/** A new pod that comes to a host of the same batch would have to move again. */
+/** Waits for the batch's other cordons, because a new pod on one of those hosts would have to move again. */
 async function awaitOthersCordoned(scope: HostScope): Promise<void> {
     const { host, together, ports, progress } = scope;
     const others = together.filter((name) => name !== host.name);

@@ -3,9 +3,9 @@ import type { EvictablePod } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
 
 /**
- * How long it may take until these pods have left their host, from the order on: their own grace, which is theirs to use
- * (kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle, termination of pods), and then the drain's time, as for
- * everything that gets no further. Policy `force` waits for that time alone.
+ * How long these pods may take to leave their host after an eviction: their grace period
+ * (kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle, termination of pods) plus the drain timeout. Policy
+ * `force` waits only for the drain timeout.
  */
 export function terminationTimeout({ settings }: HostScope, pods: readonly EvictablePod[]): Duration {
     if (settings.policy === "force") return settings.deadlines.drain;

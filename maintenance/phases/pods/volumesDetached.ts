@@ -5,8 +5,8 @@ import { evictedBefore } from "./evictedPods";
 import { orBlocked } from "./evictPods";
 
 /**
- * Waits until no volume of an evicted pod is attached to the node: a mount that hangs can hold up its shutdown (TRAPS
- * 37, 45).
+ * Waits until no volume of an evicted pod is attached to the node, because a hanging mount can block its shutdown
+ * (TRAPS 37, 45).
  */
 export const volumesDetached: Phase<HostScope> = {
     name: "volumes-detached",

@@ -6,7 +6,9 @@ import type { UnschedulablePod } from "../../cluster/replacementPods";
 import type { HostScope } from "../hostScope";
 import { parseWorkloads, unscheduledBefore, WORKLOADS_NOTE } from "../workloadRecord";
 
-/** The scheduler's longest back-off: a verdict that is older has taken the evicted pod's departure into account. */
+/**
+ * The scheduler's longest back-off. A pod that stays unschedulable for longer was retried after the evicted pod left.
+ */
 const RESCHEDULING = Duration.seconds(10);
 
 /**

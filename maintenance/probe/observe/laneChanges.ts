@@ -1,12 +1,12 @@
 import type { LaneEvent } from "../maintenanceEvents";
 
-/** A state of one thing, in the words of the page. */
+/** The state of one subject, as the availability report shows it. */
 export type LaneValue = Pick<LaneEvent, "subject" | "value">;
 
 /** States by subject. */
 export type LaneValues = ReadonlyMap<string, string>;
 
-/** Events for what is new or has another value than before. Pure. @param time milliseconds since 1970 */
+/** An event for each subject that is new or has changed. Pure. @param time milliseconds since 1970 */
 export function laneChanges(
     lane: LaneEvent["lane"],
     before: LaneValues,

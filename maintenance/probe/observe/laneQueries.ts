@@ -5,22 +5,22 @@ import type { LaneValue } from "./laneChanges";
 import type { LaneSources } from "../../cluster/laneSources";
 import { NO_ANSWER, nodeNames, nodeValues, serverValues } from "./laneWords";
 
-/** A question that is asked again and again. */
+/** A query that is polled for one lane (a row of states) of the availability report. */
 export interface LaneQuery {
     readonly lane: LaneEvent["lane"];
-    /** Pause between an answer and the next question. */
+    /** The pause between a result and the next poll. */
     readonly pause: Duration;
-    /** What an answer would be about: all of it gets no answer when the question fails. */
+    /** The subjects that are marked as unreachable if the query fails. */
     readonly subjects: readonly string[];
-    ask(): Promise<readonly LaneValue[]>;
+    poll(): Promise<readonly LaneValue[]>;
 }
 
-/** Failures are joined with phases, which last a second or longer: finer than that, a state would explain nothing more. */
+/** Failures are correlated with phases, which last a second or longer, so faster polling would add nothing. */
 const PAUSE = Duration.seconds(1);
-/** etcdctl is a large program to start and shakes hands over TLS each time; a leader changes once in a host's turn. */
+/** etcdctl is slow to start and does a TLS handshake each time, and the leader changes only once per host. */
 const LEADER_PAUSE = Duration.seconds(2);
 
-/** What is asked of a cluster; nothing of balancers where it has none of its own. */
+/** The queries for a cluster. Without load balancers in the inventory, the VIP and backends are not polled. */
 export function laneQueries(inventory: ClusterInventory, sources: LaneSources): LaneQuery[] {
     const { clusterName, endpoint } = inventory;
     const ofBalancers: LaneQuery[] = [
@@ -28,13 +28,13 @@ export function laneQueries(inventory: ClusterInventory, sources: LaneSources): 
             lane: "virtual-address",
             pause: PAUSE,
             subjects: [endpoint.address],
-            ask: async () => [{ subject: endpoint.address, value: (await sources.addressOwner()) ?? "nobody" }],
+            poll: async () => [{ subject: endpoint.address, value: (await sources.addressOwner()) ?? "nobody" }],
         },
         {
             lane: "balancer-server",
             pause: PAUSE,
             subjects: serverValues(inventory, []).map(({ subject }) => subject),
-            ask: async () => serverValues(inventory, await sources.balancers()),
+            poll: async () => serverValues(inventory, await sources.balancers()),
         },
     ];
     return [
@@ -43,18 +43,18 @@ export function laneQueries(inventory: ClusterInventory, sources: LaneSources): 
             lane: "etcd-leader",
             pause: LEADER_PAUSE,
             subjects: [clusterName],
-            ask: async () => [{ subject: clusterName, value: (await sources.etcdLeader()) ?? "nobody" }],
+            poll: async () => [{ subject: clusterName, value: (await sources.etcdLeader()) ?? "nobody" }],
         },
         {
             lane: "node",
             pause: PAUSE,
             subjects: nodeNames(inventory),
-            ask: async () => nodeValues(inventory, await sources.nodeStates()),
+            poll: async () => nodeValues(inventory, await sources.nodeStates()),
         },
     ];
 }
 
-/** Every subject of a question without an answer. */
+/** The values to record when a query fails. */
 export function unreachableValues({ subjects }: LaneQuery): LaneValue[] {
     return subjects.map((subject) => ({ subject, value: NO_ANSWER }));
 }

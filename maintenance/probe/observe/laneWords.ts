@@ -4,9 +4,9 @@ import type { LaneValue } from "./laneChanges";
 import type { NodeState } from "../../cluster/laneSources";
 import { traitsOf } from "../../endpoints/design";
 
-/** The state of what was asked for and did not answer. */
+/** The state of a subject that could not be queried. */
 export const NO_ANSWER = "no answer";
-/** The state of what should be there and is not known to who was asked. */
+/** The state of a subject that is in the inventory, but missing from the response. */
 export const ABSENT = "absent";
 
 /** Each server of each backend as each balancer runs it: `up`, `down`, `drain` or `maint`. Pure. */
@@ -14,7 +14,7 @@ export function serverValues(inventory: ClusterInventory, views: readonly Balanc
     return inventory.loadBalancers.flatMap((declared) => {
         const { host: balancer, backends } = declared;
         const view = views.find((one) => one.balancer === balancer);
-        // It has no admin socket.
+        // This load balancer has no admin socket.
         if (!traitsOf(declared).alwaysListsServers && view?.unreachable === "" && view.servers.length === 0) return [];
         return backends.flatMap(({ name: backend, servers }) =>
             servers.map(({ name: host }) => ({
@@ -30,7 +30,7 @@ function inView({ servers }: BalancerView, backend: string, host: string): strin
     return server === undefined ? ABSENT : serverState(server);
 }
 
-/** A server in maintenance is not checked, so what people have set comes first. */
+/** A server in maintenance has no health checks, so the administrative state takes precedence. */
 function serverState({ administrative, up }: ServerView): string {
     if (administrative !== "ready") return administrative;
     return up ? "up" : "down";
@@ -48,7 +48,7 @@ function nodeState({ condition, cordoned }: NodeState): string {
     return cordoned ? `${condition}, cordoned` : condition;
 }
 
-/** Hosts that have a node. */
+/** The names of the hosts that are Kubernetes nodes. */
 export function nodeNames(inventory: ClusterInventory): string[] {
     return inventoryNodes(inventory).map(({ name }) => name);
 }

@@ -4,28 +4,28 @@ import { laneChanges, type LaneValues } from "./laneChanges";
 import { unreachableValues, type LaneQuery } from "./laneQueries";
 
 /**
- * Asks every question again and again until the returned function is called, and tells the first state of everything and
- * each change. Questions of one kind never overlap. A question that fails is an answer, too; nothing is ever thrown.
- * Changes have the time of asking: what does not answer has not answered since then.
+ * Polls every query until the returned function is called, and emits each subject's first state and every change. Polls
+ * of one query never overlap. A failed query is a state too, so nothing is thrown. An event has the time at which its
+ * poll started, since an unreachable subject has not responded since then.
  */
 export function observeLanes(
-    questions: readonly LaneQuery[],
+    queries: readonly LaneQuery[],
     clock: Clock,
-    tell: (event: LaneEvent) => void,
+    emit: (event: LaneEvent) => void,
 ): () => void {
-    let ended = false;
-    const observe = async (question: LaneQuery): Promise<void> => {
+    let isStopped = false;
+    const observe = async (query: LaneQuery): Promise<void> => {
         let known: LaneValues = new Map();
-        while (!ended) {
+        while (!isStopped) {
             const time = clock.now().getTime();
-            const values = await question.ask().catch(() => unreachableValues(question));
-            if (ended) return;
-            laneChanges(question.lane, known, values, time).forEach(tell);
+            const values = await query.poll().catch(() => unreachableValues(query));
+            if (isStopped) return;
+            laneChanges(query.lane, known, values, time).forEach(emit);
             known = new Map([...known, ...values.map(({ subject, value }) => [subject, value] as const)]);
-            await clock.pause(question.pause.milliseconds);
+            await clock.pause(query.pause.milliseconds);
         }
     };
-    // Events that cannot be written end the observation, never the run.
-    for (const question of questions) observe(question).catch(() => undefined);
-    return () => (ended = true);
+    // If events cannot be written, the observation stops, but the run continues.
+    for (const query of queries) observe(query).catch(() => undefined);
+    return () => (isStopped = true);
 }

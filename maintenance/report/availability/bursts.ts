@@ -1,23 +1,23 @@
 import type { ReportedFailure } from "../../probe/reportShape";
 
-/** Failures close to each other, told as one event. */
+/** Failures that are close in time, reported as one event. */
 export interface Burst {
-    /** Planned time of the first and of the last. */
+    /** The planned times of the first and the last failure. */
     readonly start: number;
     readonly end: number;
     readonly failures: readonly ReportedFailure[];
 }
 
 /** Failures further apart than this many milliseconds are two events. */
-const APART = 2000;
+const MAX_GAP_MS = 2000;
 
-/** @param failures by planned time */
+/** @param failures sorted by planned time */
 export function bursts(failures: readonly ReportedFailure[]): Burst[] {
     const groups: ReportedFailure[][] = [];
     let last = -Infinity;
     for (const failure of failures) {
         const group = groups.at(-1);
-        if (group === undefined || failure.planned - last > APART) groups.push([failure]);
+        if (group === undefined || failure.planned - last > MAX_GAP_MS) groups.push([failure]);
         else group.push(failure);
         last = failure.planned;
     }

@@ -7,7 +7,7 @@ import { failureMarks, strips } from "./strips";
 import { timeScale } from "./timeScale";
 import { elapsed } from "./words";
 
-/** The chart: what was done to which host, above what users would have felt, on one axis of time. */
+/** The chart: each host's phases above the request results, on a shared time axis. */
 export function chart(report: ProbeReport): Markup {
     const scale = timeScale(report);
     const ticks = scale.ticks.map((tick) => ({ left: scale.at(report.start + tick), text: elapsed(tick) }));
@@ -36,13 +36,13 @@ function legend({ phases }: ProbeReport, rows: readonly Row[]): Markup {
     return markup`<ul class="legend">${entries}<li class="failure"><i></i>failed requests</li></ul>`;
 }
 
-/** What the script reads out. In a script element only `<` could end the element; JSON has an escape for it. */
+/** The data for the page's script, as JSON. `<` is escaped, because it could close the script element. */
 function data({ start, end, timeline, phases }: ProbeReport, rows: readonly Row[]): Markup {
     const json = JSON.stringify({ start, end, timeline, phases, states: states(rows) }).replaceAll("<", "\\u003c");
     return new Markup(`<script type="application/json" id="data">${json}</script>`);
 }
 
-/** Of hosts only what is not as usual, or every moment would have a long list. */
+/** The states for the readout. Hosts' normal states are left out, to keep the list short. */
 function states(rows: readonly Row[]): { readonly text: string; readonly start: number; readonly end: number }[] {
     return rows.flatMap(({ kind, bars }) =>
         bars

@@ -6,7 +6,7 @@ import { purposeOf, purposes, stateStyle } from "./looks";
 import type { ValueSpan } from "./mergeLanes";
 import { sideBySide } from "./sideBySide";
 
-/** A row of the chart: of the cluster as a whole, of a host, or of something of the host above it. */
+/** A row of the chart: for the cluster, for a host, or for one part of the host above it. */
 export interface Row {
     readonly label: string;
     readonly kind: "cluster" | "host" | "state";
@@ -17,18 +17,18 @@ export interface Bar {
     readonly start: number;
     readonly end: number;
     readonly text: string;
-    /** The text with what it is about. */
+    /** The text together with its subject. */
     readonly said: string;
-    /** Classes for its colour. */
+    /** The CSS classes for its colour. */
     readonly look: string;
-    /** Its share of the row's height: which one of how many. */
+    /** Its track within the row, and the number of tracks. */
     readonly track: number;
     readonly tracks: number;
 }
 
 const CLUSTER_LANES: readonly LaneSpan["lane"][] = ["virtual-address", "etcd-leader"];
 
-/** First what the cluster has one of, then each host in the order of work: its phases, and below them what changed of it. */
+/** The cluster-wide rows, then each host in the order of maintenance: its phases, and below them its state changes. */
 export function chartRows({ phases, lanes }: ProbeReport): Row[] {
     const clusterRows = CLUSTER_LANES.flatMap((name) =>
         [

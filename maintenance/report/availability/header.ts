@@ -10,7 +10,7 @@ const LOOKS: Readonly<Record<ProbeReport["verdict"], string>> = {
     invalid: "warn",
 };
 
-/** The verdict in words, with its reasons, and the figures it was made from. */
+/** The verdict, its reasons, and the figures behind it. */
 export function header(report: ProbeReport): Markup {
     const { judged, failed } = totals(report);
     const scope = isApiOnly(report) ? ["Only the API was measured, no application."] : [];

@@ -3,7 +3,7 @@ import type { LaneSpan } from "../../probe/spans";
 import { stateStyle, type StateStyle } from "./looks";
 import { mergeLanes, type SourceValue, type ValueSpan } from "./mergeLanes";
 
-/** Something of a host whose state has changed. */
+/** A part of a host whose state changed during the run. */
 export interface HostState {
     readonly host: string;
     /** `node`, `balancer`, or the backends in which the host is a server. */
@@ -12,8 +12,8 @@ export interface HostState {
 }
 
 /**
- * Lanes by the host that they are about, so that a host's states stand below its phases: its node, whether its balancer
- * answers, and its servers, those on several balancers as one. What kept one state all the time tells nothing. Pure.
+ * Groups lanes by host, to show them below its phases: the node, the load balancer's reachability, and the backend
+ * servers, merged across load balancers. Lanes that never changed are left out. Pure.
  */
 export function hostStates(lanes: readonly LaneSpan[]): HostState[] {
     const nodes = [
@@ -26,7 +26,7 @@ export function hostStates(lanes: readonly LaneSpan[]): HostState[] {
     return [
         ...nodes.map(([host, spans]) => ({ host, name: "node", spans })),
         ...balancers(servers),
-        ...sameAsOne(backends(servers)),
+        ...mergeIdentical(backends(servers)),
     ].filter(({ spans }) => spans.length > 1);
 }
 
@@ -36,14 +36,14 @@ interface ServerSpan extends ValueSpan {
     readonly host: string;
 }
 
-/** The subject is `balancer/backend/host`; a shorter one is a server by itself. */
+/** Parses a subject of the form `balancer/backend/host`. A shorter subject is taken as the server's name. */
 function serverSpan({ subject, value, start, end }: LaneSpan): ServerSpan {
     const [balancer = "", ...rest] = subject.split("/");
     const host = rest.at(-1) ?? balancer;
     return { balancer, backend: rest.slice(0, -1).join("/") || "server", host, value, start, end };
 }
 
-/** A balancer gives no answer when it gives none about any of its servers. */
+/** A load balancer is unreachable when none of its servers could be queried. */
 function balancers(servers: readonly ServerSpan[]): HostState[] {
     return [...groupBy(servers, ({ balancer }) => balancer)].map(([host, spans]) => ({
         host,
@@ -70,7 +70,7 @@ function backends(servers: readonly ServerSpan[]): HostState[] {
 
 const WORST: readonly StateStyle[] = ["off", "held", "on", "silent"];
 
-/** The worst state, and where, if not everywhere. A balancer that gives no answer says nothing about its servers. */
+/** The worst state, and on which load balancers unless it is all. Unreachable load balancers are ignored. */
 function onBalancers(values: readonly SourceValue[]): string {
     const worst = values.toSorted((left, right) => rank(left) - rank(right))[0]?.value ?? "";
     const there = values.filter(({ value }) => value === worst).map(({ source }) => source);
@@ -82,8 +82,8 @@ function rank({ value }: SourceValue): number {
     return WORST.indexOf(stateStyle(value));
 }
 
-/** Backends that a host entered and left at the same times are told once. */
-function sameAsOne(states: readonly HostState[]): HostState[] {
+/** Merges backends that a host left and rejoined at the same times. */
+function mergeIdentical(states: readonly HostState[]): HostState[] {
     return [...groupBy(states, ({ host, spans }) => JSON.stringify([host, spans])).values()].flatMap((same) =>
         same.slice(0, 1).map((first) => ({ ...first, name: same.map(({ name }) => name).join(", ") })),
     );

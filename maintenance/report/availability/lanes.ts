@@ -13,9 +13,9 @@ const LOOSE: Heights = { row: 26, state: 16 };
 const CLOSE: Heights = { row: 20, state: 12 };
 const DENSE: Heights = { row: 14, state: 5 };
 
-/** Bars lower than this have no words; rows lower than this have no label. */
-const LEAST_WORDS = 12;
-const LEAST_LABEL = 10;
+/** The minimum heights of a bar with text, and of a row with a label. */
+const MIN_TEXT_HEIGHT = 12;
+const MIN_LABEL_HEIGHT = 10;
 
 /** Rows with bars over time. */
 export function lanes(rows: readonly Row[], scale: TimeScale): Markup {
@@ -28,12 +28,12 @@ export function lanes(rows: readonly Row[], scale: TimeScale): Markup {
 }
 
 function drawRow({ label, kind, bars }: Row, scale: TimeScale, height: number): Markup {
-    const shown = height < LEAST_LABEL ? "" : label;
+    const shown = height < MIN_LABEL_HEIGHT ? "" : label;
     const words = `${label}: ${bars.map(titleOf).join("; ")}`;
     return markup`<div class="row ${kind}"><div class="label" title="${label}">${shown}</div><svg class="plot" height="${height}" role="img" aria-label="${words}">${bars.map((bar) => drawBar(bar, scale, height, kind))}</svg></div>`;
 }
 
-/** A bar this many percent wide has room for a character, on a screen of usual width. */
+/** The width of one character in percent, on a typical screen. */
 const CHARACTER = 0.72;
 
 function drawBar(bar: Bar, scale: TimeScale, row: number, kind: Row["kind"]): Markup {
@@ -41,7 +41,7 @@ function drawBar(bar: Bar, scale: TimeScale, row: number, kind: Row["kind"]): Ma
     const gap = kind === "state" ? 1 : 2;
     const height = (row - 2 * gap) / tracks;
     const width = scale.width(start, end);
-    const words = height >= LEAST_WORDS && width > CHARACTER * (text.length + 1) ? text : "";
+    const words = height >= MIN_TEXT_HEIGHT && width > CHARACTER * (text.length + 1) ? text : "";
     const left = scale.at(start);
     return markup`<svg x="${left}%" width="${Math.max(width, 0.15)}%" y="${gap + track * height}" height="${height}" class="bar ${look}"><title>${titleOf(bar)}</title><rect width="100%" height="100%" rx="3"/>${words === "" ? nothing : markup`<text x="6" y="${height / 2 + 4}">${words}</text>`}</svg>`;
 }

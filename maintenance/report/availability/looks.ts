@@ -1,17 +1,17 @@
 import type { PhaseSpan } from "../../probe/spans";
 import type { Purpose } from "../../base/phase";
 
-interface Look {
+interface Style {
     readonly words: string;
-    /** Class for its colour. */
+    /** The CSS class for its colour. */
     readonly colour: string;
 }
 
 /**
- * Phases of one purpose have one colour: there are more of them than colours that can be told apart. Red is left to failures. What
- * all is for goes by its own name.
+ * Phases are coloured by purpose, because there are more phases than distinct colours. Red is reserved for failures.
+ * The main change, such as the reboot, is labelled with its own name.
  */
-const LOOKS: Readonly<Record<Exclude<Purpose, "change">, Look>> = {
+const STYLES: Readonly<Record<Exclude<Purpose, "change">, Style>> = {
     check: { words: "checks before", colour: "plain" },
     traffic: { words: "traffic moved", colour: "c6" },
     pods: { words: "pods moved", colour: "c3" },
@@ -19,19 +19,22 @@ const LOOKS: Readonly<Record<Exclude<Purpose, "change">, Look>> = {
     fault: { words: "fault", colour: "c0" },
     proof: { words: "checks after", colour: "c4" },
 };
-/** Of the change itself, and of phases that are not ours, those first that ours do not use. */
+/** Colours for the main change and for other programs' phases, starting with those that are otherwise unused. */
 const OTHER_COLOURS = ["c0", "c2", "c5", "c7", "c4", "c1", "c3", "c6"] as const;
 const UNDO = /^undo-/;
 
-/** What a phase is for; a phase that is not ours is for itself. */
+/** A phase's purpose. Another program's phase is its own purpose. */
 export function purposeOf({ phase, purpose = "" }: Pick<PhaseSpan, "phase" | "purpose">): string {
-    return purpose in LOOKS ? LOOKS[purpose as keyof typeof LOOKS].words : phase.replace(UNDO, "");
+    return purpose in STYLES ? STYLES[purpose as keyof typeof STYLES].words : phase.replace(UNDO, "");
 }
 
-/** Purposes of these phases, each with the class for its colour: ours in the order of a host's turn, then others as they occur. */
+/**
+ * The purposes of these phases with their CSS classes: quorate's in the order of maintenance, then others as they
+ * occur.
+ */
 export function purposes(phases: readonly PhaseSpan[]): ReadonlyMap<string, string> {
     const occurring = new Set(phases.map(purposeOf));
-    const ours = Object.values(LOOKS).filter(({ words }) => occurring.has(words));
+    const ours = Object.values(STYLES).filter(({ words }) => occurring.has(words));
     const others = [...occurring].filter((purpose) => !ours.some(({ words }) => words === purpose));
     return new Map([
         ...ours.map(({ words, colour }) => [words, colour] as const),
@@ -39,17 +42,19 @@ export function purposes(phases: readonly PhaseSpan[]): ReadonlyMap<string, stri
     ]);
 }
 
-/** How a state looks: `off` is out of service, `held` was set aside on purpose, `silent` gives no answer. */
+/**
+ * How a state is drawn: `off` is out of service, `held` is deliberately out of rotation, and `silent` is unreachable.
+ */
 export type StateStyle = "on" | "off" | "held" | "silent";
 
-/** What is out of service comes before what was set aside: a cordoned node that is not ready is not ready. */
+/** The first match applies, so a node that is both cordoned and not ready shows as not ready. */
 const STATES: readonly (readonly [StateStyle, RegExp])[] = [
     ["silent", /^no answer/i],
     ["off", /^(down|not ?ready|unknown|absent|nobody|none|lost)/i],
     ["held", /^(maint|drain)|cordoned|schedulingdisabled/i],
 ];
 
-/** The look of a lane's value, whoever has written it. */
+/** The style for a lane's value, which may come from another program. */
 export function stateStyle(value: string): StateStyle {
     return STATES.find(([, pattern]) => pattern.test(value))?.[0] ?? "on";
 }

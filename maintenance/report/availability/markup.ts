@@ -1,16 +1,15 @@
-/** Text that is HTML already. */
+/** Text that is already HTML, and is not escaped again. */
 export class Markup {
     constructor(readonly text: string) {}
 }
 
 type Part = string | number | Markup | readonly Markup[];
 
-/** HTML from a template: everything put into it is escaped, except what is markup itself. */
+/** A template tag for HTML. It escapes every value except {@link Markup}. */
 export function markup(strings: TemplateStringsArray, ...parts: readonly Part[]): Markup {
     return new Markup(strings.map((text, index) => text + render(parts[index] ?? "")).join(""));
 }
 
-/** Nothing at all. */
 export const nothing = new Markup("");
 
 function render(part: Part): string {

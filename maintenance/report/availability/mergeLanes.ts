@@ -1,17 +1,16 @@
 import type { LaneSpan } from "../../probe/spans";
 
-/** A value for a time. */
+/** A value during a period. */
 export type ValueSpan = Pick<LaneSpan, "value" | "start" | "end">;
 
-/** A value and whose it is. */
+/** A value and the lane that it comes from. */
 export interface SourceValue {
     readonly source: string;
     readonly value: string;
 }
 
 /**
- * Several lanes as one: at each time `join` makes one value of those that they have then. Neighbours with the same value
- * are one span. Pure.
+ * Merges several lanes into one. `join` combines their values at each time, and adjacent equal spans are joined. Pure.
  */
 export function mergeLanes(
     lanes: ReadonlyMap<string, readonly ValueSpan[]>,

@@ -1,6 +1,6 @@
 /**
- * What the page does in a browser: a line follows the pointer or the arrow keys, and its moment is read out in words.
- * Without it the page shows the same.
+ * The page's script: a cursor line follows the pointer or the arrow keys, and a readout describes that moment. The page
+ * is complete without it.
  */
 export const SCRIPT = `
 const { start, end, timeline, phases, states } = JSON.parse(document.getElementById("data").textContent);

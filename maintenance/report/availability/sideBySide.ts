@@ -1,8 +1,8 @@
-/** Where something lies among others at the same time. */
+/** The vertical position of a span among those that overlap it. */
 export interface Placed {
     /** From 0. */
     readonly track: number;
-    /** Tracks that are needed while it lasts. */
+    /** The number of tracks that are needed while it lasts. */
     readonly tracks: number;
 }
 
@@ -11,7 +11,7 @@ interface Timed {
     readonly end: number;
 }
 
-/** Gives what overlaps in time a track each, and leaves all room to what is alone. Sorted by start. Pure. */
+/** Puts overlapping spans on separate tracks. A span that overlaps none gets the full height. Sorted by start. Pure. */
 export function sideBySide<T extends Timed>(spans: readonly T[]): (T & Placed)[] {
     const groups: { end: number; tracks: number[]; members: { span: T; track: number }[] }[] = [];
     for (const span of spans.toSorted((left, right) => left.start - right.start)) {

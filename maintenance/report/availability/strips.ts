@@ -50,7 +50,7 @@ function line(values: readonly number[]): string {
     return values.map((value, index) => `${index === 0 ? "M" : "L"}${index + 0.5} ${level(value)}`).join("");
 }
 
-/** One failure among hundreds of requests must be seen: no column of failures is lower than this share of the height. */
+/** The minimum height of a failure column, as a share, so that one failure among hundreds of requests is visible. */
 const LEAST = 0.25;
 
 function columns(counts: readonly number[], most: number, least = 0): string {

@@ -1,4 +1,4 @@
-/** The page's look, light and dark. No font and no picture comes from elsewhere. */
+/** The page's CSS, light and dark. It loads no external fonts or images. */
 export const STYLE = `
 :root {
     color-scheme: light dark;

@@ -5,10 +5,10 @@ import { bursts, tally, type Burst } from "./bursts";
 import { markup, nothing, type Markup } from "./markup";
 import { clockTime, countInWords, elapsed, lengthInWords, plural } from "./words";
 
-/** Requests of one burst that are listed; samples.ndjson has all. */
+/** How many requests of one burst are listed. samples.ndjson has all. */
 const LISTED = 50;
 
-/** Failures that count, those close to each other as one event, each joined with the phase it fell into. */
+/** The counted failures, grouped into bursts, each with the phase in which it happened. */
 export function failureTable(report: ProbeReport): Markup {
     const counted = report.failures.filter((failure) => failure.counted);
     const rows = bursts(counted).map((burst) => burstRow(burst, report.start));
@@ -49,7 +49,7 @@ function words(tallied: ReturnType<typeof tally>): Markup {
     return markup`${[...shown, ...(tallied.length > 3 ? ["..."] : [])].join(", ")}`;
 }
 
-/** Servers probed directly fail while they are rebooted; it is told where, not counted. */
+/** Failures of directly probed servers. They are expected during a reboot, so they are shown but not counted. */
 function informative({ targets }: ProbeReport): Markup {
     const failing = targets.filter(({ counted, failed }) => !counted && failed > 0);
     if (failing.length === 0) return nothing;

@@ -1,4 +1,4 @@
-/** Where a time lies between the start and the end of a run. */
+/** Maps the times of a run to horizontal positions. */
 export interface TimeScale {
     /** Percent of the width, from 0 to 100. */
     at(time: number): number;
@@ -11,7 +11,7 @@ export interface TimeScale {
 const STEPS = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 14_400, 43_200, 86_400];
 const MOST_TICKS = 12;
 
-/** @param start milliseconds, as `end` */
+/** `start` and `end` are in milliseconds. */
 export function timeScale({ start, end }: { readonly start: number; readonly end: number }): TimeScale {
     const length = Math.max(1, end - start);
     const at = (time: number) => round(Math.min(100, Math.max(0, ((time - start) / length) * 100)));

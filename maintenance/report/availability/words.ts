@@ -1,4 +1,4 @@
-/** A length of time as people say it: `840 ms`, `2.5 s`, `4 min 30 s`, `2 h 5 min`. */
+/** A readable duration: `840 ms`, `2.5 s`, `4 min 30 s`, `2 h 5 min`. */
 export function lengthInWords(milliseconds: number): string {
     if (milliseconds < 10) return `${Math.round(milliseconds * 10) / 10} ms`;
     if (milliseconds < 1000) return `${Math.round(milliseconds)} ms`;
@@ -9,7 +9,7 @@ export function lengthInWords(milliseconds: number): string {
     return seconds % 60 === 0 ? `${minutes} min` : `${minutes} min ${seconds % 60} s`;
 }
 
-/** A count with thousands apart. */
+/** A count with thousands separators. */
 export function countInWords(count: number): string {
     return count.toLocaleString("en-US");
 }

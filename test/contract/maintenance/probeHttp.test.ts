@@ -17,7 +17,7 @@ describe("requests to a server that misbehaves", () => {
         channels: 1,
         rate: 1,
         counted: true,
-        question: { secure: false, host: "127.0.0.1", port: server.port, path: "/", headers: {} },
+        endpoint: { secure: false, host: "127.0.0.1", port: server.port, path: "/", headers: {} },
     });
 
     /** Sends one request after the other over the same target. */
@@ -25,10 +25,10 @@ describe("requests to a server that misbehaves", () => {
         const asked = target(connection);
         const caller = openCaller(asked, false, unwatched);
         callers.push(caller);
-        return async (method: "GET" | "PATCH" = "GET", patience = 5000) => {
+        return async (method: "GET" | "PATCH" = "GET", timeoutMs = 5000) => {
             const planned = preciseNow();
-            const call = await caller.call({ ...asked.question, method }, 0, patience);
-            return toSample(asked, { channel: 0, planned, patience }, call);
+            const call = await caller.call({ ...asked.endpoint, method }, 0, timeoutMs);
+            return toSample(asked, { channel: 0, planned, timeoutMs }, call);
         };
     }
 

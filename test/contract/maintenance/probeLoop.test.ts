@@ -17,7 +17,7 @@ describe("the open loop", () => {
             seed: 1,
             start,
             end: start + 500,
-            patience: 5000,
+            timeoutMs: 5000,
             latest: 5000,
             maxInFlight: 1000,
             stop: never,

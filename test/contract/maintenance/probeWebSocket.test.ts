@@ -32,10 +32,10 @@ describe("the prober's WebSocket sessions", function () {
         web = await startTlsServer(authority.issue("shop.test", TOMORROW));
         const plan = { ingressUrl: web.url.replace("https", "wss"), ingressHost: "shop.test", ingressServed: SUCCESS };
         const [target] = ingressTargets(sampleInventory(), { ...plan, ingressRate: 1, apiRate: 0, backendRate: 0 });
-        const question = { ...target.question, secureContext: createSecureContext({ ca: authority.pem }) };
+        const endpoint = { ...target.endpoint, secureContext: createSecureContext({ ca: authority.pem }) };
         samples = [];
         const recorder = { add: (sample: Sample) => void samples.push(sample), moment: unwatched };
-        held = holdSessions({ ...target, channels: 3, question }, 3000, recorder);
+        held = holdSessions({ ...target, channels: 3, endpoint }, 3000, recorder);
         await opened(3);
     });
     afterEach(async () => {

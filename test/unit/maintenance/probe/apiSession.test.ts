@@ -42,7 +42,7 @@ describe("the prober's credentials", () => {
             writeLane({ ...target, kind: "api-write" }, api, recorder, () => undefined),
         ];
         const askAll = async () => {
-            for (const lane of lanes) await lane.send({ channel: 0, planned: 0, patience: 5000 });
+            for (const lane of lanes) await lane.send({ channel: 0, planned: 0, timeoutMs: 5000 });
         };
         try {
             await askAll();

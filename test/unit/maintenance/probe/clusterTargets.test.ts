@@ -20,7 +20,7 @@ describe("what is probed", () => {
     it("is the ingress on new and on several kept connections, half of the rate each", () => {
         const counted = ingressTargets(INVENTORY, PLAN).filter((target) => target.counted);
         assert.deepEqual(
-            counted.map(({ name, rate, channels, question }) => [name, rate, channels > 1, question.path]),
+            counted.map(({ name, rate, channels, endpoint }) => [name, rate, channels > 1, endpoint.path]),
             [
                 ["ingress/new", 50, false, "/path?a=b"],
                 ["ingress/reused", 50, true, "/path?a=b"],
@@ -31,7 +31,7 @@ describe("what is probed", () => {
     it("is each ingress server once, asked for the same application, and not counted", () => {
         const direct = ingressTargets(INVENTORY, PLAN).filter((target) => !target.counted);
         assert.deepEqual(
-            direct.map(({ name, rate, question }) => [name, rate, question.host, question.port, question.headers.host]),
+            direct.map(({ name, rate, endpoint }) => [name, rate, endpoint.host, endpoint.port, endpoint.headers.host]),
             ["cp1", "cp2", "cp3"].map((name, index) => [
                 `backend/${name}`,
                 2,
@@ -45,7 +45,7 @@ describe("what is probed", () => {
     it("has the host header and the certificate's name of the application", () => {
         const plan = { ...PLAN, ingressUrl: "https://10.89.0.10:8443/", ingressHost: "shop.example:8443" };
         const [first] = ingressTargets(INVENTORY, plan);
-        assert.deepEqual(first?.question, {
+        assert.deepEqual(first?.endpoint, {
             secure: true,
             host: "10.89.0.10",
             port: 8443,
@@ -92,7 +92,7 @@ describe("what is probed", () => {
         ]);
         assert.ok(apiTargets(PLAN).every(({ counted }) => counted));
         assert.deepEqual(
-            readinessTargets(INVENTORY, PLAN).map(({ name, counted, question }) => [name, counted, question.port]),
+            readinessTargets(INVENTORY, PLAN).map(({ name, counted, endpoint }) => [name, counted, endpoint.port]),
             ["cp1", "cp2", "cp3"].map((name) => [`readyz/${name}`, false, 6443]),
         );
         assert.deepEqual(readinessTargets(INVENTORY, { ...PLAN, apiRate: 0 }), []);

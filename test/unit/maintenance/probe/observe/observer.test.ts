@@ -43,7 +43,7 @@ function question(state: () => Promise<string>, subjects = ["w1"]): LaneQuery {
         lane: "node",
         pause: Duration.seconds(1),
         subjects,
-        ask: async () => {
+        poll: async () => {
             const value = await state();
             return subjects.map((subject) => ({ subject, value }));
         },
@@ -148,7 +148,7 @@ describe("the observer of a run", () => {
 
 describe("what is looked at during a run", () => {
     const asked = async (sources: LaneSources) => {
-        const answers = laneQueries(inventory, sources).map(async (one) => [one.lane, await one.ask()] as const);
+        const answers = laneQueries(inventory, sources).map(async (one) => [one.lane, await one.poll()] as const);
         return new Map(await Promise.all(answers));
     };
 
