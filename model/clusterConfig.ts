@@ -17,6 +17,7 @@ import { clusterKeyAdvice } from "./cluster/keyAdvice";
 import { kubeProxySchema } from "./cluster/kubeProxy";
 import { networkSchema, proxySchema } from "./cluster/network";
 import { nodeSettingsSchema } from "./cluster/nodeSettings";
+import { powerSchema } from "./cluster/power";
 import { registriesSchema } from "./cluster/registries";
 import { securitySchema } from "./cluster/security";
 import { snapshotsSchema } from "./cluster/snapshots";
@@ -110,6 +111,10 @@ const fields = z.strictObject({
         description:
             "Conditions on objects, alerts or pods that must hold before a node is drained. Checks for Rook-Ceph, " +
             "Longhorn and CloudNativePG are built in, and apply if their CRD exists.",
+        later: "yes",
+    }),
+    power: powerSchema.optional().meta({
+        description: "The fence agent of the hosts that have `hosts[].power`.",
         later: "yes",
     }),
     protect: z.boolean().default(true).meta({

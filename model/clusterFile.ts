@@ -2,8 +2,10 @@ import { z } from "zod";
 import { addressSchema, Cidr } from "./address";
 import { healthChecksSchema, storedCheck } from "./cluster/healthChecks";
 import { ROLES } from "./cluster/hosts";
+import { hostPowerSchema, powerOf, powerProblems, powerSchema } from "./cluster/power";
 import { keepSchema, recipientSchema } from "./cluster/snapshots";
 import { balancerInventory, balancersSchema } from "./clusterFileBalancers";
+import { ConfigError } from "./configError";
 import { nameSchema, portSchema } from "./fields";
 import { hostKeySchema } from "./hostKey";
 import { hostLayoutSchema } from "./hostLayout";
@@ -57,6 +59,7 @@ const host = z.strictObject({
         .describe("The etcd member of this host."),
     layout: hostLayoutSchema.prefault({}).describe("Paths, ports and units that differ from kubeadm's defaults."),
     pool: storedName.optional().describe("Name of a group of workers, for `--pool`."),
+    power: hostPowerSchema.optional().describe("How `quorate fence` and `repair` turn this host off and on."),
     outOfService: z.boolean().optional().describe("Workers only. Commands skip the host."),
 });
 
@@ -146,6 +149,7 @@ export const clusterFileSchema = z.strictObject({
         })
         .optional()
         .describe("Needed by `quorate snapshot create`."),
+    power: powerSchema.optional().describe("The fence agent of the hosts that have `hosts[].power`."),
     healthChecks: healthChecksSchema.optional().describe("Conditions that must hold before a node is drained."),
 });
 
@@ -159,7 +163,10 @@ export type HostInput = z.input<typeof host>;
 /** @throws ConfigError with every problem at once */
 export function parseClusterFile(input: unknown, subject: string): ClusterFile {
     refuseNewerFormat("clusterFile", input, subject);
-    return parseConfig(clusterFileSchema, input, subject);
+    const file = parseConfig(clusterFileSchema, input, subject);
+    const problems = powerProblems(file);
+    if (problems.length > 0) throw new ConfigError(subject, problems);
+    return file;
 }
 
 /** The default of a host's `etcd.member`. */
@@ -196,6 +203,7 @@ export function clusterFileInventory(file: ClusterFile, subject: string): Cluste
             ...each,
             ssh: { ...ssh, ...(useNames && { address: each.name }), ...each.ssh },
             ingress: ingressHosts.includes(each.name),
+            ...(each.power && { power: powerOf(file, each) }),
         })),
         ...balancers,
         ...(outOfService.length > 0 && { outOfService }),

@@ -30,6 +30,7 @@ import {
 import { dnsProblems } from "./cluster/dns";
 import { kubeProxyProblems } from "./cluster/kubeProxy";
 import { extraFilesExist } from "./cluster/extraSettings";
+import { powerProblems } from "./cluster/power";
 import { registryProblems } from "./cluster/registries";
 import { metricsFromVerifiedKubelets } from "./cluster/security";
 import { separateIssuers } from "./cluster/serviceAccounts";
@@ -79,6 +80,7 @@ const RULES: readonly Rule[] = [
     knownIngressHosts,
     onlyWorkersOutOfService,
     ingressInService,
+    powerProblems,
     shutdownDelayProblems,
     streamTimeoutProblems,
     leaseTimes,

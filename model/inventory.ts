@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { Cidr } from "./address";
 import { ROLES } from "./cluster/hosts";
+import { storedPower } from "./cluster/power";
 import { SECURITY_PRESETS } from "./cluster/security";
 import { ConfigError, keyPath } from "./configError";
 import { hostLayoutSchema } from "./hostLayout";
@@ -53,6 +54,7 @@ const host = z.object({
     ingress: z.boolean(),
     /** Only for hosts that another installer has set up; read it with `layoutOf`. */
     layout: hostLayoutSchema.optional(),
+    power: storedPower.optional(),
 });
 
 const server = z.object({
@@ -218,7 +220,10 @@ const pinnedSchema = schema.superRefine(({ installer, hosts }, context) => {
     });
 });
 
-/** A host that `quorate drain` has taken out of service. */
+/** `declared`: the host may still have power. `off`: it is confirmed to be off. `starting`: it may have been turned on again. */
+export const FENCE_STAGES = ["declared", "off", "starting"] as const;
+
+/** A host that `quorate drain` or `quorate fence` has taken out of service. */
 export interface DrainedHost {
     readonly host: string;
     /** As in `ann@bastion`. */
@@ -227,6 +232,8 @@ export interface DrainedHost {
     /** ISO 8601, UTC. */
     readonly since: string;
     readonly runId: string;
+    /** Only for a host that `quorate fence` has declared dead. */
+    readonly fence?: (typeof FENCE_STAGES)[number];
     readonly duties: readonly ("control plane" | "etcd member" | "load balancer")[];
 }
 

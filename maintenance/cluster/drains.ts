@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type ClusterInventory, type DrainedHost, hasApiServer, hasMember } from "../../model/inventory";
+import { type ClusterInventory, type DrainedHost, FENCE_STAGES, hasApiServer, hasMember } from "../../model/inventory";
 
 /** By host, what `quorate drain` leaves for `quorate undrain`, which may run days later on another machine. */
 export const drainRecordSchema = z.record(
@@ -16,6 +16,14 @@ export const drainRecordSchema = z.record(
         downIn: z.array(z.string()),
         /** The journal notes that the verification needs. */
         notes: z.record(z.string(), z.string()),
+        /** Only for a host that was declared dead. `method` is who turns it off; `unattended` marks a timer's repair. */
+        fence: z
+            .looseObject({
+                stage: z.enum(FENCE_STAGES),
+                method: z.enum(["agent", "operator"]),
+                unattended: z.literal(true).optional(),
+            })
+            .optional(),
     }),
 );
 
@@ -59,17 +67,18 @@ export function dutiesOf(inventory: ClusterInventory, host: string): DrainedHost
 /** Marks the drained hosts as out of service. Hosts that have left the inventory do not count. */
 export function markDrained(
     inventory: ClusterInventory,
-    record: Readonly<Record<string, Omit<DrainedHost, "host" | "duties">>>,
+    record: Readonly<Record<string, Omit<DrainedHost, "host" | "duties"> | DrainRecord[string]>>,
 ): ClusterInventory {
     const { hosts, outOfService = [] } = inventory;
     const drained = Object.entries(record)
         .filter(([host]) => outOfService.includes(host) || hosts.some(({ name }) => name === host))
-        .map(([host, { by, reason, since, runId }]) => ({
+        .map(([host, { by, reason, since, runId, fence }]) => ({
             host,
             by,
             reason,
             since,
             runId,
+            ...(fence && { fence: typeof fence === "string" ? fence : fence.stage }),
             duties: dutiesOf(inventory, host),
         }));
     if (drained.length === 0) return inventory;
@@ -82,6 +91,11 @@ export function drainOf({ drained }: Pick<ClusterInventory, "drained">, name: st
 }
 
 /** As in `drained by ann@bastion at 2026-11-21T12:00:00Z (new disk)`. */
-export function drainedText({ by, since, reason }: Pick<DrainedHost, "by" | "since" | "reason">): string {
-    return `drained by ${by} at ${since}${reason && ` (${reason})`}`;
+export function drainedText({
+    by,
+    since,
+    reason,
+    fence,
+}: Pick<DrainedHost, "by" | "since" | "reason"> & { readonly fence?: unknown }): string {
+    return `${fence ? "fenced" : "drained"} by ${by} at ${since}${reason && ` (${reason})`}`;
 }

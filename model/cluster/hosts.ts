@@ -3,6 +3,7 @@ import { z } from "zod";
 import { addressSchema } from "../address";
 import { isDomain, machineSchema, nameSchema, portSchema, userSchema } from "../fields";
 import { hostKeySchema } from "../hostKey";
+import { hostPowerSchema } from "./power";
 
 /** The roles that a host can have. */
 export const ROLES = ["load-balancer", "etcd", "control-plane", "worker"] as const;
@@ -56,6 +57,10 @@ export const hostSchema = z.strictObject({
     }),
     pool: nameSchema.optional().meta({
         description: "Worker pool; `default` if omitted.",
+        later: "yes",
+    }),
+    power: hostPowerSchema.optional().meta({
+        description: "How `quorate fence` and `repair` turn this host off and on.",
         later: "yes",
     }),
     outOfService: z.boolean().optional().meta({

@@ -17,6 +17,7 @@ import { ADMIN_SOCKET, frontends } from "../loadBalancer/haproxyConfig";
 import { CONTROL_SOCKET } from "../loadBalancer/poundConfig";
 import { declaredRelease } from "../release/declaredRelease";
 import { storedCheck } from "../../model/cluster/healthChecks";
+import { powerOf } from "../../model/cluster/power";
 
 /** The contract with `quorate`, made from the configuration that made the cluster. Pure; holds no secret. */
 export function clusterInventory(config: ClusterConfig, caHash: string, foundingId?: string): StackInventory {
@@ -57,6 +58,7 @@ export function clusterInventory(config: ClusterConfig, caHash: string, founding
             ingress: ingressHosts(config).includes(host),
             ...(host.zone !== undefined && { zone: host.zone }),
             ...(host.role === "worker" && { pool: host.pool ?? "default" }),
+            ...(host.power && { power: powerOf(config, host) }),
         })),
         ...(outOfService.length > 0 && { outOfService }),
         ...(ssh.proxy && { proxy: ssh.proxy }),

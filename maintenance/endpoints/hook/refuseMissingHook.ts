@@ -1,12 +1,12 @@
 import type { ClusterInventory } from "../../../model/inventory";
+import { whyNotRunnable } from "../../base/localProgram";
 import { RefusedError } from "../../base/refusedError";
 import { remediesFor } from "../../distributions/distribution";
-import { whyNotRunnable } from "./hookProgram";
 
 /** Comes before anything is changed that balancers are set for. @throws RefusedError when this machine cannot run the hook */
 export function refuseMissingHook(command: string, inventory: ClusterInventory): void {
     const { balancerHook } = inventory;
-    const why = balancerHook && whyNotRunnable(balancerHook);
+    const why = balancerHook && whyNotRunnable(balancerHook.program);
     if (!why) return;
     const next = `install an executable there, or ${remediesFor(inventory).removeHook}`;
     throw new RefusedError(command, [`the balancer hook ${balancerHook.program} ${why} on this machine`], next);

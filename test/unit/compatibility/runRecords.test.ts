@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { restoreNotes } from "../../../maintenance/rolling/drainRecord";
+import { readJson } from "../../../maintenance/adapters/kubernetes/apiRead";
 import { openDrainStore, openFaultStore } from "../../../maintenance/adapters/kubernetes/runRecords";
 import { openUnattendedStore } from "../../../maintenance/adapters/kubernetes/unattendedStore";
 import { markDrained } from "../../../maintenance/cluster/drains";
@@ -39,6 +40,19 @@ describe("what runs of version 0.3.0 stored", () => {
             const record = await openDrainStore(api).read();
             assert.deepEqual(lostFields(JSON.parse(drained.data.hosts), record), []);
             assert.deepEqual(markDrained(sampleInventory(), record).outOfService, ["w1"]);
+        });
+
+        it("keeps its version, except while a host is fenced: quorate-drained", async () => {
+            const own = apiWith(drained).api;
+            const store = openDrainStore(own);
+            const path = "/api/v1/namespaces/kube-system/configmaps/quorate-drained";
+            const version = async () => (await readJson(own, path)).metadata.annotations["quorate.dev/format-version"];
+            const record = await store.read();
+            const fenced = { ...record, w2: { ...record.w1, fence: { stage: "off", method: "agent" } } };
+            await store.write(fenced);
+            assert.deepEqual([await version(), await store.read()], ["2", fenced]);
+            await store.write(record);
+            assert.deepEqual([await version(), await store.read()], ["1", record]);
         });
 
         it("gives undrain the notes for its verification: quorate-drained", async () => {

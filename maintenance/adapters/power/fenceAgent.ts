@@ -1,0 +1,118 @@
+import { createHash } from "node:crypto";
+import { basename } from "node:path";
+import { type HostPower, isActionOption, isSecretOption, OPTION_NAME } from "../../../model/cluster/power";
+import { ConfigError } from "../../../model/configError";
+import { Duration } from "../../../model/duration";
+import { errorLine } from "../../base/errorLine";
+import { type ProgramResult, runProgram, whyNotRunnable } from "../../base/localProgram";
+import { readTextFile } from "../../base/textFile";
+import { PowerError, type PowerState } from "../../cluster/power";
+
+/** Longer than the agents' own default timeouts, whose errors say more. */
+const TIMEOUTS = { status: Duration.seconds(60), change: Duration.seconds(180) } as const;
+
+/** The exit status of `status` for each state. Python also exits with 2 if it cannot open a script. */
+const STATUS_CODES: Readonly<Record<PowerState, number>> = { on: 0, off: 2 };
+
+/** An agent that ignores an option uses its default, which may select another machine. The warning quotes the value. */
+const IGNORED = /Ignoring (?:unknown )?option '([\w-]*)/g;
+
+type Options = readonly (readonly [name: string, value: string])[];
+
+/** One host's power. Every method throws PowerError. */
+export interface FenceAgent {
+    status(): Promise<PowerState>;
+    /** Returns once `status` reports the host as off. */
+    off(): Promise<void>;
+    /** Returns once `status` reports the host as on. */
+    on(): Promise<void>;
+}
+
+/**
+ * Calls a ClusterLabs fence agent, with its options on standard input. It never sends `reboot`, which reports success
+ * even if the host stays off, and lets the host return before its pods are deleted.
+ * @param timeouts for tests
+ */
+export function openFenceAgent(power: HostPower, timeouts = TIMEOUTS): FenceAgent {
+    async function call(action: PowerState | "status", accepts: (result: ProgramResult) => boolean) {
+        const fail = (why: string) => new PowerError(`${basename(power.agent)} ${action} ${why}`);
+        const options = optionsOf(power);
+        // The last line wins, and an agent that gets no action reboots.
+        const input = [...options, ["action", action]].map(([name, value]) => `${name}=${value}\n`).join("");
+        const timeout = action === "status" ? timeouts.status : timeouts.change;
+        const result = await runProgram(power.agent, [], { input, timeout }).catch((error: unknown) => {
+            throw fail(errorLine(error));
+        });
+        const ignored = new Set([...`${result.stdout}\n${result.stderr}`.matchAll(IGNORED)].map(([, name]) => name));
+        if (ignored.size > 0)
+            throw fail(`ignored the option ${[...ignored].join(", ")}; see \`${power.agent} -o metadata\``);
+        if (accepts(result)) return result;
+        const expected = action === "status" ? ", and did not report the power status" : "";
+        throw fail(`exited with ${result.exit}${lastError(result, options)}${expected}`);
+    }
+    const status = async () => stateOf(await call("status", (result) => stateOf(result) !== undefined)) as PowerState;
+    async function set(wanted: PowerState): Promise<void> {
+        // An agent acts even if it has ignored an option, so a harmless call comes first.
+        if ((await status()) === wanted) return;
+        await call(wanted, ({ code }) => code === 0);
+        if ((await status()) !== wanted)
+            throw new PowerError(`${basename(power.agent)} ${wanted} succeeded, but the power is not ${wanted}`);
+    }
+    return { status, off: () => set("off"), on: () => set("on") };
+}
+
+/** A hash of the settings that select the machine. Credentials are left out, so they can be rotated. @throws PowerError */
+export function settingsHash(power: HostPower): string {
+    const selecting = [...new Map(optionsOf(power))].filter(([name]) => !isSecretOption(name)).sort();
+    return createHash("sha256")
+        .update(JSON.stringify([basename(power.agent), selecting]))
+        .digest("hex");
+}
+
+function stateOf({ code, stdout }: ProgramResult): PowerState | undefined {
+    const state = /^Status: (ON|OFF)\s*$/m.exec(stdout)?.[1]?.toLowerCase() as PowerState | undefined;
+    return state && STATUS_CODES[state] === code ? state : undefined;
+}
+
+/** The host's own options come last, and so override those of the file. */
+function optionsOf({ agent, optionsFile, options }: HostPower): Options {
+    const why = whyNotRunnable(agent);
+    if (why !== "")
+        throw new PowerError(`the fence agent ${agent} ${why} on this machine; install fence-agents, or fix \`power\``);
+    return [...(optionsFile === undefined ? [] : readOptions(optionsFile)), ...Object.entries(options)];
+}
+
+function readOptions(path: string): Options {
+    return readLines(path).flatMap((line, index) => {
+        if (line === "" || line.startsWith("#")) return [];
+        const refuse = (why: string) => new PowerError(`line ${index + 1} of ${path} ${why}`);
+        const [, name = "", value = ""] = /^([^=]*)=(.*)$/.exec(line) ?? [];
+        if (!OPTION_NAME.test(name)) throw refuse("is not NAME=VALUE, without spaces around the equals sign");
+        if (isActionOption(name)) throw refuse("sets the action, which only quorate may set; remove it");
+        return [[name, value] as const];
+    });
+}
+
+function readLines(path: string): string[] {
+    try {
+        return readTextFile(path, { source: "optionsFile", maxMiB: 1 })
+            .split("\n")
+            .map((line) => line.trim());
+    } catch (error) {
+        if (!(error instanceof ConfigError)) throw error;
+        throw new PowerError(error.problems.map((problem) => `${problem.path} ${problem.message}`).join("; "));
+    }
+}
+
+/** The agent's last error, without credentials. Its debug lines can contain a password that a script has supplied. */
+function lastError({ stderr }: ProgramResult, options: Options): string {
+    const lines = stderr.split("\n").filter((line) => !/ (DEBUG|INFO): |^\s*$|Please use '-h'/.test(line));
+    const line = lines.findLast((each) => each.includes("ERROR")) ?? lines.at(-1);
+    if (line === undefined) return "";
+    const secrets = options.filter(([name]) => isSecretOption(name)).map(([, value]) => value.replace(/^"|"$/g, ""));
+    const hidden = secrets
+        .filter((secret) => secret !== "")
+        .sort((left, right) => right.length - left.length)
+        .reduce((text, secret) => text.replaceAll(secret, "[secret]"), line);
+    return ` (${hidden.replace(/^.*ERROR:(root:)?\s*/, "").slice(0, 300)})`;
+}

@@ -1,0 +1,87 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { openFenceAgent, settingsHash } from "../../../../maintenance/adapters/power/fenceAgent";
+import { Duration } from "../../../../model/duration";
+
+const PASSWORD = "hunter2-correct-horse";
+const REPORT = `if [ "$(cat state)" = off ]; then echo "Status: OFF"; exit 2; fi; echo "Status: ON"`;
+const WORKS = `if [ "$action" = status ]; then ${REPORT}; else echo "$action" >state; fi`;
+
+describe("a fence agent", () => {
+    let directory;
+    const read = (name) => readFileSync(join(directory, name), "utf8");
+    const actions = () => [...read("input").matchAll(/^action=(.*)/gm)].map(([, action]) => action);
+    const settings = (body = WORKS, file = `# BMCs\nusername=admin\r\n\npassword=${PASSWORD}\n`) => {
+        const [agent, optionsFile] = [join(directory, "fence_test"), join(directory, "options")];
+        const start = `cd ${directory}; echo "$*" >>arguments; action=$(tee -a input | sed -n '$s/^action=//p')`;
+        writeFileSync(agent, `#!/bin/sh\n${start}\n${body}\n`, { mode: 0o755 });
+        writeFileSync(optionsFile, file);
+        return { agent, optionsFile, options: { ip: "192.0.2.1" } };
+    };
+    const failure = (call) =>
+        call.then(assert.fail, (error) => {
+            assert.equal(error.name, "PowerError");
+            assert.ok(!error.message.includes(PASSWORD), error.message);
+            return error.message;
+        });
+    beforeEach(() => {
+        directory = mkdtempSync(join(tmpdir(), "quorate-agent-"));
+        writeFileSync(join(directory, "state"), "on");
+        writeFileSync(join(directory, "input"), "");
+    });
+    afterEach(() => rmSync(directory, { recursive: true }));
+
+    it("gets its options on standard input, with the action last", async () => {
+        assert.equal(await openFenceAgent(settings()).status(), "on");
+        assert.equal(read("input"), `username=admin\npassword=${PASSWORD}\nip=192.0.2.1\naction=status\n`);
+        assert.equal(read("arguments"), "\n");
+    });
+
+    it("is asked for the status before and after each change, and is not told to reboot", async () => {
+        const agent = openFenceAgent(settings());
+        await agent.off();
+        await agent.off();
+        await agent.on();
+        assert.deepEqual(actions(), ["status", "off", "status", "status", "status", "on", "status"]);
+    });
+
+    it("is not told to turn anything off after it has ignored an option", async () => {
+        const warning = `echo "WARNING:root:Parse error: Ignoring unknown option 'pasword=${PASSWORD}'" >&2`;
+        const message = await failure(openFenceAgent(settings(`${warning}; ${WORKS}`)).off());
+        assert.match(message, /fence_test status ignored the option pasword; see `.* -o metadata`/);
+        assert.deepEqual(actions(), ["status"]);
+    });
+
+    for (const [what, body, expected] of [
+        ["exits with 2 and no status", "exit 2", /exit status 2, and did not report the power status/],
+        ["prints OFF and fails", 'echo "Status: OFF"; exit 1', /exit status 1/],
+        ["reports success and leaves the power on", `[ $action = off ] || { ${REPORT}; }`, /power is not off/],
+        ["quotes the password", `echo "2027 ERROR: bad ${PASSWORD}" >&2; exit 1`, /\(bad \[secret\]\)/],
+        ["hangs", "sleep 30", /timed out after 500ms/],
+    ])
+        it(`has not turned a host off if it ${what}`, async () => {
+            const timeouts = what === "hangs" ? { status: Duration.milliseconds(500) } : undefined;
+            assert.match(await failure(openFenceAgent(settings(body), timeouts).off()), expected);
+        });
+
+    for (const [what, power, expected] of [
+        ["it is missing", () => ({ ...settings(), agent: "/missing" }), /is missing on this machine; install/],
+        ["its file is missing", () => ({ ...settings(), optionsFile: "/missing" }), /\/missing cannot be read/],
+        ["its file has a bare word", () => settings(WORKS, `a=b\n${PASSWORD}`), /line 2 of .* is not NAME=VALUE/],
+        ["its file has an action", () => settings(WORKS, "action=reboot"), /line 1 of .* sets the action/],
+    ])
+        it(`is not called if ${what}`, async () => {
+            assert.match(await failure(openFenceAgent(power()).off()), expected);
+            assert.deepEqual(actions(), []);
+        });
+
+    it("has a hash of its settings that changes with every option but the password", () => {
+        const hash = (file, more = {}) => settingsHash({ ...settings(WORKS, file), ...more });
+        const first = hash("ipport=623\npassword=a");
+        assert.equal(hash("password=b\nipport=623"), first);
+        assert.notEqual(hash("ipport=624\npassword=a"), first);
+        assert.notEqual(hash("ipport=623\npassword=a", { options: { ip: "192.0.2.2" } }), first);
+    });
+});
