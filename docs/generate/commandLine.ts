@@ -85,7 +85,7 @@ export function commandLinePage(): string {
         "`quorate COMMAND --help` prints the same information, with examples. Options that several commands have are " +
             "described once, under [Shared options](#shared-options). An option on the command line takes " +
             "precedence over its environment variable. All commands except `quorate probe` use the same [exit " +
-            "codes](../operations/exit-codes.md).",
+            "codes](exit-codes.md).",
         ...all.map((command) => section(command, shared)),
         "## Shared options",
         ...grouped(shared).map(([heading, options]) => `### ${heading}\n\n${table(HEADER, options.map(row))}`),

@@ -93,7 +93,7 @@ export function componentsPage(): string {
         head("Components"),
         "Use these components in [your own Pulumi program](../guide/package.md). [Run workloads that survive " +
             "maintenance](../guide/workloads.md) describes the purpose and the defaults of HaWorkload, " +
-            "HaStatefulWorkload and HaIngress. [Namespace backups](../guide/backups.md) describes VeleroBackups.",
+            "HaStatefulWorkload and HaIngress. [Back up namespaces](../guide/backups.md#back-up-namespaces-with-velero) describes VeleroBackups.",
         "## HaCluster",
         "Takes the keys of the [configuration](configuration.md), and `sshPrivateKey`, `registryPasswords` and " +
             "`snapshotSecrets`. Without arguments, it reads them from the stack file. It also takes the result of " +

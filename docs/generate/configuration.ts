@@ -95,7 +95,7 @@ const INTRODUCTION =
     "webhook URL; secrets |\n\n" +
     "Durations are written like `500ms`, `1m30s`, `1.5h`, `7d` or `2 weeks`, here and on the command line. A key " +
     "that is left empty counts as omitted unless it takes text, and a number or boolean may be quoted. Unknown " +
-    "keys are rejected: see [Fix configuration errors](../guide/own-hosts.md#fix-configuration-errors).\n\n" +
+    "keys are rejected: see [Fix configuration errors](hosts.md#fix-configuration-errors).\n\n" +
     "_Later_ shows whether a key can be changed after the cluster is created. **yes**: `pulumi up` applies it. " +
     "**upgrade**: `pulumi up` stages it, and [`quorate upgrade`](../guide/upgrade.md) activates it. " +
     "**once**: choose before the first `pulumi up`; changing it on a running cluster is not supported. " +

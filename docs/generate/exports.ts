@@ -12,7 +12,7 @@ export function exportsPage(): string {
     ]);
     return [
         head("What exports leave out"),
-        "[Export and import](../guide/export.md) describes the commands.",
+        "[Export and import](../guide/backups.md#export-objects) describes the commands.",
         "## Kinds",
         table(
             ["Kind", "Why"],

@@ -1,4 +1,4 @@
-// A cluster with Cilium in place of flannel and kube-proxy. See docs/guide/own-cni.md.
+// A cluster with Cilium in place of flannel and kube-proxy. See docs/guide/settings.md.
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { HaCluster } from "quorate/components";

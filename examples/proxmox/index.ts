@@ -1,4 +1,4 @@
-// Virtual machines on Proxmox VE, and a cluster on them. See docs/guide/virtual-machines.md.
+// Virtual machines on Proxmox VE, and a cluster on them. See docs/guide/package.md.
 import * as proxmox from "@muhlba91/pulumi-proxmoxve";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";

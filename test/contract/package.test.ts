@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { USERS_PAGES } from "../unit/docs/manualText";
 import { sampleInput } from "../unit/model/sampleConfig";
 import { installPackage, type InstalledPackage } from "./support/installedPackage";
 
@@ -107,6 +108,10 @@ describe("the package, installed into an empty folder", function () {
                 ),
         );
         assert.deepEqual(strange.sort(), ["LICENSE", "Pulumi.yaml", "package.json", "stacks/index.ts"]);
+    });
+
+    it("has the users' pages, and not the developers'", () => {
+        assert.deepEqual(installed.files.filter((file) => file.endsWith(".md")).sort(), [...USERS_PAGES].sort());
     });
 
     it("has every page and picture that its manual links to", () => {

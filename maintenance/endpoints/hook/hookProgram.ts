@@ -4,7 +4,7 @@ import { errorLine } from "../../base/errorLine";
 import { runProgram } from "../../base/localProgram";
 import type { Server } from "./hookOutput";
 
-/** Of the contract in docs/guide/own-balancer.md; raised when what it says changes its meaning. */
+/** Of the contract in docs/reference/balancer-hook.md; raised when what it says changes its meaning. */
 const CONTRACT_VERSION = "1";
 
 /** What the program is told to do, and how long it may take. */

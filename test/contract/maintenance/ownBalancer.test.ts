@@ -9,7 +9,7 @@ import { inventoryWithHook } from "../../fakes/sampleCluster";
 import { fenced } from "../../unit/docs/manualText";
 import { openHookControl } from "../../fakes/endpoint";
 
-const PAGE = "docs/guide/own-balancer.md";
+const PAGE = "docs/reference/balancer-hook.md";
 
 /** `ssh` to a host with HAProxy 3.0's runtime socket: a file for each server that is drained. `$FOLDER/stuck` stops lb-b. */
 const SSH = `#!/bin/bash

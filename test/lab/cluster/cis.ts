@@ -139,7 +139,7 @@ async function observe(lab: ClusterLab, host: string): Promise<Observed> {
     };
 }
 
-/** The one exception is argued in docs/guide/security.md. */
+/** The one exception is argued in docs/reference/security.md. */
 export function cisBenchmark(lab: ClusterLab): void {
     it("passes the automated checks of CIS 1.12, except 1.1.12", async () => {
         const all = { ...CONTROL_PLANE, ...NODE };

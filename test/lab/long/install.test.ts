@@ -13,7 +13,7 @@ import { fenced, root } from "../../unit/docs/manualText";
 import { COLD_BUILD_MS } from "../clusterLab";
 
 const GUIDE = "docs/guide/package.md";
-const INIT = fenced("docs/guide/init.md", "init");
+const INIT = fenced("docs/reference/hosts.md", "init");
 const ADDRESSES = INIT.match(/\d+\.\d+\.\d+\.\d+/g) ?? [];
 const AMONG_HOSTS = ["--require", require.resolve("tsx/cjs"), require.resolve("../amongSshHosts")];
 

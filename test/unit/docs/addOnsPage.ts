@@ -3,7 +3,7 @@ import type { ClusterConfigInput } from "../../../model/clusterConfig";
 import { fenced } from "./manualText";
 
 /** The guide to add-ons, by its path from the root. */
-export const ADD_ONS = "docs/guide/add-ons.md";
+export const ADD_ONS = "docs/reference/add-ons.md";
 
 /** A cluster's configuration with the keys that the guide shows for an add-on. Maps are merged, and lists replaced. */
 export function withAddOn(cluster: ClusterConfigInput, name: string): ClusterConfigInput {

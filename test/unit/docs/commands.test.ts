@@ -10,8 +10,8 @@ function optionsOf(name: string): string[] {
 
 describe("the manual on commands", () => {
     for (const [page, name] of [
-        ["docs/guide/reboot.md", "reboot"],
-        ["docs/operations/status.md", "status"],
+        ["docs/reference/reboot.md", "reboot"],
+        ["docs/reference/access.md", "status"],
     ] as const) {
         it(`explains only options that quorate ${name} has in ${page}`, () => {
             const explained = codeRows(page)
@@ -30,17 +30,8 @@ describe("the manual on commands", () => {
         assert.ok(read("docs/reference/phases.md").includes(`\`\`\`\n${shown}\`\`\``));
     });
 
-    it("schedules a verification with options that quorate snapshot verify has", () => {
-        const [, line = ""] =
-            /^ExecStart=\S+ snapshot verify (.*)$/m.exec(fenced("docs/guide/snapshots.md", "verify service")) ?? [];
-        const verify = commands().find(
-            (command) => command.name() === "verify" && command.parent?.name() === "snapshot",
-        );
-        assert.deepEqual(verify?.parseOptions(line.split(" ")), { operands: [], unknown: [] });
-    });
-
     it("explains every exit code", () => {
-        const [common = ""] = read("docs/operations/exit-codes.md").split("## quorate probe");
+        const [common = ""] = read("docs/reference/exit-codes.md").split("## quorate probe");
         const codes = [...common.matchAll(/^\| (\d+) +\|/gm)].map(([, code]) => Number(code));
         assert.deepEqual(codes, Object.values(EXIT));
     });

@@ -10,7 +10,7 @@ import { fenced } from "./manualText";
 
 describe("the guide to one's own hosts", () => {
     it("shows what a wrong configuration really gets", () => {
-        const page = "docs/guide/own-hosts.md";
+        const page = "docs/reference/hosts.md";
         assert.throws(
             () => parseClusterConfig(parse(fenced(page, "wrong"))),
             (error) => error instanceof ConfigError && error.message === fenced(page, "answer").trimEnd(),
@@ -23,7 +23,7 @@ describe("the guide to one's own hosts", () => {
         const stable = (text: string) => text.replace(/\(v?\d.*?\)/g, "").trimEnd();
         assert.equal(
             stable(new ConfigError("quorate:cluster", problems).message),
-            stable(fenced("docs/reference/hosts.md", "unlisted")),
+            stable(fenced("docs/reference/artifacts.md", "unlisted")),
         );
     });
 });

@@ -5,7 +5,7 @@ import { clusterInventory } from "../../../steps/cluster/inventory";
 import { configWith } from "../model/sampleConfig";
 import { fenced, read } from "./manualText";
 
-const PAGE = "docs/concepts/failure-detection.md";
+const PAGE = "docs/reference/failover.md";
 
 describe("the page on how soon a failure is noticed", () => {
     it("has the times of both presets", () => {
@@ -35,7 +35,7 @@ describe("the page on how soon a failure is noticed", () => {
 
 describe("the page on control planes that are gone", () => {
     it("has the times of Kubernetes, and those of a cluster that is told to be fast", () => {
-        const page = read("docs/concepts/control-planes-gone.md");
+        const page = read("docs/reference/failover.md");
         const { leader, node } = PRESETS.default;
         assert.ok(page.includes(`expires, after ${leader.leaseDuration.wholeSeconds} s.`));
         assert.ok(page.includes(`from then on, ${node.nodeGracePeriod.wholeSeconds} s.`));

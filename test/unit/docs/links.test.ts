@@ -1,9 +1,20 @@
 import assert from "node:assert/strict";
-import { existsSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
-import { DOCUMENTS, read, root, sources } from "./manualText";
+import { DOCUMENTS, USERS_PAGES, read, root, sources } from "./manualText";
 
 const README_LIMIT = 12 * 1024;
+const SOURCE_DIRECTORIES = [
+    "model",
+    "steps",
+    "components",
+    "stacks",
+    "maintenance",
+    "policies",
+    "lab",
+    "bench",
+    "test",
+];
 
 /** Text without blocks of code, in which nothing is a link or a heading. */
 function prose(document: string): string {
@@ -44,9 +55,39 @@ describe("the manual", () => {
         assert.ok(statSync(path.join(root, "README.md")).size <= README_LIMIT);
     });
 
-    it("lists every page in its table of contents", () => {
-        const listed = links("docs/README.md").map(({ file }) => file);
-        const pages = DOCUMENTS.filter((document) => document !== "docs/README.md" && document !== "CHANGELOG.md");
+    it("has at most 30 guides", () => {
+        const guides = DOCUMENTS.filter((page) => /^docs\/(guide|operations|concepts)\//.test(page));
+        assert.ok(guides.length <= 30, `${guides.length} guides: merge two, or move rare cases to docs/reference`);
+    });
+
+    it("links from no page in the npm package to a page outside it", () => {
+        const outside = DOCUMENTS.filter((page) => !USERS_PAGES.includes(page));
+        assert.deepEqual(
+            USERS_PAGES.flatMap((page) =>
+                links(page)
+                    .filter(({ file }) => outside.includes(file))
+                    .map(({ link }) => `${page}: ${link}`),
+            ),
+            [],
+        );
+    });
+
+    it("has every page that a message, comment or example names", () => {
+        const examples = readdirSync(path.join(root, "examples"), { recursive: true, encoding: "utf8" })
+            .filter((name) => path.extname(name) !== "")
+            .map((name) => read(`examples/${name}`));
+        const text = [sources(...SOURCE_DIRECTORIES), ...examples, ...DOCUMENTS.map(read)].join("\n");
+        const named = text.match(/(?<!\w\/)docs\/(guide|operations|concepts|development)\/[\w.-]+\.md/g);
+        assert.deepEqual(
+            [...new Set(named)].filter((page) => !DOCUMENTS.includes(page)),
+            [],
+        );
+    });
+
+    it("lists every page in a table of contents", () => {
+        const contents = ["docs/README.md", "docs/development/README.md"];
+        const listed = contents.flatMap(links).map(({ file }) => file);
+        const pages = DOCUMENTS.filter((document) => !contents.includes(document));
         assert.deepEqual(
             pages.filter((page) => !listed.includes(page)),
             [],
@@ -74,8 +115,7 @@ describe("the manual", () => {
 });
 
 describe("comments", () => {
-    const folders = ["model", "steps", "components", "stacks", "maintenance", "policies", "lab", "bench", "test"];
-    const cited = sources(...folders);
+    const cited = sources(...SOURCE_DIRECTORIES);
 
     it("cite traps that the manual has", () => {
         const lists = [...cited.matchAll(/TRAPS (\d+(?:(?:, | to | and )\d+)*)/g)].map(([, numbers = ""]) => numbers);

@@ -4,7 +4,7 @@ import { clusterInventory } from "../../../steps/cluster/inventory";
 import { configWith, hostInput } from "../model/sampleConfig";
 import { fenced } from "./manualText";
 
-const PAGE = "docs/concepts/local-balancer.md";
+const PAGE = "docs/reference/settings.md";
 
 describe("the page on load balancers on every node", () => {
     it("shows what is said when nodes join while they are taken away", () => {

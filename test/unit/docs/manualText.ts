@@ -14,6 +14,11 @@ export const DOCUMENTS: readonly string[] = [
         .sort(),
 ];
 
+/** The documents in the npm package. */
+export const USERS_PAGES: readonly string[] = DOCUMENTS.filter(
+    (page) => !/^(CONTRIBUTING|docs\/development\/(?!measurements))/.test(page),
+);
+
 /** The text of all programs and scripts in these folders. */
 export function sources(...folders: readonly string[]): string {
     return folders

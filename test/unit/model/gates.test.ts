@@ -6,7 +6,7 @@ import { parseInventory } from "../../../model/inventory";
 import { resourceChecks } from "../../../model/resourceChecks";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { CLUSTER_FILE } from "../../fakes/existingCluster";
-import { read } from "../docs/manualText";
+import { fenced } from "../docs/manualText";
 import { sampleInput } from "./sampleConfig";
 
 const url = "https://monitoring.example.org";
@@ -20,7 +20,7 @@ const SOURCES = {
 for (const [source, inventoryOf] of Object.entries(SOURCES))
     describe(`gates in a ${source}`, () => {
         it("reach the inventory as the guide shows them, and are not checks on objects", () => {
-            const shown = parse(/```yaml\n([^`]*)/.exec(read("docs/guide/gates.md"))[1]).healthChecks;
+            const shown = parse(fenced("docs/guide/stateful.md", "gates")).healthChecks;
             const { healthChecks } = parseInventory(JSON.parse(JSON.stringify(inventoryOf(shown))));
             const untimed = (entries) => entries.map(({ timeout, ...others }) => others);
             assert.deepEqual(untimed(healthChecks), untimed(shown));
