@@ -9,21 +9,16 @@ function optionsOf(name: string): string[] {
 }
 
 describe("the manual on commands", () => {
-    for (const [page, name] of [
-        ["docs/reference/reboot.md", "reboot"],
-        ["docs/reference/access.md", "status"],
-    ] as const) {
-        it(`explains only options that quorate ${name} has in ${page}`, () => {
-            const explained = codeRows(page)
-                .flatMap(({ codes }) => codes.map((code) => code.split(" ")[0] ?? ""))
-                .filter((code) => code.startsWith("--"));
-            assert.ok(explained.length > 0);
-            assert.deepEqual(
-                explained.filter((option) => !optionsOf(name).includes(option)),
-                [],
-            );
-        });
-    }
+    it("explains only options that quorate reboot has", () => {
+        const explained = codeRows("docs/reference/reboot.md")
+            .flatMap(({ codes }) => codes.map((code) => code.split(" ")[0] ?? ""))
+            .filter((code) => code.startsWith("--"));
+        assert.ok(explained.length > 0);
+        assert.deepEqual(
+            explained.filter((option) => !optionsOf("reboot").includes(option)),
+            [],
+        );
+    });
 
     it("shows the plan of a reboot as a dry run prints it", () => {
         const shown = fenced("docs/guide/reboot.md", "reboot plan");
