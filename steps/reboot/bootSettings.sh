@@ -47,11 +47,17 @@ check_firewalls() {
         stopped_firewall ufw "ufw disable" "ufw enable"
     fi
     state=$(unit_state is-active firewalld)
-    if [[ $(unit_state is-enabled firewalld) == enabled && $state =~ ^(inactive|failed)$ ]]; then
-        stopped_firewall firewalld "systemctl disable firewalld" "systemctl start firewalld"
-    fi
     # firewalld conflicts with the other units, and so keeps them stopped.
-    [ "$state" != active ] || return 0
+    case $(unit_state is-enabled firewalld),$state in
+        *,active) return 0 ;;
+        enabled,inactive) stopped_firewall firewalld "systemctl disable firewalld" "systemctl start firewalld" ;;
+        enabled,failed)
+            # If it was killed, its rules are still loaded. If it could not start, it will probably fail again.
+            echo "warning firewalld has failed, and the next boot would try to start it: run \`systemctl disable firewalld\`," \
+                "or run \`systemctl start firewalld\` and check that the cluster's traffic passes"
+            return 0
+            ;;
+    esac
     check_rule_files nftables /etc/nftables.conf /etc/sysconfig/nftables.conf
     check_rule_files iptables /etc/sysconfig/iptables
     check_rule_files netfilter-persistent /etc/iptables/rules.v[46]

@@ -91,7 +91,6 @@ describe("settings that the next boot would change", () => {
                 { prints: unit("firewalld", "enabled", "inactive") },
                 /^firewalld is stopped, but the next boot would start it: run `systemctl disable firewalld`/,
             ],
-            "a killed firewalld": [{ prints: unit("firewalld", "enabled", "failed") }, /^firewalld is stopped/],
             "a stopped ufw": [ufw("yes", "inactive"), /^ufw is stopped.*`ufw disable`/],
             "stopped nftables rules": [nftables("policy drop;"), /^nftables is stopped/],
             "stopped iptables rules": [
@@ -126,6 +125,10 @@ describe("settings that the next boot would change", () => {
             "forwarding for keepalived's IPVS": [
                 { ...forwarding({ "/etc/keepalived/keepalived.conf": "virtual_server 10.0.0.1 443 {" }), host: "lb1" },
                 unset,
+            ],
+            "a firewalld that has failed, and keeps nftables stopped": [
+                nftables("policy drop;", "inactive", unit("firewalld", "enabled", "failed")),
+                /^warning firewalld has failed, .*`systemctl disable firewalld`[^\n]*\n?$/,
             ],
             "br_netfilter that was loaded by hand": [
                 bridge({ "/etc/modules-load.d/a.conf": "overlay\n# br_netfilter" }),
