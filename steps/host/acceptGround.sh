@@ -113,7 +113,7 @@ look_at_filters() {
     if command -v ufw >/dev/null && [[ $(timeout 20 ufw status) == "Status: active"* ]]; then
         closed=$(untrusted ufw_allows)
         [ -z "$closed" ] || object "ufw is active and does not allow $closed: run$(printf ' ufw allow from %s;' $closed) ufw default allow routed$served; or ufw disable"
-        limited=$(timeout 20 ufw status | awk '$2 == "LIMIT" { printf "%s%s", comma, $1; comma = ", " }') || true
-        [ -z "$limited" ] || caution "ufw limits $limited to 5 connections in 30 s. If that is the SSH port, steps of pulumi up can fail, and reboots take longer: run ufw insert 1 allow from ADDRESS to any port PORT for the machine that runs them, unless a rule above the limit already allows it"
+        limited=$(timeout 20 ufw status | awk '{ sub(/#.*/, "") } sub(/ +LIMIT .*/, "") { printf "%s%s", comma, $0; comma = ", " }') || true
+        [ -z "$limited" ] || caution "ufw limits $limited to 5 connections in 30 s. If that is the SSH port, steps of pulumi up can fail: run ufw insert 1 allow from ADDRESS to any port PORT for the machine that runs them, unless a rule above the limit already allows it"
     fi
 }

@@ -107,6 +107,8 @@ describe("the ground of a host @slow", () => {
             return stderr;
         };
         assert.match(stderrWith("22/tcp   LIMIT   Anywhere"), /warning: ufw limits 22\/tcp .*ufw insert 1 allow from/);
+        for (const target of ["22/tcp on eth0", "10.89.0.31 22/tcp", "22/tcp (v6)"])
+            assert.ok(stderrWith(`${target}   LIMIT   Anywhere`).includes(`ufw limits ${target} to 5`), target);
         assert.doesNotMatch(stderrWith("22/tcp   ALLOW   Anywhere   # no LIMIT here"), /ufw/);
     });
 
