@@ -5,6 +5,7 @@ import { problem, type Check } from "./check";
 
 /** The login had worked, and then a command timed out. */
 const SLOW = /timed out after \S+ running/;
+const REFUSED = /ECONNREFUSED|Connection refused/;
 
 /**
  * Every host of the inventory is reachable over SSH, with its pinned key. A host that is already down counts as one
@@ -30,9 +31,10 @@ export const hostsReachable: Check<SharedFacts> = {
 function advice({ inventory, unreachable }: Pick<SharedFacts, "inventory" | "unreachable">, host: string): string {
     const error = unreachable[host] ?? "";
     if (SLOW.test(error)) return "it may only be slow: check its load and network, or raise --timeout";
-    return inventory.hosts.every(({ name }) => name in unreachable)
+    const next = inventory.hosts.every(({ name }) => name in unreachable)
         ? "no host is reachable: check their power, and this machine's network, SSH login and load, or raise --timeout"
         : `check its power, console and network; if it is permanently lost, remove it from the configuration${timeoutAdvice(error)}`;
+    return REFUSED.test(error) ? `${next}; if a firewall limits connections, as \`ufw limit\` does, wait 30 s` : next;
 }
 
 /** A clause to append to the advice for a host, if its error is a timeout of quorate, ssh2 or OpenSSH. Otherwise empty. */

@@ -4,44 +4,58 @@ import { type Clock, systemClock } from "../../base/clock";
 /** Makes one attempt to connect. While backing off, it throws the last refusal instead, and sends nothing. */
 export type DialAttempt = <C>(connect: () => Promise<C>) => Promise<C>;
 
+/** `ufw limit` refuses the sixth connection in this time, also while sshd is down. */
+const WINDOW = Duration.seconds(30);
+/** The seconds to pause after a refusal, by the number of connections in the window. There is no sixth. */
+const PAUSE_SECONDS = [0, 1, 2, 4, 12];
 /**
- * The pause between attempts, by how long a host has refused them all. `ufw limit` refuses the sixth connection in 30 s just as a
- * closed port does, and counts each one that it refuses twice, so only longer pauses end that.
+ * The pause by how long a host has refused every attempt. Other processes may have reached the limit, which looks like
+ * a closed port. ufw counts each connection that it refuses twice, so only longer pauses end that.
  */
-const PAUSES = [
+const LONG_PAUSES = [
     // Leaves room for another process's attempts.
     { after: Duration.seconds(120), pause: Duration.seconds(31) },
-    // An ordinary sshd starts sooner after the network, and is dialed without delay.
-    { after: Duration.seconds(20), pause: Duration.seconds(11) },
+    { after: Duration.seconds(18), pause: Duration.seconds(11) },
 ];
 /** Without attempts for this long, a firewall has forgotten them. */
 const FORGOTTEN = Duration.seconds(60);
 /** An attempt that fails sooner may only have run out of time. */
 const SILENCE = Duration.milliseconds(900);
-const REFUSED = /ECONNREFUSED|Connection refused/;
+/** The failures of connections that have reached the host: from its kernel, its firewall or its sshd. */
+const REFUSED =
+    /ECONNRE(FUSED|SET)|Connection (refused|closed|reset|lost)|during the handshake|login .* refused|host key/;
 
 /** Paces all attempts to connect to one host. A host that has been silent has rebooted, and is dialed quickly again. */
 export function dialBackoff(clock: Pick<Clock, "monotonic"> = systemClock): DialAttempt {
+    let connections: readonly number[] = [];
     let refusals: { readonly first: number; readonly last: number; readonly error: Error } | undefined;
     return async (connect) => {
         const start = clock.monotonic();
+        connections = connections.filter((time) => start - time <= WINDOW.milliseconds);
         if (refusals && start - refusals.last > FORGOTTEN.milliseconds) refusals = undefined;
-        if (refusals && start - refusals.last < pauseAfter(refusals.last - refusals.first)) throw refusals.error;
+        if (refusals && start - refusals.last < pauseAfter(connections.length, refusals.last - refusals.first))
+            throw refusals.error;
         try {
             const connection = await connect();
+            connections = [...connections, clock.monotonic()];
             refusals = undefined;
             return connection;
         } catch (error) {
             const now = clock.monotonic();
-            if (error instanceof Error && REFUSED.test(error.message))
+            if (error instanceof Error && REFUSED.test(error.message)) {
+                connections = [...connections, now];
                 refusals = { first: refusals?.first ?? now, last: now, error };
-            else if (now - start >= SILENCE.milliseconds) refusals = undefined;
+            } else if (now - start >= SILENCE.milliseconds) {
+                connections = [];
+                refusals = undefined;
+            }
             throw error;
         }
     };
 }
 
-/** Both in milliseconds. */
-function pauseAfter(refusedFor: number): number {
-    return PAUSES.find(({ after }) => refusedFor >= after.milliseconds)?.pause.milliseconds ?? 0;
+/** Both times are in milliseconds. */
+function pauseAfter(connections: number, refusedFor: number): number {
+    const long = LONG_PAUSES.find(({ after }) => refusedFor >= after.milliseconds)?.pause.milliseconds ?? 0;
+    return Math.max(long, 1000 * (PAUSE_SECONDS[connections] ?? Infinity));
 }

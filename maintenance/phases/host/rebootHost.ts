@@ -9,6 +9,7 @@ import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import type { Phase } from "../../base/phase";
 import { DeadlineError, until } from "../../base/until";
 import { RebootInhibitedError } from "../../cluster/hosts";
+import { stopsApi } from "../../cluster/outages";
 import { awaitNonePending } from "../awaitNonePending";
 import { leaveServices, orReconnect } from "../pods/leaveServices";
 import { apiBehindBalancers, leavesIngressRotation } from "../traffic/behindBalancers";
@@ -19,6 +20,8 @@ export const BOOT_ID_NOTE = "boot-id";
 const INTERVAL = Duration.milliseconds(250);
 /** While a host boots, a query that hangs is sent again. */
 const POLL_TIMEOUT = Duration.seconds(2);
+/** Between the dials of a host whose node has not reported a new boot ID. Its kubelet may never start. */
+const DIAL_PAUSE = Duration.seconds(15);
 /** How long a failed query for the boot ID is retried. */
 const BOOT_ID_TIMEOUT = Duration.seconds(10);
 /** Long enough to give up on an API server that hangs, and get a response from another. */
@@ -157,13 +160,22 @@ export async function withdrawAgain(scope: HostScope): Promise<void> {
 async function awaitNewBoot(scope: HostScope, before: string): Promise<void> {
     const { host, ports, settings, progress } = scope;
     let last: BootIdResult = { bootId: before };
+    let lastAt = 0;
+    // Firewalls limit SSH connections, so they are saved until the host is likely to accept one.
+    const observe = async (): Promise<BootIdResult> => {
+        const hasJustFailed = "silent" in last && ports.clock.monotonic() - lastAt < DIAL_PAUSE.milliseconds;
+        if (hasJustFailed && (await nodeBootId(scope)) === before) return last;
+        last = await readBootId(scope, POLL_TIMEOUT);
+        lastAt = ports.clock.monotonic();
+        return last;
+    };
     try {
         await until({
             what: `${host.name} to respond with a new boot ID`,
             deadline: settings.deadlines.boot,
             interval: INTERVAL,
             clock: ports.clock,
-            observe: async () => (last = await readBootId(scope, POLL_TIMEOUT)),
+            observe,
             satisfied: (seen) => "bootId" in seen && seen.bootId !== before,
             describe: (seen) => ("bootId" in seen ? "it responds, but has not rebooted yet" : seen.silent),
             report: (line) => progress.report(line),
@@ -172,6 +184,12 @@ async function awaitNewBoot(scope: HostScope, before: string): Promise<void> {
         if (!(error instanceof DeadlineError)) throw error;
         throw new Error(timeoutMessage(host.name, last, before, settings.deadlines.boot));
     }
+}
+
+/** What the host's kubelet has last reported; undefined without a node, or without the API. */
+async function nodeBootId({ host, ports, outages }: HostScope): Promise<string | undefined> {
+    if (!isNode(host) || outages?.some(stopsApi)) return undefined;
+    return (await ports.nodes.node(host.name).catch(() => undefined))?.bootId;
 }
 
 /** Retries until the host responds or BOOT_ID_TIMEOUT has passed. @throws HostKeyError */

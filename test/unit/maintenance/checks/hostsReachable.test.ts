@@ -25,6 +25,11 @@ describe("the advice for an unreachable host", () => {
         it(`includes --timeout after "${error}"`, () => assert.match(adviceFor(error), /raise --timeout/));
     }
 
+    it("names a connection limit if the host refuses the connection", () => {
+        for (const error of ["connect ECONNREFUSED", "ssh: connect to host w1 port 22: Connection refused"])
+            assert.match(adviceFor(`${FAILED}: ${error}`), /`ufw limit`.*wait 30 s$/);
+    });
+
     it("omits --timeout if the host refuses the connection", () => {
         assert.doesNotMatch(adviceFor(`${FAILED}: connect ECONNREFUSED`), /--timeout/);
     });

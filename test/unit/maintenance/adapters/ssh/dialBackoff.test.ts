@@ -13,15 +13,15 @@ const REFUSED = "connect ECONNREFUSED 192.0.2.1:22";
 const SILENT = "no response within 5s";
 
 /** A host whose kernel is off from `off` to `on`, and whose sshd then starts at `ssh`; in seconds. */
-function rebooting({ off = 0, on, ssh, isLimited = false }) {
-    const hits: number[] = [];
+function rebooting({ off = 0, on, ssh, isLimited = false, rejections = [] as number[], others = [] as number[] }) {
+    const hits = [...others];
     return (now: number): string | undefined => {
         if (now < off) return REFUSED;
         if (now < on) return SILENT;
         // As in ufw's two rules: `recent --set`, and `recent --update --seconds 30 --hitcount 6`.
         hits.push(now);
         const isRejected = isLimited && hits.filter((hit) => hit >= now - 30).length >= 6;
-        if (isRejected) hits.push(now);
+        if (isRejected) for (const list of [hits, rejections]) list.push(now);
         return isRejected || now < ssh ? REFUSED : undefined;
     };
 }
@@ -49,41 +49,67 @@ async function connectedAt(host, { clients = 1, backoff = dialBackoff } = {}) {
 const WITHOUT = { backoff: () => (dial) => dial() };
 
 describe("the backoff of SSH dials", () => {
-    it("gets past `ufw limit ssh`, however late sshd starts", async () => {
+    it("stays under `ufw limit ssh`, however late sshd starts", async () => {
         assert.equal(await connectedAt(rebooting({ on: 30, ssh: 35, isLimited: true }), WITHOUT), Infinity);
-        for (const late of [2, 5, 19, 40, 100, 200]) {
-            const host = { on: 30, ssh: 30 + late, isLimited: true };
+        for (let late = 0; late < 200; late += 0.5) {
+            const host = { on: 30, ssh: 30 + late, isLimited: true, rejections: [] };
             const waited = (await connectedAt(rebooting(host))) - host.ssh;
-            assert.ok(waited < 55, `${waited}s after an sshd that is ${late}s late`);
-            assert.ok((await connectedAt(rebooting(host), { clients: 2 })) < 300);
+            assert.deepEqual(host.rejections, [], `with an sshd that is ${late}s late`);
+            assert.ok(waited <= (late < 100 ? 13 : 32), `${waited}s after an sshd that is ${late}s late`);
         }
     });
 
-    it("does not delay an ordinary reboot", async () => {
-        for (const host of [
-            { off: 1, on: 2, ssh: 2.5 },
-            { off: 15, on: 20, ssh: 35 },
-            { off: 5, on: 300, ssh: 305 },
+    it("gets past the limit when other connections have reached it", async () => {
+        assert.ok((await connectedAt(rebooting({ on: 0, ssh: 0, isLimited: true, others: [0, 0, 0, 0, 0] }))) < 60);
+        for (const late of [2, 5, 19, 40, 100, 200])
+            assert.ok(
+                (await connectedAt(rebooting({ on: 30, ssh: 30 + late, isLimited: true }), { clients: 2 })) < 300,
+            );
+    });
+
+    it("delays an ordinary reboot by no more than its sshd is late", async () => {
+        for (const [on, late] of [
+            [20, 0.5],
+            [20, 2],
+            [120, 5],
+            [300, 15],
         ])
-            assert.equal(await connectedAt(rebooting(host)), await connectedAt(rebooting(host), WITHOUT));
+            assert.ok((await connectedAt(rebooting({ off: 5, on, ssh: on + late }))) <= on + 2 * late + 1.25);
     });
 
     it("dials quickly again once a slow shutdown is over", async () => {
-        assert.ok((await connectedAt(rebooting({ off: 95, on: 115, ssh: 120 }))) <= 120.25);
+        assert.ok((await connectedAt(rebooting({ off: 95, on: 115, ssh: 116 }))) <= 117);
     });
 
-    it("forgets refusals after a connection, and after a long time without dials", async () => {
-        let [now, dials] = [0, 0];
+    /** The seconds of the first 30 at which a client that dials four times a second sends something. */
+    async function dialsOf(failure: string) {
+        let now = 0;
+        const [attempt, dials] = [dialBackoff({ monotonic: () => now * 1000 }), [] as number[]];
+        const dial = () => (dials.push(now), Promise.reject(new Error(failure)));
+        for (; now < 30; now += 0.25) await assert.rejects(attempt(dial), { message: failure });
+        return dials;
+    }
+
+    for (const failure of [
+        REFUSED,
+        "the connection was closed during the handshake",
+        "kex_exchange_identification: read: Connection reset by peer",
+        "login as root at 192.0.2.1:22 refused: All configured authentication methods failed",
+        "host key mismatch at 192.0.2.1:22",
+    ])
+        it(`counts "${failure}"`, async () => assert.deepEqual(await dialsOf(failure), [0, 1, 3, 7, 19]));
+
+    it("does not count attempts that never reach the host", async () => {
+        assert.equal((await dialsOf("connect EHOSTUNREACH 192.0.2.1:22")).length, 120);
+    });
+
+    it("dials at once after a connection, and after a long time without dials", async () => {
+        let now = 0;
         const attempt = dialBackoff({ monotonic: () => now });
-        const refused = () => attempt(() => (dials++, Promise.reject(new UnreachableError("w1", REFUSED))));
-        for (const between of [() => attempt(() => Promise.resolve()), () => (now += 600_000)]) {
-            await assert.rejects(refused(), /ECONNREFUSED/);
-            now += 25_000;
-            await between();
-            dials = 0;
-            for (let count = 0; count < 3; count++) await assert.rejects(refused(), /ECONNREFUSED/);
-            assert.equal(dials, 3);
-        }
+        for (let count = 0; count < 10; count++) await attempt(() => Promise.resolve());
+        for (const pause of [25_000, 600_000])
+            await assert.rejects(attempt(() => Promise.reject(new Error(REFUSED)))).then(() => (now += pause));
+        await attempt(() => Promise.resolve());
     });
 });
 

@@ -115,6 +115,38 @@ describe("rebooting a host", () => {
         assert.deepEqual(host.done, []);
     });
 
+    describe("while its sshd is down", () => {
+        /** The seconds after the request at which the host is dialed. */
+        async function dials({ node, outages = [] }) {
+            const host = new RebootingHost("w1");
+            const scope = { ...host.scope, outages };
+            const [seconds, start] = [[] as number[], host.clock.monotonic()];
+            const now = () => (host.clock.monotonic() - start) / 1000;
+            scope.ports.nodes.node = async () => (host.done.includes("reboot w1") ? node(now()) : { bootId: "b-1" });
+            scope.ports.hosts.bootId = async () => {
+                if (!host.done.includes("reboot w1")) return "b-1";
+                if (seconds.push(now()) && now() < 20) throw new RemoteError("w1", "Connection refused");
+                return "b-2";
+            };
+            await rebootHost.run(scope);
+            return seconds;
+        }
+
+        it("dials when the node reports a new boot ID", async () => {
+            assert.deepEqual(await dials({ node: (now) => ({ bootId: now < 22 ? "b-1" : "b-2" }) }), [0, 15, 22]);
+        });
+
+        it("dials now and then if kubelet does not start", async () => {
+            assert.deepEqual(await dials({ node: () => ({ bootId: "b-1" }) }), [0, 15, 30]);
+        });
+
+        it("does not wait for a node that the API cannot report", async () => {
+            assert.equal((await dials({ node: () => Promise.reject(new Error("no API")) })).at(-1), 20);
+            const outages = [{ part: "api-server" }];
+            assert.equal((await dials({ node: () => ({ bootId: "b-1" }), outages })).at(-1), 20);
+        });
+    });
+
     it("fails when the host does not come back (F52)", async () => {
         const host = new RebootingHost("w1");
         host.bootIds = ["b-1", undefined];
