@@ -9,7 +9,7 @@ import type { Duration } from "../model/duration";
 export type DeepInput<T, Plain extends PropertyKey = never> =
     Promise<T> | pulumi.OutputInstance<T> | WithInputs<T, Plain>;
 
-/** The same for the members of `T` only. */
+/** Like {@link DeepInput}, but `T` itself cannot be an Output or a promise. */
 export type WithInputs<T, Plain extends PropertyKey = never> = T extends Duration
     ? T
     : T extends object
@@ -41,8 +41,8 @@ export function findInputs(value: unknown, keys: readonly (string | number)[] = 
 }
 
 /**
- * The inputs that hide a value which decides what resources there are.
- * @param plain paths of such values, with `[]` for any index: `hosts[].name`
+ * Reports Outputs and promises in place of values that decide which resources are created.
+ * @param plain the paths of such values, with `[]` for any index: `hosts[].name`
  */
 export function plainValueProblems(inputs: readonly FoundInput[], plain: readonly string[]): ConfigProblem[] {
     return inputs.flatMap(({ path }) => {
@@ -87,7 +87,7 @@ export function derivedFrom<T>(inputs: readonly FoundInput[], value: T): pulumi.
     return pulumi.all(inputs.map(({ output }) => output)).apply(() => value);
 }
 
-/** An error that shows no secret input: messages about a wrong value quote it. Other errors are returned unchanged. */
+/** Removes secret inputs from a validation error, which may quote them. Other errors are returned unchanged. */
 export function withoutSecrets(error: unknown, inputs: readonly ResolvedInput[]): unknown {
     const secrets = inputs.filter(({ isSecret }) => isSecret);
     if (!(error instanceof ConfigError) || secrets.length === 0) return error;

@@ -2,15 +2,15 @@ import * as pulumi from "@pulumi/pulumi";
 import { ConfigError } from "../model/configError";
 
 /**
- * A stack frame of a file that lies directly in a package's folder, or in a scope's, such as the SDK's own
- * `node_modules/@pulumi/resource.ts` by its source map. Node loops on it until its memory for strings is full when it
- * colours the stack (nodejs/node issue 64011), and the SDK colours every error's stack: 10 to 20 s of silence.
+ * Matches a stack frame whose file is directly in a package's or a scope's directory, such as the SDK's source-mapped
+ * `node_modules/@pulumi/resource.ts`. Node.js loops on such a frame when it colours a stack (nodejs/node issue 64011),
+ * and the SDK colours every error's stack, which hangs for 10 to 20 s.
  */
 const ENDLESS_FRAME = /[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+$/;
 
 /**
- * What ends the program in place of `error`: a refusal with its message alone, anything else with the stack of our own
- * code, both shown at once.
+ * The error to throw from a Pulumi program, so that it prints without delay: a refusal with only its message, and
+ * anything else with the stack frames of quorate's own code.
  */
 export function programError(error: unknown): unknown {
     const shown = error instanceof ConfigError ? new pulumi.RunError(error.message) : error;

@@ -2,7 +2,7 @@ import type { Rule } from "./rules/rule";
 
 const HEADER = ["Rule", "Level", "Requirement", "Why", "Settings"];
 
-/** The rules as a Markdown table for the reference; one line each, columns unpadded, ending without a newline. */
+/** The rules as a Markdown table for the reference, with unpadded columns and without a final newline. */
 export function rulesTable(rules: readonly Rule[]): string {
     const rows = [HEADER, HEADER.map(() => "---"), ...rules.map(row)];
     return rows.map((cells) => `| ${cells.join(" | ")} |`).join("\n");

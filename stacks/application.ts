@@ -1,7 +1,7 @@
 import type { HaWorkloadArgs } from "../components/workload/workloadArgs";
 import type { ApplicationConfig } from "../model/workloadsConfig";
 
-/** An application of the configuration as the component takes it. */
+/** Converts a configured application to the arguments of `HaWorkload`. */
 export function applicationArgs(application: ApplicationConfig, className: string): HaWorkloadArgs {
     const { namespace, image, args, port, readinessPath, replicas, resources, user, host, tlsSecret } = application;
     return {

@@ -6,10 +6,10 @@ import type { S3Access } from "./s3Access";
 type Configured = Pick<WorkloadsConfig, "cluster"> & { readonly backups: NonNullable<WorkloadsConfig["backups"]> };
 
 /**
- * Backups of the configuration as the component takes them, to a store of the cluster's snapshots.
- * @param clusterName names the folder: a cluster that is made anew finds the backups of the one before
- * @param stores the output `snapshotStores` of the cluster's stack; undefined when it has none
- * @throws ConfigError when none of them has the name
+ * Converts the configured backups to the arguments of `VeleroBackups`, using one of the cluster's snapshot stores.
+ * @param clusterName the prefix in the store, so that a recreated cluster finds its earlier backups
+ * @param stores the output `snapshotStores` of the cluster's stack; undefined if it has none
+ * @throws ConfigError if no store has the configured name
  */
 export function backupsArgs(
     { cluster, backups }: Configured,

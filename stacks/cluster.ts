@@ -4,8 +4,8 @@ import { clusterArgs } from "../components/cluster/settings/clusterArgs";
 import { s3Access } from "./s3Access";
 
 /**
- * The stack that makes a cluster; exports the inventory that `quorate` reads, and as secrets the administrator's kubeconfig and what
- * opens the S3 stores of its snapshots.
+ * The stack that creates a cluster. It exports the inventory that `quorate` reads and, as secrets, the administrator's
+ * kubeconfig and the credentials of its S3 snapshot stores.
  */
 export async function clusterStack() {
     const args = await clusterArgs();

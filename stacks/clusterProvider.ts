@@ -3,8 +3,8 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { ClusterInventory } from "../model/inventory";
 
 /**
- * The way to a cluster's objects. Without an identifier, another address in the kubeconfig stands for another cluster, and all of them
- * would be deleted and made anew.
+ * The Kubernetes provider for a cluster. Without an identifier, a changed address in the kubeconfig would count as
+ * another cluster, and all objects would be recreated.
  */
 export function clusterProvider(
     kubeconfig: pulumi.Input<string>,

@@ -1,6 +1,6 @@
 /**
- * What programs of others import as `quorate/components`. The package has no main entry: Pulumi would run that in a checkout,
- * in place of stacks/index.ts.
+ * The entry point `quorate/components`. The package has no main entry, because in a checkout Pulumi would run that
+ * instead of stacks/index.ts.
  */
 import "../model/checkPlatform";
 

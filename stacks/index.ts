@@ -6,11 +6,14 @@ import { programError } from "../components/programError";
 /** Programs by the value of `quorate:layer`. */
 const LAYERS: Readonly<Record<string, () => Promise<Record<string, pulumi.Output<unknown>>>>> = {
     cluster: clusterStack,
-    // Loaded only when wanted: Kubernetes' resource types take time that a cluster's preview need not spend.
+    // Loaded lazily, because Kubernetes' resource types would slow down a cluster's preview.
     workloads: () => (require("./workloads") as typeof import("./workloads")).workloadsStack(),
 };
 
-/** What `pulumi up` runs: one project, a stack for each layer. Configuration errors end it without a stack trace. */
+/**
+ * What `pulumi up` runs: one project with a stack for each layer. Configuration errors are printed without a stack
+ * trace.
+ */
 async function program() {
     try {
         const layer = new pulumi.Config("quorate").get("layer") ?? "cluster";

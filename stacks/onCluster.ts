@@ -2,21 +2,21 @@ import { ConfigError, type ConfigProblem } from "../model/configError";
 import { type ClusterInventory, inventoryBalancers } from "../model/inventory";
 import type { SkipperConfig, WorkloadsConfig } from "../model/workloadsConfig";
 
-/** Where a stack is, for names that say less than all of it. */
+/** The organization and project, for completing a short stack name. */
 export interface Project {
     readonly organization: string;
     readonly project: string;
 }
 
-/** A stack's name as other stacks refer to it; one without organization and project is of this project. */
+/** A stack's name for a StackReference. A short name refers to this project. */
 export function referenceTo(stack: string, { organization, project }: Project): string {
     return stack.includes("/") ? stack : `${organization}/${project}/${stack}`;
 }
 
 /**
- * What a person is to know about balancers and ingress proxy: frontends behind which nothing of this stack listens. Balancers
- * without their servers let no host be rebooted.
- * @throws ConfigError when no frontend leads to the proxy at all, or one sends a PROXY header that it would reject
+ * Warns about load balancer frontends behind which nothing of this stack listens. A backend without servers blocks
+ * every reboot.
+ * @throws ConfigError if no frontend leads to the ingress controller, or one sends a PROXY header that it would reject
  */
 export function proxyWarnings(config: WorkloadsConfig, inventory: ClusterInventory): readonly string[] {
     const { cluster, ingress, applications } = config;
@@ -102,7 +102,7 @@ export function terminatesTls({ tls, port, tlsPort }: SkipperConfig, inventory: 
     return tls ?? (inventory.securityPreset === "hardened" && isForwarded && tlsPort !== port);
 }
 
-/** Ports of the balancers that lead to ingress hosts, with the port there. All balancers are alike. */
+/** The load balancers' ports that lead to ingress hosts, each with its target port. All load balancers are alike. */
 function ingressFrontends({ loadBalancers }: ClusterInventory) {
     const { frontends = [], backends = [] } = loadBalancers[0] ?? {};
     return frontends.flatMap(({ name, port, backend: wanted }) => {

@@ -2,14 +2,14 @@ import type { HaClusterArgs } from "../components/cluster/haCluster";
 import type { PlainBackupsArgs } from "../components/workload/veleroArgs";
 import { proxyEnvironment } from "../steps/proxy";
 
-/** What it takes to use a store from within the cluster. */
+/** The settings and credentials for using a store from inside the cluster. */
 export interface S3Access {
     readonly store: Omit<PlainBackupsArgs["store"], "folder">;
-    /** Names the site's proxy, if there is one. */
+    /** The site's proxy variables, if any. */
     readonly env: Readonly<Record<string, string>>;
 }
 
-/** By the store's name, what opens the S3 stores of a cluster's snapshots. Secret. */
+/** The access to each S3 snapshot store of a cluster, by the store's name. Secret. */
 export function s3Access({
     config,
     snapshotSecrets,

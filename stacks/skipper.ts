@@ -10,15 +10,14 @@ const LISTEN_PORT = 9999;
 const TLS_PORT = 9443;
 const SUPPORT_PORT = 9911;
 const TLS_ARGS = ["-kubernetes-enable-tls", `-address=:${TLS_PORT}`, `-insecure-address=:${LISTEN_PORT}`];
-/** It needs nothing of its image's root: its ports are above 1023. */
+/** Skipper needs no root, because its ports are above 1023. */
 const NOBODY = 65534;
 
 /**
- * Skipper as the ingress proxy. It was chosen because it keeps both promises of a proxy that can be taken away: told to end,
- * it fails its health check and goes on serving for a set time; started, it listens only when it has loaded its routes and
- * the checks named have answered.
- *
- * @param balancerNotices how long the load balancers take to notice a failing check
+ * The arguments of `HaIngress` for Skipper. Skipper can be restarted without dropping requests: after SIGTERM it fails
+ * its health check but keeps serving for a set time, and at startup it listens only once it has loaded its routes and
+ * its status checks pass.
+ * @param balancerNotices how long the load balancers take to detect a failing check
  */
 export function skipperArgs(
     config: SkipperConfig,
@@ -30,7 +29,7 @@ export function skipperArgs(
     const { network } = inventory;
     const hasTls = terminatesTls(config, inventory);
     const hasProxyProtocol = proxyProtocolFrom.length > 0;
-    // The load balancers cannot set them in an encrypted request.
+    // The load balancers cannot add these headers to an encrypted request.
     const forwarded = [...(hasTls ? ["X-Forwarded-Proto=auto"] : []), ...(hasProxyProtocol ? ["X-Forwarded-For"] : [])];
     return {
         image,
@@ -50,21 +49,23 @@ export function skipperArgs(
                 : []),
             `-support-listener=:${SUPPORT_PORT}`,
             "-source-poll-timeout=1000",
-            // A pod whose node has lost its power is an endpoint for another 50 s. A request without a body goes to another one then, and
-            // few to begin with: those with requests under way come last. Long enough for a lost packet, which TCP sends again after 1 s.
+            // A pod on a node that lost power stays an endpoint for another 50 s. Requests without a body are then
+            // retried elsewhere, and the algorithm avoids pods with requests in flight. The timeout allows for one lost
+            // packet, which TCP resends after 1 s.
             "-timeout-backend=1500ms",
             "-kubernetes-default-lb-algorithm=powerOfRandomNChoices",
-            // A retry may pick another lost pod. So a pod that left most requests unanswered gets as little as a tenth of its share.
-            // A period without a finished request clears the mark, so it is longer than the connect timeout.
+            // A retry may pick another lost pod, so a pod that failed most requests gets as little as a tenth of its
+            // share. A period without a finished request clears that state, so the period is longer than the connect
+            // timeout.
             "-passive-health-check=period=2s,min-requests=0,min-drop-probability=0.5,max-drop-probability=0.9",
             "-wait-first-route-load",
-            // Answered by CoreDNS pods, of which at least one is on another node: DNS, kube-proxy and pod network all work.
+            // At least one CoreDNS pod is on another node, so this checks DNS, kube-proxy and the pod network.
             `-status-checks=http://kube-dns.kube-system.svc.${network.domain}:9153/metrics`,
             `-wait-for-healthcheck-interval=${drain}`,
             "-access-log-disabled",
             `-disabled-filters=${DISABLED_FILTERS.join(",")}`,
             "-lua-sources=none",
-            // Names outside of the cluster are backends for nobody.
+            // No Ingress may use an ExternalName Service as its backend.
             "-enable-kubernetes-external-names=false",
             "-kubernetes-only-allowed-external-names",
             "-experimental-upgrade",
@@ -82,7 +83,7 @@ export function skipperArgs(
         },
         security: { user: NOBODY, readOnlyRoot: true },
         rules: [
-            // All that it asks for once a second (dataclients/kubernetes/clusterclient.go); it watches nothing.
+            // Skipper polls these once a second (dataclients/kubernetes/clusterclient.go), and watches nothing.
             { apiGroups: ["networking.k8s.io"], resources: ["ingresses"], verbs: ["list"] },
             { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: ["list"] },
             { apiGroups: [""], resources: ["services", ...(hasTls ? ["secrets"] : [])], verbs: ["list"] },

@@ -1,9 +1,10 @@
 /**
- * What Skipper 0.26 can be told to do by an annotation of an Ingress, judged: whoever may write an Ingress must get nothing
- * that a pod of his has not (TRAPS 76). Sources: docs/reference/filters.md and filters/builtin of zalando/skipper.
+ * Classifies the filters that an Ingress annotation can enable in Skipper 0.26. The author of an Ingress must gain no
+ * access that their own pods lack (TRAPS 76). Sources: docs/reference/filters.md and filters/builtin of
+ * zalando/skipper.
  */
 
-/** Filters that stay off in the proxy itself, by what they would give to the author of an Ingress. */
+/** The filters that are disabled in Skipper, grouped by the access that they would give to the author of an Ingress. */
 const DANGEROUS: Readonly<Record<string, readonly string[]>> = {
     "read files of the proxy, its token too": ["static", "basicAuth", "bearerinjector", "setRequestHeaderFromSecret"],
     "run code in the proxy": ["lua"],
@@ -40,7 +41,7 @@ const DANGEROUS: Readonly<Record<string, readonly string[]>> = {
     ],
 };
 
-/** Filters that work on the author's own requests and answers alone. One that is not named here is refused. */
+/** Filters that affect only the author's own requests and responses. Any other filter is rejected. */
 export const HARMLESS_FILTERS: readonly string[] = [
     ...["annotate", "comment", "status", "healthcheck", "inlineContent", "inlineContentIfStatus"],
     ...["requestHeader", "setRequestHeader", "appendRequestHeader", "dropRequestHeader", "dropRequestHeaderRegexp"],
@@ -60,19 +61,19 @@ export const HARMLESS_FILTERS: readonly string[] = [
     "tracingTagFromResponseIfStatus",
 ];
 
-/** A route with one of them is not made; all others are. */
+/** Skipper drops a route that uses one of these, and keeps the others. */
 export const DISABLED_FILTERS: readonly string[] = Object.values(DANGEROUS).flat();
 
 /** Annotations that Skipper reads as a list of filters. */
 const FILTER_ANNOTATIONS = ["zalando.org/skipper-filter", "zalando.org/ratelimit"];
-/** Whole routes, with backends of their own. */
+/** This annotation defines whole routes, with arbitrary backends. */
 const ROUTES_ANNOTATION = "zalando.org/skipper-routes";
 
 const WHAT_TO_DO = "or serve it by a proxy of your own: spec.ingressClassName";
 
 /**
- * Rules over Ingresses, as CEL: nothing else is let in. They come on top of the disabled filters, because those say nothing
- * to the author, and routes may name any backend.
+ * CEL admission rules for Ingresses. Disabling filters is not enough: that gives the author no error, and custom routes
+ * may name any backend.
  */
 export const SKIPPER_ADMISSION = [
     {
@@ -86,9 +87,9 @@ export const SKIPPER_ADMISSION = [
 ];
 
 /**
- * All of a list of harmless filters, and nothing else, as RE2. Words are told apart exactly as Skipper does (eskip/lexer.go),
- * so that nothing can hide in a text: in double quotes and in backquotes a backslash escapes, in a regular expression also
- * brackets hold a slash. Comments are left out.
+ * An RE2 pattern that matches only a list of harmless filters. It tokenizes exactly like Skipper (eskip/lexer.go), so
+ * no filter can hide in a string: a backslash escapes in double quotes and backquotes, and brackets protect a slash in
+ * a regular expression. Comments do not match.
  */
 export function filtersPattern(): string {
     const space = "[ \\t\\r\\n]*";

@@ -13,7 +13,7 @@ import { proxyWarnings, referenceTo } from "./onCluster";
 import type { S3Access } from "./s3Access";
 import { skipperArgs } from "./skipper";
 
-/** The stack of what stands on a cluster: an ingress controller behind the load balancers, web applications behind it, and backups. */
+/** The stack of what runs on a cluster: an ingress controller, web applications and backups. */
 export async function workloadsStack() {
     const config = parseWorkloadsConfig(new pulumi.Config("quorate").requireObject("workloads"));
     const project = { organization: pulumi.getOrganization(), project: pulumi.getProject() };
@@ -47,7 +47,7 @@ export async function workloadsStack() {
     };
 }
 
-/** @throws ConfigError when that stack has made no cluster yet */
+/** @throws ConfigError if that stack has not created a cluster yet */
 async function inventoryOf(cluster: pulumi.StackReference, name: string): Promise<ClusterInventory> {
     const details = await cluster.getOutputDetails("inventory");
     const value: unknown = details.value ?? details.secretValue;
@@ -56,7 +56,9 @@ async function inventoryOf(cluster: pulumi.StackReference, name: string): Promis
     throw new ConfigError("quorate:workloads", [{ path: "cluster", message }]);
 }
 
-/** How long the slowest balancer takes to notice that an ingress proxy fails its checks; nothing for balancers of one's own. */
+/**
+ * How long the slowest load balancer takes to detect a failing ingress check; undefined for external load balancers.
+ */
 function balancerNotices({ loadBalancers }: ClusterInventory): Duration | undefined {
     const times = loadBalancers.flatMap(({ backends }) =>
         backends.filter(({ purpose }) => purpose === "ingress").map(({ noticesWithinMs }) => noticesWithinMs),

@@ -83,7 +83,7 @@ export const autoscalingSchema = z
 
 type Autoscaling = z.output<typeof autoscalingSchema>;
 
-/** The same argument with Outputs. */
+/** The argument `autoscaling`, with Outputs allowed. */
 export interface AutoscalingArgs {
     min: Input<number>;
     max: Input<number>;

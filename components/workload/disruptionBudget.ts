@@ -3,25 +3,25 @@ import { wholeNumber } from "./fields";
 import { type Identity, metadataOf, selectorOf } from "./labels";
 import { type Rule, problemIf } from "./rules";
 
-/** How many replicas drains may take at the same time: none would block every drain (TRAPS 31). */
+/** How many replicas drains may evict at the same time. 0 would block every drain (TRAPS 31). */
 export const maxUnavailableSchema = wholeNumber(1).default(1);
 
-/** Fewest replicas of a workload. */
+/** The arguments that determine a workload's minimum number of replicas. */
 export interface ReplicaCount {
     readonly maxUnavailable: number;
     readonly replicas?: number | undefined;
     readonly autoscaling?: { readonly min: number } | undefined;
 }
 
-/** Replicas when nothing is said: one may be drained and another fail at the same time. */
+/** With three replicas, one can be drained while another fails. */
 export const DEFAULT_REPLICAS = 3;
 
-/** What the budget is measured against: the autoscaler's minimum, or the replicas. */
+/** The autoscaler's minimum, or else `replicas`. The PDB is validated against this. */
 function fewestReplicas({ replicas, autoscaling }: ReplicaCount): number {
     return autoscaling?.min ?? replicas ?? DEFAULT_REPLICAS;
 }
 
-/** A single replica cannot be moved while it serves: its budget blocks every drain or protects nothing (TRAPS 31, 32). */
+/** With a single replica, a PDB either blocks every drain or protects nothing (TRAPS 31, 32). */
 export const moreThanOneReplica: Rule<ReplicaCount> = ({ replicas, autoscaling }) => [
     ...problemIf(
         replicas === 1,
@@ -35,7 +35,7 @@ export const moreThanOneReplica: Rule<ReplicaCount> = ({ replicas, autoscaling }
     ),
 ];
 
-/** The budget always leaves a replica that serves. */
+/** The PDB must always leave one replica serving. */
 export const budgetBelowReplicas: Rule<ReplicaCount> = (args) => {
     const fewest = fewestReplicas(args);
     const what = args.autoscaling === undefined ? "replicas" : "replicas that the autoscaler can scale down to";
@@ -47,8 +47,8 @@ export const budgetBelowReplicas: Rule<ReplicaCount> = (args) => {
 };
 
 /**
- * The budget of a workload. Pods that are not ready anyway may always be evicted (`AlwaysAllow`): a broken rollout must not
- * block the drain of a node.
+ * A workload's PDB. Unready pods may always be evicted (`AlwaysAllow`), so that a broken rollout does not block a
+ * drain.
  */
 export function disruptionBudget(args: Identity & { readonly maxUnavailable: number }) {
     return {

@@ -5,7 +5,7 @@ import { POD_END } from "../../model/podEnd";
 import { secondsSchema, secondsWithDefault } from "./fields";
 import { type Rule, problemIf } from "./rules";
 
-/** How a pod ends: it serves on while the others forget it, then the application is told to stop, then it is killed. */
+/** Graceful termination: a pod keeps serving while it is removed from endpoints, then gets SIGTERM, then SIGKILL. */
 export const drainSchema = z
     .strictObject({
         /** Delay between the start of a pod's termination and SIGTERM. */
@@ -21,7 +21,7 @@ export const drainSchema = z
     .prefault({});
 export type Drain = z.output<typeof drainSchema>;
 
-/** The kubelet counts the preStop hook into the grace period: one that fills it leaves the application no time to stop. */
+/** The preStop hook counts against the grace period, which must also leave the application time to stop. */
 export const graceOutlastsDrain: Rule<{ readonly drain: Drain }> = ({ drain: { preStop, app, grace } }) => {
     if (grace === undefined || grace.isLongerThan(preStop.plus(app))) return [];
     const message = grace.isLongerThan(preStop)
@@ -30,12 +30,12 @@ export const graceOutlastsDrain: Rule<{ readonly drain: Drain }> = ({ drain: { p
     return problemIf(true, "drain.grace", `${message}; write more than ${preStop.plus(app)}, or omit it`);
 };
 
-/** From the decision to end a pod until it is killed. */
+/** The time from the start of a pod's termination until SIGKILL. */
 export function gracePeriod({ preStop, app, grace }: Drain): Duration {
     return grace ?? preStop.plus(app).plus(POD_END.margin);
 }
 
-/** The pause before SIGTERM, by the kubelet itself (KEP-3960): the image needs no shell. */
+/** The preStop delay. kubelet does the sleeping (KEP-3960), so the image needs no shell. */
 export function pauseBeforeStop({ preStop }: Drain) {
     return {
         preStop: { sleep: { seconds: preStop.wholeSeconds } },

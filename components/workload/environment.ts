@@ -22,7 +22,7 @@ const valueSchema = z.union(
     },
 );
 
-/** Environment of a container by name. Secrets are named, not given: a Deployment is readable by many. */
+/** A container's environment variables. Secrets are referenced by name, because many users can read a Deployment. */
 export const environmentSchema = z
     .record(z.string(), valueSchema)
     .default({})
@@ -37,7 +37,7 @@ export const environmentSchema = z
     });
 export type Environment = z.output<typeof environmentSchema>;
 
-/** The environment in the order in which it was written: later values may use earlier ones. */
+/** The variables in their original order, because later values may refer to earlier ones. */
 export function environmentVariables(environment: Environment): types.input.core.v1.EnvVar[] {
     return Object.entries(environment).map(([name, value]) => {
         if (typeof value === "string") return { name, value };

@@ -4,14 +4,14 @@ import { isDomain, nameSchema } from "../../model/fields";
 import { labelKeySchema, labelValueSchema } from "../../model/labels";
 import { RESERVED_LABELS } from "./labels";
 
-/** Words for a value that must be there: says why it is needed instead of only that it is missing. */
+/** Schema options for a required value, whose error says why it is required. */
 export function requiredBecause(reason: string) {
     return ({ input }: { readonly input?: unknown }) => (input === undefined ? `is missing; ${reason}` : undefined);
 }
 
 /**
- * A name of objects that may also be a Service: an RFC 1035 label, which unlike other names starts with a letter.
- * @param longest characters; less than 63 where Kubernetes appends something
+ * An object name that is also valid for a Service: an RFC 1035 label, which must start with a letter.
+ * @param longest the maximum length; less than 63 where Kubernetes appends a suffix
  */
 export const objectName = (longest = 63) =>
     z
@@ -22,12 +22,12 @@ export const objectName = (longest = 63) =>
                 `"${String(input)}" is not a DNS label; use lowercase letters, digits and "-", starting with a letter`,
         });
 
-/** The namespace of all objects. It must exist: workloads share namespaces, so none of them makes one. */
+/** The namespace of all objects. Workloads share namespaces, so no component creates one. */
 export const namespaceSchema = z
     .string({ error: requiredBecause("set the namespace of the objects") })
     .pipe(nameSchema);
 
-/** A whole number between two others, both included. */
+/** An integer within inclusive bounds. */
 export const wholeNumber = (least: number, most = Number.MAX_SAFE_INTEGER) =>
     z.number().refine((value) => Number.isInteger(value) && value >= least && value <= most, {
         error: ({ input }) =>
@@ -43,7 +43,7 @@ export const portName = z.string().regex(/^(?=.*[a-z])(?!.*--)[a-z0-9]([-a-z0-9]
     error: ({ input }) => `"${String(input)}" is not a valid port name; use for example http, at most 15 characters`,
 });
 
-/** Text as `10s` or a Duration. Kubernetes counts whole seconds here, and none would mean no time at all. */
+/** A Duration, or text such as `10s`. It must be whole seconds, as Kubernetes counts them, and not zero. */
 export const secondsSchema = z
     .custom<Duration | string>((value) => value instanceof Duration || typeof value === "string", {
         error: ({ input }) =>
@@ -62,10 +62,10 @@ export const secondsSchema = z
         return z.NEVER;
     });
 
-/** The same with a value for when it is left out. */
+/** {@link secondsSchema} with a default. */
 export const secondsWithDefault = (text: string) => secondsSchema.prefault(text);
 
-/** Labels beside those that the component sets. */
+/** Labels in addition to those that the component sets. */
 export const labelsSchema = z
     .record(labelKeySchema, labelValueSchema)
     .default({})
@@ -81,7 +81,7 @@ export const labelsSchema = z
 
 export const annotationsSchema = z.record(labelKeySchema, z.string()).default({});
 
-/** The name of another object in Kubernetes: a class, a Secret, a ConfigMap. */
+/** The name of another Kubernetes object, such as a class, a Secret or a ConfigMap. */
 export const otherObject = z.string().refine(isDomain, {
     error: ({ input }) =>
         `${JSON.stringify(input)} is not a valid object name; use lowercase letters, digits, "-" and single ` +

@@ -7,10 +7,11 @@ import { objectsFor, type Pending } from "./objectsFor";
 export type { HaIngressArgs };
 
 /**
- * An ingress proxy on every ingress node, behind the load balancers. A proxy that goes away fails their checks before it stops
- * accepting, one node at a time, and one that comes starts only when its node's pod network works (TRAPS 63, 64).
- * @throws ConfigError with every problem of the plain arguments at once. Outputs are validated when they resolve, before
- * any object is created
+ * An ingress controller on every ingress node, behind the load balancers. Pods are replaced one node at a time. A
+ * terminating pod fails the load balancers' health checks before it stops accepting connections, and a new pod starts
+ * only when its node's pod network works (TRAPS 63, 64).
+ * @throws ConfigError with every problem of the plain arguments at once. Outputs are validated when they resolve,
+ * before any object is created
  */
 export class HaIngress extends pulumi.ComponentResource {
     /** Name of the ingress controller's DaemonSet, in kube-system. */
@@ -43,7 +44,7 @@ export class HaIngress extends pulumi.ComponentResource {
     }
 }
 
-/** In force before the proxy serves its first Ingress. */
+/** The admission policy, which must be in effect before the controller serves its first Ingress. */
 function admissionPolicy(
     name: string,
     objects: Pending<ReturnType<typeof ingressObjects>>["admission"],

@@ -7,11 +7,11 @@ import { statefulObjects } from "./statefulObjects";
 export type { HaStatefulWorkloadArgs };
 
 /**
- * A workload that keeps data in volumes, with the same care as {@link HaWorkload}; a drain moves its pods before all others
- * (TRAPS 37). Volumes outlive it. Kubernetes never changes a StatefulSet's volumes: with the option `protect`, a change of
- * them is refused instead of replacing all pods at once.
- * @throws ConfigError with every problem of the plain arguments at once. Outputs are validated when they resolve, before
- * any object is created
+ * A StatefulSet with the same safeguards as {@link HaWorkload}. A drain moves its pods before all others (TRAPS 37).
+ * Its volumes are retained when it is deleted. Kubernetes cannot change a StatefulSet's volumes, so set the resource
+ * option `protect` to refuse such a change instead of replacing all pods at once.
+ * @throws ConfigError with every problem of the plain arguments at once. Outputs are validated when they resolve,
+ * before any object is created
  */
 export class HaStatefulWorkload extends pulumi.ComponentResource {
     /** Name of the StatefulSet. Its pods have this name and an ordinal. */
@@ -28,7 +28,8 @@ export class HaStatefulWorkload extends pulumi.ComponentResource {
         super("quorate:index:HaStatefulWorkload", name, {}, options);
         const below = { parent: this };
         const peers = new kubernetes.core.v1.Service(`${name}-peers`, objects.peers, below);
-        // The API refuses pods whose account or class is not there yet, and tries again ever more slowly.
+        // The API rejects pods whose ServiceAccount or PriorityClass is missing, and the controller then retries with a
+        // backoff.
         const needed = [
             new kubernetes.core.v1.ServiceAccount(`${name}-account`, objects.serviceAccount, below),
             new kubernetes.policy.v1.PodDisruptionBudget(`${name}-budget`, objects.budget, below),

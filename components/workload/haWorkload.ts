@@ -7,10 +7,10 @@ import { workloadObjects } from "./workloadObjects";
 export type { HaWorkloadArgs };
 
 /**
- * A web application that can be moved without dropping a request: replicas on different nodes, a budget that lets drains take
- * them one after the other, a pause before each stops, and probes that tell the truth (TRAPS 31, 32, 65).
- * @throws ConfigError with every problem of the plain arguments at once. Outputs are validated when they resolve, before
- * any object is created
+ * A web application that can be drained without dropping a request: replicas on different nodes, a PDB that limits
+ * evictions, a preStop delay, and readiness, liveness and startup probes (TRAPS 31, 32, 65).
+ * @throws ConfigError with every problem of the plain arguments at once. Outputs are validated when they resolve,
+ * before any object is created
  */
 export class HaWorkload extends pulumi.ComponentResource {
     /** Name of the Deployment. */
@@ -24,7 +24,8 @@ export class HaWorkload extends pulumi.ComponentResource {
         const objects = objectsFor(WORKLOAD_READER, workloadObjects, name, args);
         super("quorate:index:HaWorkload", name, {}, options);
         const below = { parent: this };
-        // The API refuses pods whose account or class is not there yet, and tries again ever more slowly.
+        // The API rejects pods whose ServiceAccount or PriorityClass is missing, and the controller then retries with a
+        // backoff.
         const needed = [
             new kubernetes.core.v1.ServiceAccount(`${name}-account`, objects.serviceAccount, below),
             new kubernetes.policy.v1.PodDisruptionBudget(`${name}-budget`, objects.budget, below),

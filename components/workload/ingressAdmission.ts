@@ -4,8 +4,8 @@ import type { IngressProxy } from "./ingressArgs";
 type Metadata = { readonly name: string } & types.input.meta.v1.ObjectMeta;
 
 /**
- * A policy of the API server itself, so that no webhook has to live, and its binding to all namespaces; nothing when there
- * are no rules. When it cannot decide, it refuses.
+ * A ValidatingAdmissionPolicy and its cluster-wide binding; nothing if there are no rules. It needs no webhook, and
+ * fails closed.
  */
 export function admissionObjects({ admission, ingressClass }: IngressProxy, metadata: Metadata) {
     if (admission.length === 0) return undefined;
@@ -44,7 +44,7 @@ export function admissionObjects({ admission, ingressClass }: IngressProxy, meta
 
 const CLASS_ANNOTATION = "kubernetes.io/ingress.class";
 
-/** An Ingress of this class or of none is served, by its field and by the annotation that was there before it. */
+/** Matches Ingresses of this class or of no class, by `ingressClassName` and by the legacy annotation. */
 function servedBy(className: string) {
     const classes = `['', '${className}']`;
     return [
@@ -64,8 +64,8 @@ function annotationsOf(variable: "object" | "oldObject"): string {
 }
 
 /**
- * One that is older than the rules must be able to go: the last of its finalizers is taken off by an update. It is served
- * until then, so an update that changes more of it than that is looked at.
+ * Exempts the update that removes a finalizer, so that an Ingress older than the rules can be deleted. It is served
+ * until then, so an update that changes anything else is still validated.
  */
 const STAYS = {
     name: "stays",

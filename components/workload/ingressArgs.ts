@@ -19,7 +19,7 @@ import { burstableExceedsRequests } from "./resources";
 import { type Rule, problemIf, withRules } from "./rules";
 import { rootMatchesUser } from "./security";
 
-/** Left over after the drain for requests accepted at its very end. */
+/** Extra time after the drain, for requests that were accepted at its very end. */
 const LAST_REQUESTS = Duration.seconds(15);
 
 const NO_PORTS = "write at least one port that the load balancers send requests to";
@@ -145,7 +145,7 @@ const RULES: readonly Rule<IngressProxy>[] = [
     rootMatchesUser,
 ];
 
-/** An ingress proxy with every default filled in and every rule kept. */
+/** The validated arguments of an ingress controller, with defaults. */
 export type IngressProxy = z.output<typeof fields>;
 
 /** The arguments of {@link HaIngress} without Outputs. */
@@ -169,19 +169,19 @@ export const INGRESS_READER: ArgsReader<PlainIngressArgs, IngressProxy> = {
 };
 
 /**
- * Checks the arguments of an ingress proxy and fills in the defaults.
- * @throws ConfigError with every problem at once, each with its key path, the reason, and what to write instead
+ * Validates the arguments of an ingress controller and fills in the defaults.
+ * @throws ConfigError with every problem at once, each with its key path, the reason and the fix
  */
 export function parseIngressProxy(componentName: string, args: PlainIngressArgs, rules = RULES): IngressProxy {
     return parseConfig(withRules(fields, rules), { name: componentName, ...args }, `HaIngress ${componentName}`);
 }
 
-/** From SIGTERM to the kill. */
+/** The time from SIGTERM to SIGKILL. */
 export function proxyGrace({ drain, grace }: IngressProxy): Duration {
     return grace ?? drain.plus(LAST_REQUESTS);
 }
 
-/** Ports that only the kubelet and metrics collectors use, if no port on the node is the same. */
+/** The health and metrics ports, unless they are already among the published ports. */
 export function innerPorts({ ports, health, metricsPort }: IngressProxy) {
     const served = ports.map(({ containerPort }) => containerPort);
     return [
@@ -192,7 +192,7 @@ export function innerPorts({ ports, health, metricsPort }: IngressProxy) {
     ].filter(({ containerPort }) => !served.includes(containerPort));
 }
 
-/** A proxy may stop accepting, and the next may go, only when no balancer sends it requests any more. */
+/** A pod may stop accepting, and the next be replaced, only once the load balancers have noticed its failing check. */
 function balancersNoticeInTime({ drain, minReady, balancerNotices: notices }: IngressProxy) {
     if (notices === undefined) return [];
     return [

@@ -7,15 +7,15 @@ import { containerProbes, probesSchema } from "./probes";
 import { resourceRequirements } from "./resources";
 import { containerSecurity } from "./security";
 
-/** Where critical add-ons live: `system-*` priority classes are for this namespace. */
+/** The `system-*` PriorityClasses are meant for this namespace. */
 const NAMESPACE = "kube-system";
 
-/** Nodes that load balancers send requests to. */
+/** Selects the nodes that load balancers send requests to. */
 const INGRESS_NODES = { "node-role.kubernetes.io/ingress": "" };
 
 const RBAC = "rbac.authorization.k8s.io";
 
-/** All objects of an ingress proxy as Kubernetes gets them. */
+/** The Kubernetes manifests of an ingress controller. */
 export function ingressObjects(proxy: IngressProxy) {
     const args = { ...proxy, namespace: NAMESPACE };
     return {
@@ -62,7 +62,7 @@ function ingressClass(args: NamespacedProxy) {
     } satisfies types.input.networking.v1.IngressClass;
 }
 
-/** One proxy after the other: a node's port is free for the new one only when the old one has gone. */
+/** Replaces one pod at a time, without surge, because the new pod needs the old one's host ports. */
 function daemonSet(args: NamespacedProxy) {
     return {
         metadata: metadataOf(args),
@@ -76,14 +76,14 @@ function daemonSet(args: NamespacedProxy) {
 }
 
 /**
- * On the pod network with ports of the node, not on the node's own network: there, the proxy would start and be sent requests
- * before it can reach pods of other nodes (TRAPS 63). No preStop: the proxy must learn of its end at once, to fail its check.
+ * Uses the pod network with host ports. With `hostNetwork`, the controller would get requests before it can reach pods
+ * on other nodes (TRAPS 63). It has no preStop hook, because it must get SIGTERM immediately to fail its health check.
  */
 function pod(args: NamespacedProxy) {
     return {
         ...podBasics({ ...args, criticalAddon: true }, { token: true }),
         nodeSelector: INGRESS_NODES,
-        // Its nodes are chosen by their label; a taint keeps others away from them.
+        // The node selector chooses the nodes. Their taints are meant to keep other pods away.
         tolerations: [{ operator: "Exists" }],
         terminationGracePeriodSeconds: proxyGrace(args).wholeSeconds,
         ...(args.gate !== undefined && { initContainers: [gate(args, args.gate)] }),
@@ -97,12 +97,15 @@ function pod(args: NamespacedProxy) {
     } satisfies types.input.core.v1.PodSpec;
 }
 
-/** A proxy that waits for its routes and its node's pod network is not broken: restarts would only make it wait longer. */
+/** A controller that is waiting for its routes or the pod network is not broken, and a restart would only delay it. */
 function probes({ health }: IngressProxy) {
     return probesSchema.parse({ readiness: { path: health.path }, startup: { limit: "5m" } });
 }
 
-/** Runs again after each boot, because the pod then gets a new sandbox. Same resources: they decide the class of the pod. */
+/**
+ * The init container. It reruns after each boot, because the pod gets a new sandbox. It has the main container's
+ * resources, to keep the pod's QoS class.
+ */
 function gate({ resources, security }: IngressProxy, args: NonNullable<IngressProxy["gate"]>) {
     return {
         name: "gate",

@@ -1,6 +1,6 @@
 import { DRAIN_LABEL } from "../../model/drainLabel";
 
-/** Which pods are one workload's. The only label in selectors, which Kubernetes never lets change. */
+/** Identifies a workload's pods. It is the only label in selectors, which are immutable. */
 const WORKLOAD_LABEL = "quorate.dev/workload";
 
 /** Set by the components themselves: arguments may not contain them. */
@@ -11,7 +11,7 @@ export const RESERVED_LABELS: readonly string[] = [
     "app.kubernetes.io/managed-by",
 ];
 
-/** The labels by which services, budgets and controllers find the pods of a workload. */
+/** The labels by which Services, PDBs and controllers select a workload's pods. */
 export function selectorOf(name: string): Readonly<Record<string, string>> {
     return { [WORKLOAD_LABEL]: name };
 }

@@ -9,7 +9,7 @@ import { type Priority, priorityName } from "./priority";
 import { resourceRequirements, resourcesSchema } from "./resources";
 import { containerSecurity, podSecurity, securitySchema } from "./security";
 
-/** What every workload's pods are made from. */
+/** The pod arguments that all workloads share. */
 export const podFields = {
     /** Labels of the workload's objects and pods, in addition to the labels that the component sets. */
     labels: labelsSchema,
@@ -29,7 +29,7 @@ export const podFields = {
     security: securitySchema,
 };
 
-/** The checked arguments of a pod. */
+/** The validated pod arguments. */
 export type PodArgs = Identity & z.output<z.ZodObject<typeof podFields>>;
 
 /** The parts of a container that follow from the arguments alone; ports, probes and hooks are the caller's. */
@@ -44,7 +44,7 @@ export function container(args: PodArgs) {
     } satisfies types.input.core.v1.Container;
 }
 
-/** Command and arguments where there are some; the image's own otherwise. */
+/** `command` and `args`, omitted if empty so that the image's own apply. */
 export function commandLine({ command, args }: { readonly command: string[]; readonly args: string[] }) {
     return { ...(command.length > 0 && { command }), ...(args.length > 0 && { args }) };
 }
@@ -67,7 +67,7 @@ export function podMetadata(args: Identity, more: Readonly<Record<string, string
     return { labels: { ...labels, ...more }, annotations };
 }
 
-/** The identity of the pods towards the API, without a token where they do not ask for one. */
+/** The pods' ServiceAccount. Its token is mounted only on request. */
 export function serviceAccount(args: Identity, { token }: { readonly token: boolean }) {
     return {
         metadata: metadataOf(args),

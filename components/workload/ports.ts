@@ -16,13 +16,13 @@ const portSchema = z
     })
     .transform(({ servicePort, ...port }) => ({ ...port, servicePort: servicePort ?? port.containerPort }));
 
-/** What a workload serves; the first port is the one that probes and the Ingress use if they name none. */
+/** A workload's ports. Probes and the Ingress default to the first. */
 export const portsSchema = z
     .array(portSchema, { error: requiredBecause("write at least one port that the application serves") })
     .min(1, { error: "is empty; write at least one port that the application serves" });
 export type Ports = z.output<typeof portsSchema>;
 
-/** Names and numbers of ports are used once. */
+/** Port names and numbers must be unique. */
 export const portsDiffer: Rule<{ readonly ports: Ports }> = ({ ports }) => [
     ...repeated("ports", ports, "name"),
     ...repeated("ports", ports, "containerPort"),
@@ -34,7 +34,7 @@ export function containerPorts(ports: Ports) {
     return ports.map(({ name, containerPort }) => ({ name, containerPort }));
 }
 
-/** The Service in front of the pods that are ready. */
+/** The Service that routes to the ready pods. */
 export function clientService(args: Identity & { readonly ports: Ports }) {
     return {
         metadata: metadataOf(args),
@@ -42,7 +42,7 @@ export function clientService(args: Identity & { readonly ports: Ports }) {
     } satisfies types.input.core.v1.Service;
 }
 
-/** Ports of a Service, each leading to the container's port of the same name. */
+/** A Service's ports, each targeting the container port of the same name. */
 export function servicePorts(ports: Ports) {
     return ports.map(({ name, servicePort }) => ({ name, port: servicePort, targetPort: name }));
 }

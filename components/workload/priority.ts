@@ -4,10 +4,10 @@ import { otherObject, wholeNumber } from "./fields";
 import { type Identity, metadataOf } from "./labels";
 import { type Rule, problemIf } from "./rules";
 
-/** Values above are Kubernetes' own. */
+/** Higher values are reserved for Kubernetes. */
 const HIGHEST_PRIORITY = 1_000_000_000;
 
-/** Who is scheduled first and evicted last; nothing here means the cluster's default. */
+/** The arguments for pod priority. Without them, the cluster's default applies. */
 export const priorityFields = {
     /** Name of an existing PriorityClass. */
     priorityClassName: otherObject.optional(),
@@ -28,7 +28,7 @@ export const priorityFields = {
 };
 export type Priority = z.output<z.ZodObject<typeof priorityFields>>;
 
-/** One class, and a `system-*` one only for what the cluster itself needs. */
+/** At most one class may be given, and a `system-*` class only for a critical add-on. */
 export const priorityClassIsAllowed: Rule<Priority & { readonly namespace: string }> = (args) => {
     const { priorityClassName, priorityClass, criticalAddon } = args;
     // Read only if needed: a rule that reads an Output must wait for it.
@@ -62,11 +62,11 @@ export const priorityClassIsAllowed: Rule<Priority & { readonly namespace: strin
 
 /** Name of the class that pods use; undefined for the cluster's default. */
 export function priorityName({ priorityClassName, priorityClass, name, namespace }: Priority & Identity) {
-    // Not the plain name: PriorityClasses have no namespace, and "system-" may not begin one.
+    // Prefixed, because PriorityClasses are cluster-scoped and their names must not start with "system-".
     return priorityClass === undefined ? priorityClassName : `quorate-${namespace}-${name}`;
 }
 
-/** The workload's own class, if it asks for one. */
+/** The PriorityClass to create for the workload, if any. */
 export function ownPriorityClass(args: Priority & Identity) {
     if (args.priorityClass === undefined) return undefined;
     const { namespace: _, ...metadata } = metadataOf(args);

@@ -55,7 +55,7 @@ const startupSchema = z
     })
     .prefault({});
 
-/** How a container is asked whether it can serve (readiness), must be restarted (liveness), and has begun (startup). */
+/** A container's readiness, liveness and startup probes. */
 export const probesSchema = z.strictObject(
     {
         /** Readiness probe. The Service sends requests only to pods that pass it. */
@@ -72,7 +72,7 @@ export const probesSchema = z.strictObject(
 );
 export type Probes = z.output<typeof probesSchema>;
 
-/** A pod that cannot serve leaves the Service first, and is restarted only when that has not helped for long. */
+/** A failing pod must leave the Service well before it is restarted. */
 export const livenessOutlastsReadiness: Rule<{ readonly probes: Probes }> = ({ probes: { readiness, liveness } }) => {
     const [patience, limit] = [liveness, readiness].map(({ period, failures }) => period.times(failures)) as [
         Duration,
@@ -110,8 +110,8 @@ export const probedPortsExist: Rule<{
 };
 
 /**
- * The three probes of a container. Startup asks what liveness asks: until it has passed, neither of the others runs.
- * @param defaultPort name or number of the port for probes that name none
+ * A container's three probes. The startup probe runs the liveness check, and delays the other two until it passes.
+ * @param defaultPort the name or number of the port for probes that specify none
  */
 export function containerProbes({ readiness, liveness, startup }: Probes, defaultPort: string | number) {
     const alive = handler(liveness, defaultPort);

@@ -41,12 +41,12 @@ export const replicatedFields = {
     apiToken: z.boolean().default(false),
 };
 
-/** Those arguments, checked, with every default filled in. */
+/** The validated arguments, with defaults. */
 export type Replicated = Identity &
     z.output<z.ZodObject<typeof replicatedFields>> &
     ReplicaCount & { readonly spread: Spread };
 
-/** What must hold between those arguments. */
+/** The cross-field rules of those arguments. */
 export const REPLICATED_RULES: readonly Rule<Replicated>[] = [
     moreThanOneReplica,
     budgetBelowReplicas,
@@ -61,13 +61,13 @@ export const REPLICATED_RULES: readonly Rule<Replicated>[] = [
 
 /** What distinguishes the pods of one kind of workload. */
 export interface PodKind {
-    /** Labels of a pod that say its revision, see {@link spreadRules}. */
+    /** The pod labels that identify a revision; see {@link spreadRules}. */
     readonly revisionLabels: readonly string[];
     readonly labels?: Readonly<Record<string, string>>;
     readonly volumeMounts?: readonly { readonly name: string; readonly mountPath: string }[];
 }
 
-/** The pods: spread out, asked by three probes, and ended slowly enough that nobody notices. */
+/** The pod template: spread across nodes, with three probes and graceful termination. */
 export function replicatedPod(args: Replicated, { revisionLabels, labels = {}, volumeMounts = [] }: PodKind) {
     const [firstPort] = args.ports;
     return {

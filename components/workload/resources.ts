@@ -6,19 +6,19 @@ import { type Rule, problemIf } from "./rules";
 
 const amounts = z.strictObject({ cpu: cpuSchema, memory: memorySchema });
 
-/** What a container may use, by the class of service that Kubernetes derives from it. */
+/** A container's resources, by QoS class. */
 export const resourcesSchema = z.discriminatedUnion(
     "qos",
     [
-        /** The same amounts kept for it and never exceeded; evicted last under pressure. */
+        /** Requests equal limits. Evicted last under node pressure. */
         z.strictObject({ qos: z.literal("guaranteed"), cpu: cpuSchema, memory: memorySchema }),
-        /** Amounts kept for it, and more while there is some. Memory has a limit because it cannot be taken back. */
+        /** Requests, and more while the node has capacity. Memory needs a limit, because it cannot be reclaimed. */
         z.strictObject({
             qos: z.literal("burstable"),
             requests: amounts,
             limits: z.strictObject({ cpu: cpuSchema.optional(), memory: memorySchema }),
         }),
-        /** Nothing kept for it, no limit; evicted first under pressure. */
+        /** No requests or limits. Evicted first under node pressure. */
         z.strictObject({ qos: z.literal("bestEffort") }),
     ],
     {
@@ -29,7 +29,7 @@ export const resourcesSchema = z.discriminatedUnion(
 );
 export type Resources = z.output<typeof resourcesSchema>;
 
-/** Burstable means room between what is kept and the limit. */
+/** A Burstable container's limits must be above its requests. */
 export const burstableExceedsRequests: Rule<{ readonly resources: Resources }> = ({ resources }) => {
     if (resources.qos !== "burstable") return [];
     const { requests, limits } = resources;
@@ -52,12 +52,12 @@ export const burstableExceedsRequests: Rule<{ readonly resources: Resources }> =
     ];
 };
 
-/** A checked quantity as a number. */
+/** A validated quantity as a number. */
 function amount(quantity: string): number {
     return amountOf(quantity) ?? Number.NaN;
 }
 
-/** Requests and limits of a container, so that its pod is of the class asked for. */
+/** The requests and limits that give a pod the requested QoS class. */
 export function resourceRequirements(resources: Resources) {
     switch (resources.qos) {
         case "guaranteed": {

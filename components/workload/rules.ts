@@ -1,17 +1,17 @@
 import { z } from "zod";
 import { type ConfigProblem, isWithin, keyPath } from "../../model/configError";
 
-/** Finds what is wrong between arguments that are right one by one. */
+/** A cross-field validation of arguments that are each valid on their own. */
 export type Rule<T> = (args: T) => readonly ConfigProblem[];
 
-/** One problem if something holds, none otherwise. */
+/** One problem if `wrong` is true, otherwise none. */
 export function problemIf(wrong: boolean, path: string, message: string): readonly ConfigProblem[] {
     return wrong ? [{ path, message }] : [];
 }
 
 /**
- * A schema that also checks rules between its fields, in the same round as the fields themselves, so that a person is told
- * everything at once. What a rule says about a wrong field, or cannot say because of one, is left for the next round.
+ * Adds cross-field rules to a schema. They run together with the field validation, so that all problems are reported at
+ * once. A rule's result is dropped if it concerns an invalid field, or cannot be computed because of one.
  */
 export function withRules<T extends z.ZodType>(schema: T, rules: readonly Rule<z.output<T>>[]): T {
     if (rules.length === 0) return schema;

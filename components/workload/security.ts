@@ -3,7 +3,7 @@ import { z } from "zod";
 import { wholeNumber } from "./fields";
 import { type Rule, problemIf } from "./rules";
 
-/** As whom a container runs. The defaults are Kubernetes' "restricted" pod security standard. */
+/** A container's security context. The defaults meet the "restricted" Pod Security Standard. */
 export const securitySchema = z
     .strictObject({
         /** Allows the container to run as root. */
@@ -20,7 +20,7 @@ export const securitySchema = z
     .prefault({});
 export type Security = z.output<typeof securitySchema>;
 
-/** `root` and `user` must say the same. */
+/** `root` and `user` must not contradict each other. */
 export const rootMatchesUser: Rule<{ readonly security: Security }> = ({ security: { root, user } }) => [
     ...problemIf(
         !root && user === 0,
@@ -34,7 +34,7 @@ export const rootMatchesUser: Rule<{ readonly security: Security }> = ({ securit
     ),
 ];
 
-/** The part that holds for all containers of a pod. */
+/** The pod's security context. */
 export function podSecurity({ root, user, group }: Security) {
     const volumes = group ?? user;
     return {
@@ -45,7 +45,7 @@ export function podSecurity({ root, user, group }: Security) {
     } satisfies types.input.core.v1.PodSecurityContext;
 }
 
-/** The part of one container. */
+/** A container's security context. */
 export function containerSecurity({ readOnlyRoot, capabilities }: Security) {
     return {
         allowPrivilegeEscalation: false,

@@ -25,7 +25,7 @@ const volumeSchema = z.strictObject({
 const NO_VOLUMES = "write at least one volume, or use HaWorkload for a stateless application";
 
 const fields = z.strictObject({
-    /** Kubernetes labels each pod with it and a hash of 11 characters, in 63. */
+    /** Kubernetes labels each pod with the name plus 11 characters, and a label has at most 63. */
     name: objectName(52),
     ...replicatedFields,
     /**
@@ -44,7 +44,7 @@ const fields = z.strictObject({
 
 const RULES: readonly Rule<StatefulWorkload>[] = [...REPLICATED_RULES, volumesDiffer];
 
-/** A stateful workload with every default filled in and every rule kept. */
+/** The validated arguments of a stateful workload, with defaults. */
 export type StatefulWorkload = z.output<typeof fields>;
 
 /** The arguments of {@link HaStatefulWorkload} without Outputs. */
@@ -68,8 +68,8 @@ export const STATEFUL_READER: ArgsReader<PlainStatefulArgs, StatefulWorkload> = 
 };
 
 /**
- * Checks the arguments of a stateful workload and fills in the defaults.
- * @throws ConfigError with every problem at once, each with its key path, the reason, and what to write instead
+ * Validates the arguments of a stateful workload and fills in the defaults.
+ * @throws ConfigError with every problem at once, each with its key path, the reason and the fix
  */
 export function parseStatefulWorkload(componentName: string, args: PlainStatefulArgs, rules = RULES): StatefulWorkload {
     const subject = `HaStatefulWorkload ${componentName}`;

@@ -8,7 +8,7 @@ import { ownPriorityClass } from "./priority";
 import { replicatedPod } from "./replicated";
 import type { StatefulWorkload } from "./statefulArgs";
 
-/** All objects of a stateful workload as Kubernetes gets them; undefined for those that it did not ask for. */
+/** The Kubernetes manifests of a stateful workload. Optional ones are undefined unless requested. */
 export function statefulObjects(args: StatefulWorkload) {
     return {
         serviceAccount: serviceAccount(args, { token: args.apiToken }),
@@ -22,7 +22,7 @@ export function statefulObjects(args: StatefulWorkload) {
 
 const peersName = (name: string) => `${name}-peers`;
 
-/** DNS names of the single pods, for each other. Also of those not ready yet: many must find each other to become ready. */
+/** The headless Service. It also publishes unready pods, because many applications need their peers to become ready. */
 function peers(args: StatefulWorkload) {
     return {
         metadata: { ...metadataOf(args), name: peersName(args.name) },

@@ -83,7 +83,7 @@ const fields = z.strictObject({
 
 const RULES: readonly Rule<Backups>[] = [burstableExceedsRequests];
 
-/** Backups with every default filled in. */
+/** The validated arguments, with defaults. */
 export type Backups = z.output<typeof fields>;
 
 /** The arguments of {@link VeleroBackups} without Outputs. */
@@ -104,8 +104,8 @@ export const BACKUPS_READER: ArgsReader<PlainBackupsArgs, Backups> = {
 };
 
 /**
- * Checks the arguments and fills in the defaults.
- * @throws ConfigError with every problem at once, each with its key path, the reason, and what to write instead
+ * Validates the arguments and fills in the defaults.
+ * @throws ConfigError with every problem at once, each with its key path, the reason and the fix
  */
 export function parseBackups(componentName: string, args: PlainBackupsArgs, rules = RULES): Backups {
     return parseConfig(withRules(fields, rules), args, `VeleroBackups ${componentName}`);

@@ -7,10 +7,10 @@ import { veleroObjects } from "./veleroObjects";
 export type { VeleroBackupsArgs };
 
 /**
- * Velero in kube-system, which backs up the objects of all namespaces to an S3 store by a schedule, and the files in volumes if
- * asked. One for each cluster. When it goes, all backups stay in the store.
- * @throws ConfigError with every problem of the plain arguments at once. Outputs are validated when they resolve, before
- * any object is created
+ * Velero in kube-system, with scheduled backups of all objects, and optionally of volume files, to an S3 store. Create
+ * at most one per cluster. Deleting it leaves the backups in the store.
+ * @throws ConfigError with every problem of the plain arguments at once. Outputs are validated when they resolve,
+ * before any object is created
  */
 export class VeleroBackups extends pulumi.ComponentResource {
     /** Resolves when the Velero server is running. */
@@ -33,7 +33,7 @@ export class VeleroBackups extends pulumi.ComponentResource {
             ...below,
             dependsOn: needed,
         });
-        // The server brings the kinds of all that follows.
+        // The server installs the CRDs of all the following objects.
         const served = { ...below, dependsOn: [server, credentials] };
         if (objects.agent !== undefined) new kubernetes.apps.v1.DaemonSet(`${name}-agent`, objects.agent, served);
         const location = new kubernetes.apiextensions.CustomResource(`${name}-location`, objects.location, served);

@@ -6,15 +6,18 @@ import { podMetadata, serviceAccount } from "./podTemplate";
 import type { Backups } from "./veleroArgs";
 import { agentPod, serverPod } from "./veleroPods";
 
-/** Where add-ons live. A namespace of its own could not go: Restores in it wait for the server, which would go with it. */
+/**
+ * A dedicated namespace could not be deleted: its Restores have finalizers that need the server, which is deleted with
+ * it.
+ */
 const NAMESPACE = "kube-system";
 const VELERO = "velero";
-/** Where the server looks for the agents: their name and their role. */
+/** The name and role by which the server finds its node agents. */
 const AGENT = "node-agent";
 const CREDENTIALS = { name: VELERO, key: "cloud" };
 const HOURS_OF_DAY = 24;
 
-/** All objects of Velero as Kubernetes gets them, after what its own `velero install` makes (pkg/install of its module). */
+/** Velero's Kubernetes manifests, modelled on those of `velero install` (pkg/install in its module). */
 export function veleroObjects(backups: Backups) {
     const metadata = metadataOf(identity(VELERO));
     const { namespace: _, ...clusterWide } = metadata;
@@ -36,18 +39,18 @@ export function veleroObjects(backups: Backups) {
     };
 }
 
-/** `velero debug` finds its own by the first label. With the second, what holds the store's credentials is not brought there. */
+/** `velero debug` finds its objects by the first label. The second keeps the store's credentials out of backups. */
 function identity(name: string) {
     const labels = { component: VELERO, "velero.io/exclude-from-backup": "true" };
     return { name, namespace: NAMESPACE, labels, annotations: {} };
 }
 
-/** As AWS' own programs read it. Secret. */
+/** The credentials in the format of the AWS SDKs. Secret. */
 function credentialsFile({ store: { accessKeyId, secretAccessKey } }: Backups): string {
     return `[default]\naws_access_key_id=${accessKeyId}\naws_secret_access_key=${secretAccessKey.trim()}\n`;
 }
 
-/** One and never two: a server that starts takes for broken off what another one is at work on. */
+/** Never two servers at once: a starting server fails the backups that another one has in progress. */
 function server(backups: Backups) {
     return {
         metadata: metadataOf(identity(VELERO)),
@@ -70,7 +73,7 @@ function agent(backups: Backups) {
     } satisfies types.input.apps.v1.DaemonSet;
 }
 
-/** The default one, by its name as well. */
+/** The default BackupStorageLocation, which is also named `default`. */
 function location({ store: { endpoint, region, bucket, folder, ca } }: Backups) {
     const caCert = ca === undefined ? undefined : Buffer.from(certificatesIn(ca).join("")).toString("base64");
     // Ceph, Backblaze B2 and others reject the default CRC32 checksums; Object Lock on AWS requires them.
@@ -84,13 +87,13 @@ function location({ store: { endpoint, region, bucket, folder, ca } }: Backups) 
             default: true,
             objectStorage: { bucket, prefix: folder, ...(caCert !== undefined && { caCert }) },
             credential: CREDENTIALS,
-            // Stores of one's own seldom have a name in DNS for each bucket.
+            // Path-style URLs, because self-hosted stores seldom have a DNS name for each bucket.
             config: { region, s3Url: endpoint, s3ForcePathStyle: "true", ...(!isAws && { checksumAlgorithm: "" }) },
         },
     };
 }
 
-/** Of all objects. */
+/** The Schedule that backs up all objects. */
 function schedule({ schedule: when, keepDays, secrets, volumes }: Backups) {
     return {
         apiVersion: "velero.io/v1",
@@ -99,12 +102,12 @@ function schedule({ schedule: when, keepDays, secrets, volumes }: Backups) {
         spec: {
             schedule: scheduleForVelero(when),
             template: {
-                // Unsaid, Velero 1.18 leaves out what belongs to no namespace.
+                // Without this, Velero 1.18 leaves out cluster-scoped objects.
                 includeClusterResources: true,
                 ttl: `${keepDays * HOURS_OF_DAY}h0m0s`,
                 ...(secrets === "leftOut" && { excludedResources: ["secrets"] }),
                 defaultVolumesToFsBackup: volumes,
-                // Storage of one's own seldom takes them.
+                // Self-hosted storage seldom supports volume snapshots.
                 snapshotVolumes: false,
             },
         },

@@ -10,7 +10,7 @@ const KUBELET = "/var/lib/kubelet";
 const SCRATCH: Mount = { name: "scratch", mountPath: "/scratch" };
 const PLUGINS: Mount = { name: "plugins", mountPath: "/plugins" };
 
-/** The server's pod. It brings the kinds of its own version along, and begins when the API serves them. */
+/** The server's pod. It installs the CRDs of its own version, and starts once the API serves them. */
 export function serverPod(backups: Backups) {
     const restricted = { securityContext: containerSecurity(securitySchema.parse(undefined)) };
     const definitions = velero(backups, ["install", "--crds-only", "--apply"]);
@@ -34,14 +34,14 @@ export function serverPod(backups: Backups) {
     } satisfies types.input.core.v1.PodSpec;
 }
 
-/** The pod that reads and writes the volumes of its node's pods, as root: they belong to anybody. */
+/** The node agent's pod. It runs as root, because it reads and writes the volumes of every pod on its node. */
 export function agentPod(backups: Backups) {
     const folders = { "host-pods": `${KUBELET}/pods`, "host-plugins": `${KUBELET}/plugins` };
     const mounts = { "host-pods": "/host_pods", "host-plugins": `${KUBELET}/plugins` };
     return {
         serviceAccountName: "velero",
         securityContext: { runAsUser: 0 },
-        // A backup is not whole when one volume has no agent on its node.
+        // Run on every node, because a backup is incomplete if a volume's node has no agent.
         tolerations: [{ operator: "Exists" }],
         containers: [
             {
@@ -49,7 +49,7 @@ export function agentPod(backups: Backups) {
                 ...velero(backups, ["node-agent", "server"]),
                 volumeMounts: [
                     SCRATCH,
-                    // Also of pods that come later.
+                    // Mount propagation also exposes the volumes of pods that start later.
                     ...Object.entries(mounts).map(([name, mountPath]) => ({
                         name,
                         mountPath,
@@ -65,7 +65,7 @@ export function agentPod(backups: Backups) {
     } satisfies types.input.core.v1.PodSpec;
 }
 
-/** Velero's program with other arguments. */
+/** A container that runs the `velero` binary with these arguments. */
 function velero(backups: Backups, args: string[]) {
     const field = (name: string, fieldPath: string) => ({ name, valueFrom: { fieldRef: { fieldPath } } });
     return {

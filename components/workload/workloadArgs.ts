@@ -48,13 +48,13 @@ const fields = z.strictObject({
 
 const RULES: readonly Rule<Workload>[] = [
     ...REPLICATED_RULES,
-    replicasAreSaidOnce,
+    replicasOrAutoscaling,
     autoscalerCanWork,
     metricsHaveSources,
     ingressPortExists,
 ];
 
-/** A workload with every default filled in and every rule kept. */
+/** The validated arguments of a workload, with defaults. */
 export type Workload = z.output<typeof fields>;
 
 /** The arguments of {@link HaWorkload} without Outputs. */
@@ -80,14 +80,14 @@ export const WORKLOAD_READER: ArgsReader<PlainWorkloadArgs, Workload> = {
 };
 
 /**
- * Checks the arguments of a workload and fills in the defaults.
- * @throws ConfigError with every problem at once, each with its key path, the reason, and what to write instead
+ * Validates the arguments of a workload and fills in the defaults.
+ * @throws ConfigError with every problem at once, each with its key path, the reason and the fix
  */
 export function parseWorkload(componentName: string, args: PlainWorkloadArgs, rules = RULES): Workload {
     return parseConfig(withRules(fields, rules), { name: componentName, ...args }, `HaWorkload ${componentName}`);
 }
 
-function replicasAreSaidOnce({ replicas, autoscaling }: Workload) {
+function replicasOrAutoscaling({ replicas, autoscaling }: Workload) {
     return problemIf(
         replicas !== undefined && autoscaling !== undefined,
         "replicas",

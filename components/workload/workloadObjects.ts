@@ -8,10 +8,10 @@ import { ownPriorityClass } from "./priority";
 import { replicatedPod } from "./replicated";
 import type { Workload } from "./workloadArgs";
 
-/** The label by which a ReplicaSet knows its pods, set by Kubernetes. */
+/** The label that Kubernetes sets to tell the pods of ReplicaSets apart. */
 const REVISION_LABEL = "pod-template-hash";
 
-/** All objects of a workload as Kubernetes gets them; undefined for those that it did not ask for. */
+/** The Kubernetes manifests of a workload. Optional ones are undefined unless requested. */
 export function workloadObjects(args: Workload) {
     return {
         serviceAccount: serviceAccount(args, { token: args.apiToken }),
@@ -24,7 +24,7 @@ export function workloadObjects(args: Workload) {
     };
 }
 
-/** Never fewer pods than wanted during a rollout. With an autoscaler the number is not ours: it is left out. */
+/** A rollout never goes below the desired replicas. With an autoscaler, `replicas` is omitted. */
 function deployment(args: Workload) {
     return {
         metadata: metadataOf(args),

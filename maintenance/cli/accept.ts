@@ -5,7 +5,8 @@ import { openSsh } from "../adapters/ssh/ssh";
 import { systemClock } from "../base/clock";
 import { runProcess } from "./processIo";
 
-// What `quorate/accept` does when it is loaded. `pulumi up` starts it for every host, so it does not load the command line.
+// The entry point `quorate/accept`: a host's preflight checks. `pulumi up` runs it for every host, so it does not load
+// the CLI.
 void runProcess(async ({ readStdin, environment, stderr }) => {
     const report = (text: string): void => void stderr.write(text);
     try {

@@ -33,7 +33,7 @@ export function describeLimits(command: Command): void {
     if (note !== undefined) command.summary(command.summary() || description).description(`${description}\n${note}`);
 }
 
-/** Without the word `quorate`. */
+/** A command's full name, without the leading `quorate`. */
 export function nameOf(command: Command): string {
     return command.parent?.parent ? `${nameOf(command.parent)} ${command.name()}` : command.name();
 }

@@ -3,7 +3,10 @@ import type { Command, Option } from "commander";
 
 type Warn = (text: string) => void;
 
-/** Warns of input that commander accepts, but may read differently than it was meant. Call it before parsing. @param words after the command's name */
+/**
+ * Warns about input that commander accepts, but may parse differently than it was meant. Call it before parsing.
+ * @param words the words after the command's name
+ */
 export function warnOfAmbiguity(command: Command, words: readonly string[], warn: Warn): void {
     for (const option of command.options.filter(({ required, optional }) => required || optional)) {
         warnOfDroppedValues(command, option, warn);
@@ -11,7 +14,10 @@ export function warnOfAmbiguity(command: Command, words: readonly string[], warn
     }
 }
 
-/** An option adds up if its result differs from that of its last value alone. Values may be secret, and are not printed. */
+/**
+ * An option is cumulative if its result differs from that of its last value alone. Values may be secret, and are not
+ * printed.
+ */
 function warnOfDroppedValues(command: Command, option: Option, warn: Warn): void {
     const given: string[] = [];
     command.on(`option:${option.name()}`, (text: string) => given.push(text));

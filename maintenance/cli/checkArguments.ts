@@ -5,7 +5,7 @@ const VERSION_FLAG = /^(-V|--version)(=|$)/;
 const HELP_FLAGS = ["-h", "--help"];
 const ABOUT_VERSION =
     "--version only prints the version of quorate; to select a Kubernetes version, set `versions.kubernetes` in the stack file";
-/** What no command takes as an argument, and later errors would quote. */
+/** Secrets that were passed as arguments by mistake, and that later errors would quote. */
 const SECRETS: readonly (readonly [pattern: RegExp, problem: string])[] = [
     [/AGE-SECRET-KEY-1|PRIVATE KEY-----/i, "a secret key; save it in a file, and pass that to --key or --identity"],
     [/^\s*https?:\/\//i, "a URL; write its option before it, such as --notify"],

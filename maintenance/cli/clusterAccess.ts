@@ -12,9 +12,9 @@ import { kubeconfigSource, userKubeconfig } from "./clusterSource";
 import type { ClusterOptions } from "./options/commonOptions";
 
 /**
- * The way to the API of the cluster that the outputs describe.
- * @param tunnels for the addresses that this machine does not reach
- * @throws ConfigError when there is no kubeconfig, or when it is another cluster's: its nodes may have the same names
+ * The API access for the cluster that the outputs describe.
+ * @param tunnels for addresses that this machine cannot reach directly
+ * @throws ConfigError if there is no kubeconfig, or it is for another cluster, whose nodes may have the same names
  */
 export function accessTo(
     outputs: StackOutputs,

@@ -15,8 +15,8 @@ export interface ClusterApi extends ApiCaller {
 }
 
 /**
- * Works on the API of the cluster that the options name. A kubeconfig or a context alone is enough: it may be any cluster. SSH is opened
- * only for a tunnel.
+ * Runs `work` with the API of the cluster that the options select. A kubeconfig or context alone is enough, so it may
+ * be any cluster. SSH is opened only for a tunnel.
  * @throws ConfigError
  */
 export async function withClusterApi<T>(

@@ -11,7 +11,7 @@ import type { OutputsSource, StackOutputs } from "../adapters/pulumi/stackOutput
 import { readTextFile } from "../base/textFile";
 import type { ClusterOptions } from "./options/commonOptions";
 
-/** Where the options say that the cluster's description is. @throws ConfigError when they say nothing */
+/** Where the options say to read the inventory from. @throws ConfigError if they name no source */
 export function outputsSource(
     options: Pick<ClusterOptions, "clusterFile" | "outputs" | "stack" | "cwd" | "kubeconfig">,
 ): OutputsSource {

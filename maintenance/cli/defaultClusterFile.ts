@@ -7,7 +7,7 @@ import { nameOf } from "./admitCommand";
 
 const NAME = "cluster.yaml";
 const MAX_BYTES = 4 * 2 ** 20;
-/** eksctl, kind and Cluster API users have files of the same name. */
+/** Recognizes quorate's own file. Users of eksctl, kind and Cluster API have files of the same name. */
 const OWN_KIND = /\bkind["']?:\s*["']?ClusterFile\b/;
 
 type Options = Readonly<Record<string, unknown>>;

@@ -2,9 +2,9 @@ import type { EventEmitter } from "node:events";
 import { type Command, Help, Option } from "commander";
 
 const COMMON = "Common options:";
-/** Common in every command that has them. So are the options that a command's examples use. */
+/** Always listed as common options, as are those that a command's examples use. */
 const ALWAYS_COMMON = ["--stack", "--cluster", "--dry-run", "--yes"];
-/** Up to so many options fit on a screen, and keep their groups. */
+/** Up to this many options fit on a screen, and keep their groups. */
 const FEW_OPTIONS = 10;
 const BEFORE_FIRST_LIST = /\n(?=\S.*:\n {2})/;
 

@@ -11,13 +11,15 @@ import { openRemote } from "./openRemote";
 import { matchedRemote, REFUSES } from "./matchClusterFile";
 import type { ClusterOptions } from "./options/commonOptions";
 
-/** A cluster with open connections to its hosts alone: no API server needs to answer. */
+/** A cluster with only SSH connections, so no API server needs to be up. */
 export interface HostsOfCluster {
     readonly inventory: ClusterInventory;
     readonly remote: Remote & Tunnels;
 }
 
-/** Works on the hosts of the cluster that the options name, and closes its connections after that. @throws ConfigError */
+/**
+ * Runs `work` with SSH connections to the cluster that the options select, and then closes them. @throws ConfigError
+ */
 export async function withHosts<T>(
     options: ClusterOptions,
     io: Io,
@@ -35,7 +37,9 @@ export async function withHosts<T>(
     }
 }
 
-/** Works on the cluster that the options name, and closes its connections after that. @throws ConfigError when it takes none */
+/**
+ * Like {@link withHosts}, with access to the snapshots. @throws ConfigError if the cluster has no snapshots configured
+ */
 export async function withSnapshots<T>(
     options: ClusterOptions,
     io: Io,

@@ -1,9 +1,9 @@
-/** One Ctrl-C may come twice: from the terminal and from npx, which passes it on (@npmcli/run-script, signal-manager.js). */
-const SAME_MILLISECONDS = 1000;
+/** One Ctrl-C may arrive twice: from the terminal, and forwarded by npx (@npmcli/run-script, signal-manager.js). */
+const DUPLICATE_MILLISECONDS = 1000;
 
 /**
- * How a process is asked to end: the first signal stops its work in order, the second one says what ending now would leave
- * behind, and the third ends it. Where nothing was handed over, the first one ends it.
+ * Handles termination signals. The first stops the work gracefully, the second reports what exiting now would leave
+ * behind, and the third exits. Without a handler, the first one exits.
  */
 export class Interrupts {
     private stop: (() => void) | undefined;
@@ -12,25 +12,25 @@ export class Interrupts {
     private last = -Infinity;
 
     /**
-     * @param end ends the process at once
-     * @param monotonic milliseconds, as of a clock that nobody corrects
+     * @param end exits the process immediately
+     * @param monotonic a monotonic clock, in milliseconds
      */
     constructor(
         private readonly end: () => void,
         private readonly monotonic: () => number,
     ) {}
 
-    /** Takes the place of what was handed over before. @param warn left out: the second signal ends the process */
+    /** Replaces the previous handlers. @param warn without it, the second signal exits */
     handle(stop?: () => void, warn?: () => void): void {
         this.stop = stop;
         this.warn = warn;
     }
 
-    /** Somebody asks, by SIGINT or SIGTERM. */
+    /** Handles SIGINT or SIGTERM. */
     ask(): void {
         if (this.stop === undefined) return this.end();
         const now = this.monotonic();
-        if (now - this.last < SAME_MILLISECONDS) return;
+        if (now - this.last < DUPLICATE_MILLISECONDS) return;
         this.last = now;
         this.count++;
         if (this.count === 1) this.stop();
@@ -39,8 +39,8 @@ export class Interrupts {
     }
 
     /**
-     * Whoever watched is gone: their terminal (SIGHUP) or Pulumi. Shell and kernel may both say so, and nobody is left to
-     * insist, so this never counts as a second signal.
+     * Handles the loss of the terminal (SIGHUP) or of Pulumi. Both the shell and the kernel may report it, so it never
+     * counts as a second signal.
      */
     hangUp(): void {
         if (this.stop === undefined) return this.end();

@@ -1,5 +1,5 @@
 import { run } from "./main";
 import { runProcess } from "./processIo";
 
-// What `quorate/leave` does when it is loaded: components/command/quorateCommand.ts starts it by that name.
+// The entry point `quorate/leave`, which components/command/quorateCommand.ts starts by that name.
 void runProcess((io) => run(["leave"], io));

@@ -51,7 +51,7 @@ const FIRST_STEPS = [
     ["init --stack prod", "write the stack file for a new cluster"],
 ] as const;
 
-/** The whole command line. Commands load what they need when they run, so that help is instant. */
+/** Builds the CLI. Commands load their implementation when they run, so that help is instant. */
 export function program(io: Io): Command {
     const quorate = new Command("quorate")
         .description(
@@ -117,7 +117,7 @@ function withSubcommands(command: Command): Command[] {
     return [command, ...command.commands.flatMap(withSubcommands)];
 }
 
-/** Runs one command line and returns its exit status; every error ends here. */
+/** Runs one command line, and returns its exit status. Every error is caught here. */
 export async function run(args: readonly string[], given: Io): Promise<number> {
     const { stdout, stderr, environment } = given;
     const io = { ...given, stdout: safeOutput(stdout, environment), stderr: safeOutput(stderr, environment) };

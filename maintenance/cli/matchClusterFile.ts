@@ -17,7 +17,7 @@ export const REFUSES = {
     all: () => true,
     /** For commands that need only SSH: the Nodes may be what a restore has to repair. */
     data: ({ affectsData }: FileDifference) => affectsData,
-    /** An interrupted run must be able to end. */
+    /** An interrupted run must always be able to finish. */
     none: () => false,
 } as const;
 

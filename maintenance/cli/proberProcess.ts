@@ -23,9 +23,8 @@ const QUERY_TIMEOUT = Duration.seconds(30);
 const STOP_TIMEOUT = Duration.seconds(120);
 
 /**
- * Starts the prober in a process of its own, so that what the run does cannot slow it down, and returns once it sends
- * requests.
- * @throws Error when it ends before that
+ * Starts the prober in its own process, so that the run cannot slow it down. Returns once it is sending requests.
+ * @throws Error if it exits before that
  */
 export function startProber(
     folder: string,
@@ -44,9 +43,9 @@ export function startProber(
         process.execPath,
         [...process.execArgv, ...commandLine(folder, out, { ...options, ...paths }), ...flags],
         {
-            // Its standard input ends with this process, however that comes about, and the prober then ends, too.
+            // The prober stops when its standard input closes, which happens however this process exits.
             stdio: ["pipe", "pipe", "pipe", ...piped.map(() => "pipe" as const)],
-            // A Ctrl-C at the terminal, or its end, is for the run, which ends the prober when it has come to its own end.
+            // Ctrl-C and SIGHUP are meant for the run, which stops the prober when it has finished.
             detached: true,
         },
     ) as ChildProcessWithoutNullStreams;
@@ -54,7 +53,7 @@ export function startProber(
     child.stdin.on("error", () => undefined);
     child.stdout.resume();
     const ended = new Promise<number>((resolve) => child.on("close", (code) => resolve(code ?? -1)));
-    // Before its first request it does not look at its input.
+    // Until its first request, the prober does not watch its standard input.
     const terminate = () => child.kill("SIGTERM");
     process.once("exit", terminate);
     void ended.then(() => process.off("exit", terminate));
@@ -137,7 +136,7 @@ function attemptFolders(folder: string): string[] {
         if (!existsSync(paths.at(-1) ?? "")) return paths;
 }
 
-/** Arguments of the child, its program first. */
+/** The prober's arguments, starting with the executable. */
 export function commandLine(folder: string, out: string, options: RunOptions): string[] {
     const given: readonly (readonly [string, string | number | Duration | undefined])[] = [
         ["--cluster", options.cluster],

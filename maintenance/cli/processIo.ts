@@ -14,16 +14,15 @@ import { safeOutput } from "./safeOutput";
 const PIPE_DELAY_MS = 100;
 
 /**
- * Does a program's work with this process around it, and ends the process with the status that it returns. Output may
- * vanish at any time (`| head`, a terminal that is closed, a full disk): what is printed from then on is lost, the work is
- * not.
+ * Runs `work` with this process's streams and signals, and exits with the status that it returns. If output fails (`|
+ * head`, a closed terminal, a full disk), further output is lost, but the work continues.
  */
 export async function runProcess(work: (io: Io) => Promise<number>): Promise<never> {
     const { env: environment, stdin, stdout, stderr } = process;
     dropEmpty(environment);
     for (const stream of [stdout, stderr]) {
         stream.on("error", () => undefined);
-        neverWait(stream);
+        makeNonBlocking(stream);
     }
     const interrupts = new Interrupts(
         () => process.exit(EXIT.interrupted),
@@ -44,37 +43,37 @@ export async function runProcess(work: (io: Io) => Promise<number>): Promise<nev
             interrupts.handle(stop, warn);
             if (byPulumi) whenPulumiIsGone(() => interrupts.hangUp(), stdin);
         },
-        goFirst,
+        goFirst: raisePriority,
     });
     interrupts.handle();
-    await Promise.all([stdout, stderr].map(written));
-    // Connections to hosts that do not answer would keep the process alive for seconds.
+    await Promise.all([stdout, stderr].map(flushed));
+    // Connections to unreachable hosts would keep the process alive for seconds.
     process.exit(code);
 }
 
 /**
- * Node writes to terminals synchronously. One that takes nothing, at Ctrl-S or behind a connection that hangs, would hold up all
- * work, with a host taken out and the lock running out.
+ * Node.js writes to terminals synchronously. A blocked terminal (Ctrl-S, or a hanging connection) would stall the run,
+ * with a host out of service and the lock expiring.
  */
-function neverWait(stream: Writable & { readonly _handle?: { setBlocking?(isBlocking: boolean): void } }): void {
+function makeNonBlocking(stream: Writable & { readonly _handle?: { setBlocking?(isBlocking: boolean): void } }): void {
     stream._handle?.setBlocking?.(false);
 }
 
-/** A variable of ours that is empty is not set: `QUORATE_STACK=` names no stack. */
+/** Treats quorate's empty environment variables as unset: `QUORATE_STACK=` selects no stack. */
 function dropEmpty(environment: NodeJS.ProcessEnv): void {
     const empty = Object.keys(environment).filter((name) => name.startsWith("QUORATE_") && environment[name] === "");
     empty.forEach((name) => Reflect.deleteProperty(environment, name));
 }
 
-/** Returns when a slow reader has everything, or nobody reads any more: the end of the process would cut off the rest. */
-function written(stream: Writable): Promise<void> {
+/** Resolves when the stream is flushed or closed. Exiting earlier would cut off the output to a slow reader. */
+function flushed(stream: Writable): Promise<void> {
     return new Promise((resolve) => stream.write("", () => resolve()));
 }
 
 /** Line by line, so that Ctrl-C stays a signal. After a Ctrl-D every answer is "". */
 async function ask(question: string): Promise<string> {
     await showOnTerminal(question);
-    // An input says only once that it has ended; nobody would hear it, and the process would end as if all were done.
+    // A stream emits `end` only once. Waiting for it again would let the process exit as if it had succeeded.
     if (process.stdin.readableEnded) return "";
     const lines = createInterface({ input: process.stdin, terminal: false });
     try {
@@ -101,8 +100,8 @@ async function readStdin(): Promise<string> {
     return Buffer.concat(chunks).toString("utf8");
 }
 
-/** Where the user may not raise priorities it does without; a prober notices when that was too late. */
-function goFirst(): void {
+/** Best effort, because the user may not be allowed to raise priorities. The prober detects its own stalls. */
+function raisePriority(): void {
     try {
         os.setPriority(os.constants.priority.PRIORITY_HIGH);
     } catch {

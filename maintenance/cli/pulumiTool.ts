@@ -1,8 +1,8 @@
 import type { Readable } from "node:stream";
 
 /**
- * Whether `pulumi plugin run` has started this process: it sets a variable for its tools (Pulumi 3.250,
- * pkg/cmd/pulumi/plugin/plugin_run.go). Takes it away, because what this process starts is not meant.
+ * Whether `pulumi plugin run` started this process, by the variable that it sets (Pulumi 3.250,
+ * pkg/cmd/pulumi/plugin/plugin_run.go). Removes the variable, so that child processes do not inherit it.
  */
 export function startedByPulumi(environment: NodeJS.ProcessEnv): boolean {
     const started = environment["PULUMI_RPC_TARGET"] !== undefined;
@@ -11,8 +11,8 @@ export function startedByPulumi(environment: NodeJS.ProcessEnv): boolean {
 }
 
 /**
- * Calls back once Pulumi is gone. It passes no signal on, and its tool, in a process group of its own, gets none from the
- * terminal either: at Ctrl-C Pulumi ends at once, and with it the tool's standard input.
+ * Calls back when Pulumi exits, which closes this process's standard input. That is the only sign of a Ctrl-C: Pulumi
+ * forwards no signals, and runs its tools in their own process group.
  */
 export function whenPulumiIsGone(gone: () => void, stdin: Readable): void {
     stdin.once("end", gone).resume();

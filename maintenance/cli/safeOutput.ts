@@ -2,7 +2,7 @@ import type { Output } from "../base/io";
 import { noColours, paintFor } from "../report/paint";
 
 const CONTROL = /(?![\n\t])\p{Control}/gu;
-/** The same, except where one of the colours of report/paint.ts starts. */
+/** Control characters, except the colour codes of report/paint.ts. */
 const CONTROL_BUT_COLOUR = /(?![\n\t]|\u001b\[(?:[012]|3[123])m)\p{Control}/gu;
 
 /**

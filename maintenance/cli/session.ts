@@ -39,7 +39,8 @@ const ROUTE_TIMEOUT = Duration.seconds(5);
 export const RELAYED = "this machine reaches the API only through SSH or a proxy";
 
 /**
- * Works on the cluster that the options name, and then closes its connections. Its API is opened at first use.
+ * Runs `work` with the cluster that the options select, and then closes its connections. The API is opened on first
+ * use.
  * @throws ConfigError; RefusedError for a cluster file that does not match
  */
 export async function withCluster<T>(
@@ -84,7 +85,7 @@ export async function selectedHost<Named extends string | undefined>(
     return withCluster(options, io, (cluster) => resolveOneHost(named, selector, cluster), REFUSES.none);
 }
 
-/** How the options ask for a run. */
+/** Builds a run's session from the options. */
 export function sessionOf(options: SessionOptions, io: Io): Session {
     const {
         dryRun = false,
@@ -112,7 +113,10 @@ export function sessionOf(options: SessionOptions, io: Io): Session {
     };
 }
 
-/** The same, without probing the API through a tunnel: its host reboots too, and those failures would not be the cluster's. */
+/**
+ * Like {@link sessionOf}, but does not probe the API through a tunnel, whose host reboots too and would cause false
+ * failures.
+ */
 export async function probedSession(cluster: MaintenanceCluster, options: SessionOptions, io: Io): Promise<Session> {
     const session = sessionOf(options, io);
     const { startProber: direct } = session;

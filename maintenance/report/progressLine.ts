@@ -2,11 +2,11 @@ import { isCapable } from "./paint";
 import { cutTo, printable } from "../base/textWidth";
 import type { Io } from "../base/io";
 
-/** Says how far something is: in one line that changes on a terminal, elsewhere once for each thing that is done. */
+/** Shows progress: as one updating line on a terminal, and otherwise as one line per step. */
 export interface ProgressLine {
-    /** `what is done: how far`, or without the second half; `HOST: ` may come first. */
+    /** Takes `step: detail` or just `step`, optionally after `HOST: `. */
     tell(text: string): void;
-    /** Takes the line away before something else is printed. */
+    /** Clears the line before something else is printed. */
     end(): void;
 }
 
@@ -20,7 +20,7 @@ export function progressLine({ stderr, environment }: Io): ProgressLine {
         const draw = (text: string) => (stderr.draw ?? stderr.write).call(stderr, `\r\u001b[K${text}`);
         return { tell: (text) => draw(fitting(text)), end: () => draw("") };
     }
-    // Hosts that work concurrently take turns reporting the same steps.
+    // Concurrent hosts report the same steps, interleaved.
     const printed = new Set<string>();
     return {
         tell(text) {
@@ -32,7 +32,7 @@ export function progressLine({ stderr, environment }: Io): ProgressLine {
     };
 }
 
-/** For as long as the work lasts. */
+/** Runs `work` with a progress line, and clears the line afterwards. */
 export async function withProgress<T>(io: Io, work: (tell: ProgressLine["tell"]) => Promise<T>): Promise<T> {
     const line = progressLine(io);
     try {

@@ -5,11 +5,15 @@ import { resourceName, type SnapshotManifest } from "../cluster/snapshots";
 export interface RestorePlan {
     readonly snapshot: SnapshotManifest;
     readonly hosts: readonly string[];
-    /** Changes of etcd that would be lost; missing when no member answers, and when the snapshot is another cluster's. */
+    /**
+     * The etcd revisions that would be lost. Missing if no member responds, or the snapshot is from another cluster.
+     */
     readonly changesLost?: number;
-    /** Of each kind with a difference: how many the snapshot has, how many there are now, and how many of these are newer. */
+    /**
+     * For each kind that differs: the objects in the snapshot, those that exist now, and how many of these are newer.
+     */
     readonly objects: readonly ObjectCount[];
-    /** Whose state it is; missing for this very cluster's. */
+    /** The cluster that the snapshot is from, if it is not this one. */
     readonly other?: OtherCluster;
 }
 
@@ -21,14 +25,14 @@ export interface ObjectCount {
     readonly newer?: number;
 }
 
-/** Leases are renewed all the time, and events are forgotten after an hour: nobody misses them. */
-const UNMISSED = ["leases", "events", "masterleases", "peerserverleases"];
+/** Kinds whose loss does not matter: Leases are renewed constantly, and Events expire after an hour. */
+const EPHEMERAL_KINDS = ["leases", "events", "masterleases", "peerserverleases"];
 
 /**
- * Pure.
- * @param before objects in the snapshot by kind
- * @param today undefined when no etcd member answers
- * @param other whose snapshot it is; undefined for this very cluster's
+ * Compares a snapshot with the cluster. Pure.
+ * @param before the snapshot's objects by kind
+ * @param today undefined if no etcd member responds
+ * @param other the cluster that the snapshot is from, if it is not this one
  */
 export function restorePlan(
     snapshot: SnapshotManifest,
@@ -41,7 +45,7 @@ export function restorePlan(
     if (today === undefined) return { ...same, objects: [] };
     const { now, newer, revision } = today;
     const kinds = [...new Set([...Object.keys(before), ...Object.keys(now)])]
-        .filter((kind) => !UNMISSED.includes(kind))
+        .filter((kind) => !EPHEMERAL_KINDS.includes(kind))
         .toSorted();
     const count = (kind: string) => ({ kind, before: before[kind] ?? 0, now: now[kind] ?? 0 });
     if (other !== undefined) return { ...same, objects: kinds.map(count).filter((each) => each.before !== each.now) };
@@ -54,7 +58,7 @@ export function restorePlan(
     };
 }
 
-/** The same for people. @param now by which the snapshot's age is told */
+/** The plan as text. @param now for the snapshot's age */
 export function restorePlanText(
     { snapshot, hosts, changesLost, objects: counts, other }: RestorePlan,
     now: Date,

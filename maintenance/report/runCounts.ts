@@ -1,7 +1,7 @@
 import type { RequestCounts } from "../probe/requestCounts";
 import { elapsed } from "./availability/words";
 
-/** Least time between two plain lines, in milliseconds: while requests fail, and while they do not. */
+/** The minimum time between two lines, in milliseconds: while requests fail, and while they do not. */
 const LINE_EVERY = { failing: 10_000, otherwise: 60_000 };
 
 /** Whether more requests have failed than `--budget-failed` allows. */

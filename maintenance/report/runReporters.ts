@@ -29,7 +29,7 @@ export function lineReporter(write: Write): RunReporter {
     };
 }
 
-/** Events as data, nothing else: for programs and for the prober. */
+/** Writes only the events, as data, for scripts and the prober. */
 export function eventReporter(write: (event: object) => unknown): RunReporter {
     return {
         event: ({ time, host, phase, purpose, state, detail, downtime }) =>
@@ -41,26 +41,26 @@ export function eventReporter(write: (event: object) => unknown): RunReporter {
     };
 }
 
-/** A terminal that can move its cursor. Its size is that of this moment; undefined when it does not say. */
+/** A terminal with cursor movement. Its size is the current one, or undefined if unknown. */
 export interface Terminal {
     write: Write;
     /** Used instead of `write` where that escapes cursor movements. */
     draw?: Write;
     readonly columns?: number;
     readonly rows?: number;
-    /** What it has not taken yet: while it stands still, at Ctrl-S, nothing is drawn. */
+    /** The unwritten backlog. Nothing is drawn while the terminal is blocked, as after Ctrl-S. */
     readonly writableLength?: number;
 }
 
-/** A table that is drawn anew in place; lines scroll by above it. */
+/** A table that is redrawn in place, while log lines scroll above it. */
 export interface LiveReporter extends RunReporter {
-    /** Draws it as it is now; called a few times a second. */
+    /** Redraws the table. Called a few times a second. */
     draw(): void;
-    /** For its last line. */
+    /** Updates the request counts in the last line. */
     counts(counts: RequestCounts): void;
 }
 
-/** @param view every host of the run, before it begins */
+/** @param view every host of the run, in its initial state */
 export function liveReporter(view: RunView, terminal: Terminal, paint: Paint, clock: Clock): LiveReporter {
     let current = view;
     let drawn: string[] = [];
@@ -94,7 +94,7 @@ export function liveReporter(view: RunView, terminal: Terminal, paint: Paint, cl
     };
 }
 
-/** Takes away what was drawn, and what was typed below it. A window that has become narrower since has wrapped its lines. */
+/** Erases the table and anything typed below it, allowing for lines that a narrowed window has wrapped. */
 function clear(drawn: readonly string[], columns: number): string {
     const rows = drawn.reduce((sum, line) => sum + Math.max(1, Math.ceil(textWidth(line) / columns)), 0);
     return rows === 0 ? "" : `\r\u001b[${rows}A\u001b[J`;

@@ -4,15 +4,15 @@ import { cutTo, printable } from "../base/textWidth";
 
 export interface TableSize {
     readonly columns: number;
-    /** Rows at most, head and summary among them; waiting and finished hosts are left out first. */
+    /** The maximum number of rows, including header and summary. Waiting and finished hosts are dropped first. */
     readonly rows: number;
 }
 
 const BAR = 12;
 
 /**
- * The run as lines, none of which reaches the terminal's last column, where some wrap: a host a line, with bar, phase, time
- * and what was seen last. A narrow window has no bar and the phase's time only. Pure.
+ * The live table: one line per host, with progress bar, phase, time and the latest observation. Lines stop before the
+ * last column, where some terminals wrap. A narrow window has no bar, and only the phase's time. Pure.
  */
 export function runTable(view: RunView, now: number, paint: Paint, size: TableSize): string[] {
     const rows = [...view.values()];
@@ -30,7 +30,7 @@ export function runTable(view: RunView, now: number, paint: Paint, size: TableSi
     return [paint.faint(head), ...body, cutTo(summary(rows), room)];
 }
 
-/** The head and a line for each host, in columns. */
+/** The header and a line for each host, in columns. */
 function cells(rows: readonly HostRow[], now: number, wide: boolean): string[] {
     const table = [
         ["host", ...(wide ? ["".padEnd(BAR)] : []), "phase", "time"],
@@ -42,7 +42,7 @@ function cells(rows: readonly HostRow[], now: number, wide: boolean): string[] {
     );
 }
 
-/** Those that are worked on or went wrong first; the order of the plan is kept. */
+/** The rows that fit, preferring active and failed hosts. Keeps the order of the plan. */
 function choose(rows: readonly HostRow[], room: number): HostRow[] {
     const weight = ({ state }: HostRow) =>
         ["failed", "working", "put-back", "skipped", "done", "waiting"].indexOf(state);

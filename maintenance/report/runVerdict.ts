@@ -5,7 +5,7 @@ import { protocolFigures, requestsInWords } from "./applicationWords";
 import { lengthInWords } from "./availability/words";
 import { totals } from "./totals";
 
-/** The last three lines of a run: the application, the API and the error budget. Ends without a newline. */
+/** The last three lines of a run: the application, the API and the error budget, without a final newline. */
 export function runVerdict(report: ProbeReport): string {
     const counted = report.targets.filter((target) => target.counted);
     const application = counted.filter(({ kind }) => kind === "ingress");

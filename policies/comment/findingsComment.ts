@@ -3,7 +3,7 @@ import type { Rule } from "../rules/rule";
 interface PolicyEvent {
     readonly policyName: string;
     readonly enforcementLevel: string;
-    /** The rule's own sentence on the first line, the finding below. */
+    /** The rule's description on the first line, and the finding below. */
     readonly message: string;
 }
 
@@ -14,10 +14,9 @@ const SECTIONS: readonly { readonly level: string; readonly heading: string }[] 
 ];
 
 /**
- * The findings of a preview as a comment for a pull request, in Markdown.
- *
- * @param eventLog what `pulumi preview --event-log` wrote: one engine event in JSON on each line
- * @param rules the pack's rules, for links to why
+ * The findings of a preview as a Markdown comment for a pull request.
+ * @param eventLog the output of `pulumi preview --event-log`: one JSON engine event per line
+ * @param rules the pack's rules, for links to their sources
  */
 export function findingsComment(eventLog: string, rules: readonly Rule[]): string {
     const findings = policyEvents(eventLog);
@@ -32,7 +31,7 @@ export function findingsComment(eventLog: string, rules: readonly Rule[]): strin
             "",
             `**${heading}**`,
             "",
-            ...found.map((finding) => `- ${escaped(words(finding))} (${ruleLink(finding, rules)})`),
+            ...found.map((finding) => `- ${escaped(findingText(finding))} (${ruleLink(finding, rules)})`),
         ]),
         "",
     ].join("\n");
@@ -45,8 +44,8 @@ function policyEvents(eventLog: string): readonly PolicyEvent[] {
         .filter((event) => event !== undefined);
 }
 
-/** What was found, without the rule's own sentence and without the engine's marks for colours. */
-function words({ message }: PolicyEvent): string {
+/** The finding, without the rule's description and the engine's colour markers. */
+function findingText({ message }: PolicyEvent): string {
     const [, ...found] = message
         .replace(/<\{%.*?%\}>/g, "")
         .trim()
@@ -59,7 +58,7 @@ function ruleLink({ policyName }: PolicyEvent, rules: readonly Rule[]): string {
     return source === undefined ? `\`${policyName}\`` : `[${policyName}](${source.url})`;
 }
 
-/** Nothing in a finding is formatting, a link or the name of a user. */
+/** Escapes Markdown, so that a finding cannot add formatting, a link or a user mention. */
 function escaped(text: string): string {
     return text.replace(/[\\`*_{}[\]<>|#~]/g, "\\$&").replaceAll("@", "@<!-- -->");
 }

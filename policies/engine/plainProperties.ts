@@ -2,12 +2,12 @@ import { UnknownValueError } from "@pulumi/policy";
 import { asset } from "@pulumi/pulumi";
 import { UNKNOWN, type Value } from "../graph/value";
 
-/** The key with which @pulumi/policy 1.21.0 hands out what is behind its proxies (proxy.js). */
+/** The key under which @pulumi/policy 1.21.0 exposes the target of its proxies (proxy.js). */
 const PROXY_TARGET = "__getSpecialProxyTarget";
 
 /**
- * A resource's properties as plain data. The SDK's own objects throw at every read of an unknown value, which would end a
- * rule for all resources; here such values are UNKNOWN. Files given as text become `{ text }`.
+ * A resource's properties as plain data, with UNKNOWN for unknown values. The SDK's proxies throw when such a value is
+ * read, which would abort the rule for all resources. Text assets become `{ text }`.
  */
 export async function plainProperties(properties: unknown): Promise<Value> {
     if (typeof properties !== "object" || properties === null) return properties as Value;
@@ -29,7 +29,7 @@ async function read(from: object, key: string): Promise<Value> {
     return plainProperties(value);
 }
 
-/** The text of an asset that has one. Its promise works only outside of the proxy. */
+/** The text of a text asset. Its promise works only outside the proxy. */
 async function assetText(found: object): Promise<string | undefined> {
     const text: unknown = await Reflect.get(unwrapped(found), "text");
     return typeof text === "string" ? text : undefined;

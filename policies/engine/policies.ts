@@ -9,7 +9,7 @@ import { UNKNOWN, type Value } from "../graph/value";
 import { type Change, type ResourceRule, type Rule, type Settings, type StackRule, findingsOf } from "../rules/rule";
 import { plainProperties } from "./plainProperties";
 
-/** A rule as the policy SDK takes it. */
+/** Adapts a rule to the policy SDK. */
 export function policyOf(rule: Rule): ResourceValidationPolicy | StackValidationPolicy {
     return rule.scope === "resource" ? resourcePolicy(rule) : stackPolicy(rule);
 }
@@ -38,7 +38,7 @@ function stackPolicy(rule: StackRule): StackValidationPolicy {
     return {
         ...description(rule),
         async validateStack(args, report) {
-            // The engine gives them in an order of its own, another one every time.
+            // Sorted, because the engine's order differs from run to run.
             const concerned = args.resources
                 .filter((resource) => rule.concerns(resource))
                 .toSorted((one, other) => (one.urn < other.urn ? -1 : 1));

@@ -1,13 +1,13 @@
 import type { GraphResource } from "./resource";
 import { type Value, at, isAbsent } from "./value";
 
-/** What a PodDisruptionBudget grants, as its field says it. */
+/** A PodDisruptionBudget's `minAvailable` or `maxUnavailable`. */
 export interface Allowance {
     readonly field: "maxUnavailable" | "minAvailable";
     readonly value: Value;
 }
 
-/** The allowance of a budget; Kubernetes accepts one field of the two. */
+/** The allowance of a PDB. Kubernetes accepts only one of the two fields. */
 export function allowanceOf(budget: GraphResource): Allowance {
     const spec = at(budget.properties, "spec");
     const maxUnavailable = at(spec, "maxUnavailable");
@@ -17,8 +17,8 @@ export function allowanceOf(budget: GraphResource): Allowance {
 }
 
 /**
- * How many of so many ready pods may be evicted at the same time; undefined when it cannot be said. Percentages are rounded
- * up, of both kinds, as Kubernetes does (Specifying a Disruption Budget, "Rounding logic when specifying percentages").
+ * How many of these ready pods may be evicted at the same time; undefined if unknown. Percentages of both fields are
+ * rounded up, as in Kubernetes (Specifying a Disruption Budget, "Rounding logic when specifying percentages").
  */
 export function evictable({ field, value }: Allowance, replicas: number): number | undefined {
     const amount = podsOf(value, replicas);
@@ -26,7 +26,7 @@ export function evictable({ field, value }: Allowance, replicas: number): number
     return field === "maxUnavailable" ? amount : replicas - amount;
 }
 
-/** Whether the budget grants no eviction whatever the number of pods. */
+/** Whether the PDB allows no eviction, whatever the number of pods. */
 export function allowsNoEviction({ field, value }: Allowance): boolean {
     if (field === "minAvailable") return value === "100%";
     return value === 0 || value === "0" || value === "0%";

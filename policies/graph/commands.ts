@@ -6,39 +6,39 @@ import { UNKNOWN, type Value, at, isAbsent, isRecord, text } from "./value";
 
 const REMOTE_COMMAND = "command:remote:Command";
 const LOCAL_COMMAND = "command:local:Command";
-/** What opens an SSH connection: @pulumi/command 1.2.1's remote resources. */
+/** The resources of @pulumi/command 1.2.1 that open an SSH connection. */
 const REMOTE_TYPES = [REMOTE_COMMAND, "command:remote:CopyToRemote", "command:remote:CopyFile"];
 
 const SCRIPT = "script in stdin";
 const SECRET_SCRIPT = "secret script in stdin";
 
-/** A text that a resource brings to a host. */
+/** A command, script or file that a resource sends to a host. */
 export interface HostText {
     readonly resource: GraphResource;
-    /** Property that it stands in. */
+    /** The property that contains it. */
     readonly place: string;
     readonly text: string;
 }
 
-/** Commands, remote and local. */
+/** Whether it is a remote or local Command. */
 export function isCommand({ type }: Typed): boolean {
     return type === REMOTE_COMMAND || type === LOCAL_COMMAND;
 }
 
-/** Everything that dials a host over SSH. */
+/** Whether it connects to a host over SSH. */
 export function isRemote({ type }: Typed): boolean {
     return REMOTE_TYPES.includes(type);
 }
 
-/** Everything that brings text to a host. */
+/** Whether it sends a command or a file to a host. */
 export function sendsText(resource: Typed): boolean {
     return isCommand(resource) || isRemote(resource);
 }
 
 /**
- * Texts that a preview shows and the state keeps in the clear: commands, files given as text, and scripts that quorate's own
- * steps have on standard input, where a secret stands behind them if there is one. Of other standard input nobody tells a
- * rule whether it is a secret. A script with a component's `files` is always one.
+ * The texts that appear in clear in previews and in the state: commands, text assets, and the scripts that quorate's
+ * steps pass on standard input (before any secret). Other standard input is left out, because a rule cannot tell
+ * whether it is secret. A script with a component's `files` is always secret.
  */
 export function publicTexts(resource: GraphResource): readonly HostText[] {
     return commandsAndScripts(resource).filter((found) => found.place !== SECRET_SCRIPT);
@@ -60,33 +60,33 @@ function commandsAndScripts(resource: GraphResource): readonly HostText[] {
     return [...texts, ...steps.map((step) => ({ resource, place, text: step }))];
 }
 
-/** All texts, those on standard input included; they may be secret and are for reading settings out of them only. */
+/** All texts, including standard input. They may be secret, so use them only to read settings. */
 export function hostTexts(resource: GraphResource): readonly HostText[] {
     const stdin = stdinOf(resource)?.stdin ?? "";
     return [...commandsAndScripts(resource), ...(stdin === "" ? [] : [{ resource, place: "stdin", text: stdin }])];
 }
 
-/** Standard input of a command: the script of a step of quorate's, if it is one, and what the command itself reads. */
+/** Splits a command's standard input into the script of a quorate step, if any, and the rest. */
 function stdinOf(resource: GraphResource): { readonly script?: string; readonly stdin: string } | undefined {
     const stdin = isCommand(resource) ? text(at(resource.properties, "stdin")) : undefined;
     return stdin === undefined ? undefined : (readInput(stdin) ?? { stdin });
 }
 
-/** Whether it brings a text that only the update will know. */
+/** Whether it sends a text that is unknown during the preview. */
 export function sendsUnknownText({ properties }: GraphResource): boolean {
     return [["create"], ["update"], ["stdin"], ["source", "text"]].some(
         (place) => at(properties, ...place) === UNKNOWN,
     );
 }
 
-/** A hop of an SSH connection that does not say which host key it expects. */
+/** A hop of an SSH connection without a pinned host key. */
 export interface UnpinnedHop {
     readonly hop: "connection" | "connection.proxy";
     /** Name or address, if known. */
     readonly host: string | undefined;
 }
 
-/** The hops without a host key. What is unknown yet may have one. */
+/** The hops without a host key. An unknown value is assumed to have one. */
 export function unpinnedHops(resource: GraphResource): readonly UnpinnedHop[] {
     const connection = at(resource.properties, "connection");
     const hops: readonly { readonly hop: UnpinnedHop["hop"]; readonly value: Value }[] = [
@@ -98,7 +98,9 @@ export function unpinnedHops(resource: GraphResource): readonly UnpinnedHop[] {
         .map(({ hop, value }) => ({ hop, host: text(at(value, "host")) }));
 }
 
-/** The host that a resource works on: its address, or the resource itself where the address is not known or is this machine. */
+/**
+ * Identifies the host that a resource runs on: by its address, or by the resource itself if that is unknown or local.
+ */
 export function hostOf(resource: GraphResource): string {
     return text(at(resource.properties, "connection", "host")) ?? resource.urn;
 }

@@ -3,25 +3,27 @@ import type { HostText } from "./commands";
 
 /** A member's name and peer address, as etcd's `initial-cluster` has them; 2380 is etcd's registered port for peers. */
 const MEMBER = /(?<![\w-])[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?=https?:\/\/[^\s,'"=]+:2380(?!\d)/g;
-/** Between a flag's name and its value: on a command line, in a map, or as kubeadm's list of names and values. */
-const SAYS = /["']?(?:\s*[:=]\s*|,?\s+value:\s*|\s+)["']?/.source;
-const EXISTING = new RegExp(`initial-cluster-state${SAYS}existing`);
-const SHUTDOWN_DELAY = new RegExp(`shutdown-delay-duration${SAYS}(\\d[\\dhms]*)`, "g");
-const GRACE_PERIOD = new RegExp(`node-monitor-grace-period${SAYS}(\\d[\\dhms]*)`, "g");
-/** Variables of client-go, with what holds without them, in seconds (kubernetes#95981). */
+/**
+ * Matches the separator of a flag and its value: on a command line, in a map, or in kubeadm's list of names and values.
+ */
+const FLAG_SEPARATOR = /["']?(?:\s*[:=]\s*|,?\s+value:\s*|\s+)["']?/.source;
+const EXISTING = new RegExp(`initial-cluster-state${FLAG_SEPARATOR}existing`);
+const SHUTDOWN_DELAY = new RegExp(`shutdown-delay-duration${FLAG_SEPARATOR}(\\d[\\dhms]*)`, "g");
+const GRACE_PERIOD = new RegExp(`node-monitor-grace-period${FLAG_SEPARATOR}(\\d[\\dhms]*)`, "g");
+/** client-go's environment variables and their defaults, in seconds (kubernetes#95981). */
 const CONNECTION_VARIABLES = [
     ["HTTP2_READ_IDLE_TIMEOUT_SECONDS", 30],
     ["HTTP2_PING_TIMEOUT_SECONDS", 15],
 ] as const;
 /** The manifest's file name does not count: a script may only read it. */
 const API_SERVER = /kind:\s*["']?ClusterConfiguration\b|kube-apiserver\b(?!\.ya?ml)[^]*--etcd-servers/;
-/** As for etcd on a host of its own: kubeadm is given a configuration there, too, and starts nothing. */
+/** On an external etcd host, kubeadm also gets a configuration, but only generates certificates. */
 const MAKES_CERTIFICATES = /\bkubeadm\s+init\s+phase\s+certs\b/;
 const STARTS = /\bkubeadm\s+(?:join|init(?!\s+phase\s+certs))\b/;
 
 /**
- * Names of the etcd members that a text founds a cluster of, in order; empty when it founds none. A list for a member that
- * joins an existing cluster is left out: it is even while one is on its way.
+ * The initial etcd members in a text that bootstraps a cluster, in order; otherwise empty. The list of a member that
+ * joins an existing cluster is ignored, because it is temporarily even.
  */
 export function foundingMembers({ text }: HostText): readonly string[] {
     if (EXISTING.test(text)) return [];
@@ -30,8 +32,8 @@ export function foundingMembers({ text }: HostText): readonly string[] {
 }
 
 /**
- * How long a stopping API server goes on serving, after the settings in a text: the shortest that is said, no time when an
- * API server is configured without (kube-apiserver's default); undefined when the text configures none.
+ * The shortest API server shutdown delay in a text. Zero, kube-apiserver's default, if a server is configured without
+ * one; undefined if the text configures no API server.
  */
 export function shutdownDelay({ text }: HostText): Duration | undefined {
     const said = [...text.matchAll(SHUTDOWN_DELAY)].map(([, duration = ""]) => parsed(duration));
@@ -45,7 +47,7 @@ function startsApiServer(text: string): boolean {
     return API_SERVER.test(text) && (STARTS.test(text) || !MAKES_CERTIFICATES.test(text));
 }
 
-/** How long a node may be silent, after the settings in a text: the shortest that is said; undefined when none is. */
+/** The shortest node monitor grace period in a text; undefined if it sets none. */
 export function nodeGracePeriod({ text }: HostText): Duration | undefined {
     const said = [...text.matchAll(GRACE_PERIOD)].map(([, duration = ""]) => parsed(duration));
     return said
@@ -54,8 +56,8 @@ export function nodeGracePeriod({ text }: HostText): Duration | undefined {
 }
 
 /**
- * How long kubelets may hold a dead connection to the API, after all texts of a stack: client-go's variables, and its own 30 s of
- * silence and 15 s for an answer where they are not said. Undefined if one is not said and an unknown text may set it.
+ * How long kubelets may keep a dead API connection, from client-go's variables in all texts of a stack. The defaults
+ * are 30 s idle plus 15 s for a ping. Undefined if a variable is unset and an unknown text may set it.
  */
 export function connectionTimeout(texts: readonly HostText[], hasUnknownText: boolean): Duration | undefined {
     const longest = ([variable, usual]: readonly [string, number]) => {

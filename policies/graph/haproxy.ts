@@ -2,16 +2,16 @@ import { Duration } from "../../model/duration";
 import { noticesWithin } from "../../model/healthCheck";
 import { type HostText } from "./commands";
 
-/** How HAProxy checks one backend, as far as rules ask. */
+/** The health check settings of an HAProxy backend. */
 export interface HaproxyBackend {
     readonly source: HostText;
     readonly name: string;
-    /** Whether only its own host can dial it: what leads to it listens on loopback alone. */
+    /** Whether only its own host can reach it, because its frontends listen on loopback only. */
     readonly local: boolean;
     readonly servers: readonly HaproxyServer[];
     /** Path of the HTTP check; undefined when a TCP connection is the check. */
     readonly checkPath: string | undefined;
-    /** How long the check of one answer may take; undefined when it is as long as the interval. */
+    /** The timeout of one check; undefined if it equals the interval. */
     readonly checkTimeout: Duration | undefined;
 }
 
@@ -20,15 +20,15 @@ export interface HaproxyServer {
     readonly name: string;
     readonly port: number | undefined;
     readonly checked: boolean;
-    /** Between two checks; undefined when the text says it in a way that cannot be read. */
+    /** The time between checks; undefined if it cannot be parsed. */
     readonly interval: Duration | undefined;
     readonly fall: number | undefined;
 }
 
 const SECTION =
     /^\s*(global|defaults|frontend|backend|listen|resolvers|peers|userlist|program|cache|ring)\b\s*(\S*)\s*$/;
-/** quorate's own backend without requests, whose checks say whether hosts are there at all. */
-const LOOKS = "hosts";
+/** quorate's own backend that gets no requests, and only checks whether hosts are up. */
+const HOST_CHECK_BACKEND = "hosts";
 const API_SERVER_PORT = 6443;
 const HEALTH_PATHS = ["/readyz", "/livez", "/healthz"];
 
@@ -39,9 +39,8 @@ interface Section {
 }
 
 /**
- * The backends (`backend`, `listen`) of HAProxy configurations that stand anywhere in a text, alone or in a script that
- * writes them, but those that only track others or stand in for them. Settings of the last `defaults` section before a backend count
- * for it, as in HAProxy.
+ * The `backend` and `listen` sections of HAProxy configurations anywhere in a text, including in a script that writes
+ * one. Skips backends that only track others or are fallbacks. As in HAProxy, the preceding `defaults` section applies.
  */
 export function haproxyBackends(source: HostText): readonly HaproxyBackend[] {
     let defaults: readonly string[] = [];
@@ -50,7 +49,7 @@ export function haproxyBackends(source: HostText): readonly HaproxyBackend[] {
     for (const section of all) {
         if (section.kind === "defaults") defaults = section.lines;
         if (section.kind !== "backend" && section.kind !== "listen") continue;
-        if (isTracking(section) || isLastResort(section, all) || section.name === LOOKS) continue;
+        if (isTracking(section) || isFallback(section, all) || section.name === HOST_CHECK_BACKEND) continue;
         const backend = readBackend(source, section.name, [...defaults, ...section.lines]);
         if (backend.servers.length > 0) backends.push({ ...backend, local: isLocal(section, all) });
     }
@@ -63,7 +62,7 @@ function isTracking({ lines }: Section): boolean {
 }
 
 /** Whether requests reach it only while another backend has no server that passes its checks. */
-function isLastResort(section: Section, all: readonly Section[]): boolean {
+function isFallback(section: Section, all: readonly Section[]): boolean {
     const own = all.flatMap((other) => usesOf(section, other));
     // Further terms only narrow a condition, unless they are alternatives.
     const needsNoServer = (line: string): boolean =>
@@ -71,7 +70,7 @@ function isLastResort(section: Section, all: readonly Section[]): boolean {
     return own.length > 0 && own.every(needsNoServer);
 }
 
-/** Lines of a section by which requests go on to a backend. */
+/** The lines of a section that route requests to a backend. */
 function usesOf({ name }: Section, { lines }: Section): readonly string[] {
     return lines.filter((line) => /^(use|default)_backend\s/.test(line) && words(line)[1] === name);
 }
@@ -95,8 +94,8 @@ export function pathOnly(path: string | undefined): string {
 }
 
 /**
- * The longest that HAProxy takes to notice that a server is not ready: so many failed checks, each after its interval and
- * as long as it may last; undefined when it cannot be read.
+ * The longest time that HAProxy takes to mark a server down: `fall` checks, each with its interval and timeout.
+ * Undefined if the settings cannot be parsed.
  */
 export function detectionTime({ servers, checkTimeout }: HaproxyBackend): Duration | undefined {
     const times = servers.map(({ interval, fall }) =>

@@ -5,18 +5,18 @@ import { type Workload, namespaceOf } from "./workloads";
 
 const INGRESS = "kubernetes:networking.k8s.io/v1:Ingress";
 
-/** What is read to know whether an Ingress leads to pods. */
+/** Whether a resource is needed to follow an Ingress to its pods. */
 export function leadsToPods(resource: Typed): boolean {
     return resource.type === INGRESS || isService(resource);
 }
 
-/** A way to pods from outside. */
+/** A route from an Ingress to pods. */
 export interface Front {
     readonly ingress: GraphResource;
     readonly service: GraphResource;
 }
 
-/** Ingresses that surely lead to the pods of a workload, each through a Service of the stack. */
+/** The Ingresses that are known to route to a workload's pods, each through a Service of the stack. */
 export function frontsOf(workload: Workload, resources: readonly GraphResource[]): readonly Front[] {
     const services = resources.filter((resource) => isService(resource) && selects(resource, workload) === "yes");
     return resources

@@ -6,18 +6,17 @@ import { type Workload, isReplicated, namespaceOf, workloadsOf } from "./workloa
 const AUTOSCALER = /^kubernetes:autoscaling\/v\d\w*:HorizontalPodAutoscaler$/;
 const KEDA = /^kubernetes:keda\.sh\/\w+:ScaledObject$/;
 
-/** Where objects name the workload whose replicas they decide: autoscalers, and canaries that take its pods over. */
+/** The fields in which autoscalers and canary controllers name the workload whose replicas they control. */
 const REFERENCES = ["scaleTargetRef", "targetRef", "workloadRef"];
 
-/** The fewest replicas that a workload has, and who says so. */
+/** A workload's minimum number of replicas, and where that comes from. */
 export interface Replicas {
     /** Undefined while unknown. */
     readonly least: number | undefined;
-    /** What decides in place of the workload's own number. */
+    /** The resource that overrides the workload's own `replicas`. */
     readonly scaler: GraphResource | undefined;
 }
 
-/** A HorizontalPodAutoscaler. */
 export function isAutoscaler({ type }: Typed): boolean {
     return AUTOSCALER.test(type);
 }
@@ -27,12 +26,12 @@ export function mayScale(resource: Typed): boolean {
     return isAutoscaler(resource) || hidesPods(resource);
 }
 
-/** The fewest that an autoscaler keeps; Kubernetes takes 1 where nothing is said. */
+/** An autoscaler's `minReplicas`, which defaults to 1. */
 export function autoscalerMinimum(autoscaler: GraphResource): number | undefined {
     return count(at(autoscaler.properties, "spec", "minReplicas"), 1);
 }
 
-/** What a workload has at least: what its scaler keeps, else its own number; 1 where nothing is said. */
+/** A workload's minimum replicas: its scaler's minimum, or else its own `replicas`, which defaults to 1. */
 export function replicasOf(workload: Workload, resources: readonly GraphResource[]): Replicas {
     const scalers = resources.filter(mayScale).map((scaler) => ({ scaler, match: decidesOn(scaler, workload) }));
     const decides = scalers.find(({ match }) => match === "yes")?.scaler;
@@ -42,10 +41,10 @@ export function replicasOf(workload: Workload, resources: readonly GraphResource
     return { least: undecided ? undefined : own, scaler: undefined };
 }
 
-/** A workload with its replicas. Those of one name are in different clusters; nothing tells what else is in which. */
+/** A workload with its replicas. Workloads with the same name must be in different clusters. */
 export interface Counted {
     readonly workload: Workload;
-    /** As findings call it. */
+    /** Its name in findings. */
     readonly name: string;
     /** Undefined while unknown. */
     readonly least: number | undefined;
@@ -60,18 +59,18 @@ export function countedOf(resources: readonly GraphResource[]): readonly Counted
     }));
 }
 
-/** The pods of several workloads that one Service or budget takes, such as a stable one and its canary. */
+/** The workloads that one Service or PDB selects, such as a stable one and its canary. */
 export interface Selected {
     /** Those with replicas, in the order of their names. */
     readonly workloads: readonly Workload[];
-    /** Of all together; undefined while unknown. */
+    /** Their total minimum replicas; undefined while unknown. */
     readonly least: number | undefined;
 }
 
 /**
- * What a Service or budget takes, or may take, in one cluster. Of several workloads with one name the largest counts: it may be the
- * one that is there, so what is too few then is too few for sure.
- * @param here one that is known to be in that cluster; others of its name are not
+ * The workloads that a Service or PDB selects, or may select, in one cluster. Among workloads with the same name the
+ * largest counts, so that too few replicas are reported only if that is certain.
+ * @param here a workload that is known to be in that cluster, which rules out others of its name
  */
 export function selectedBy(selector: GraphResource, stack: readonly Counted[], here?: Counted): Selected {
     const largest = new Map<string, Counted>();
@@ -99,7 +98,7 @@ function decidesOn(scaler: GraphResource, workload: Workload): Match {
     return matches.find((match) => match === "yes") ?? matches.find((match) => match === "maybe") ?? "no";
 }
 
-/** Undefined for scalers whose fields nobody here knows; KEDA goes down to none unless told otherwise. */
+/** Undefined for unknown kinds of scaler. KEDA scales to zero by default. */
 function minimumOf(scaler: GraphResource): number | undefined {
     if (isAutoscaler(scaler)) return autoscalerMinimum(scaler);
     return KEDA.test(scaler.type) ? count(at(scaler.properties, "spec", "minReplicaCount"), 0) : undefined;

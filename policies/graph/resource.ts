@@ -12,10 +12,10 @@ export interface GraphResource {
     readonly deleteBeforeReplace: boolean;
 }
 
-/** A resource as far as its type tells. */
+/** A resource of which only the type is needed. */
 export type Typed = Pick<GraphResource, "type">;
 
-/** How a finding calls a resource: Kubernetes objects by kind, namespace and name, all else by their name in the program. */
+/** A resource's name in findings: kind, namespace and name for Kubernetes objects, and otherwise its Pulumi name. */
 export function nameOf(resource: GraphResource): string {
     const kind = resource.type.split(":").at(-1) ?? resource.type;
     if (!resource.type.startsWith("kubernetes:")) return `${kind} ${resource.name}`;

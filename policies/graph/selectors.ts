@@ -2,38 +2,39 @@ import type { GraphResource, Typed } from "./resource";
 import { UNKNOWN, type Value, at, fields, isAbsent, isRecord, items, text } from "./value";
 import { type Workload, makesPods, namespaceOf } from "./workloads";
 
-/** Whether a selector takes a pod; `maybe` while a label, a namespace or the selector is unknown. */
+/** Whether a selector matches a pod; `maybe` while a label, a namespace or the selector is unknown. */
 export type Match = "yes" | "no" | "maybe";
 
 const SERVICE = "kubernetes:core/v1:Service";
 const BUDGET = "kubernetes:policy/v1:PodDisruptionBudget";
 
 /**
- * Types of Kubernetes itself. Those of other groups are charts, and objects that an operator turns into pods, a Gateway
- * (gateway.networking.k8s.io) for one.
+ * Kubernetes' built-in types. Others are charts, or custom resources from which an operator may create pods, such as a
+ * Gateway (gateway.networking.k8s.io).
  */
 const BUILT_IN =
     /^kubernetes:(?:[a-z]+|(?:[a-z]+|rbac\.authorization|(?:flowcontrol|internal)\.apiserver)\.k8s\.io)\/v[0-9a-z]+:/;
-/** Many objects in one resource, and a part of an object that is made elsewhere: rules do not read what is in them. */
+/** Lists of objects, and patches of objects that are defined elsewhere. Rules do not inspect them. */
 const LIST_OR_PATCH = /(?:List|Patch)$/;
 
-/** A Kubernetes Service. */
 export function isService({ type }: Typed): boolean {
     return type === SERVICE;
 }
 
-/** A PodDisruptionBudget. */
+/** Whether it is a PodDisruptionBudget. */
 export function isBudget({ type }: Typed): boolean {
     return type === BUDGET;
 }
 
-/** Whether the resource may make pods that the stack does not show. */
+/** Whether the resource may create pods that are not visible in the stack. */
 export function hidesPods({ type }: Typed): boolean {
     if (!type.startsWith("kubernetes:") || /^kubernetes:(yaml|kustomize):/.test(type)) return false;
     return !BUILT_IN.test(type) || (LIST_OR_PATCH.test(type) && makesPods({ type: type.replace(LIST_OR_PATCH, "") }));
 }
 
-/** Whether a Service or budget selects nothing by intent: none is given, or the Service is or may be an ExternalName. */
+/**
+ * Whether a Service or PDB deliberately selects nothing: it has no selector, or is or may be an ExternalName Service.
+ */
 export function selectsNothing(resource: GraphResource): boolean {
     const spec = at(resource.properties, "spec");
     const selector = at(spec, "selector");
@@ -41,7 +42,7 @@ export function selectsNothing(resource: GraphResource): boolean {
     return isService(resource) && isRecord(selector) && fields(selector).length === 0;
 }
 
-/** Whether a Service or PodDisruptionBudget takes the pods of a workload. */
+/** Whether a Service or PDB selects the pods of a workload. */
 export function selects(resource: GraphResource, workload: Workload): Match {
     const selector = at(resource.properties, "spec", "selector");
     const inNamespace = isEqual(namespaceOf(resource), workload.namespace);
@@ -67,7 +68,7 @@ export function isEqual(one: Value, other: Value): Match {
     return one === other ? "yes" : "no";
 }
 
-/** What holds when two things must. */
+/** The three-valued AND of two matches. */
 export function both(one: Match, other: Match): Match {
     if (one === "no" || other === "no") return "no";
     return one === "yes" && other === "yes" ? "yes" : "maybe";

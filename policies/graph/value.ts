@@ -1,9 +1,9 @@
 class Unknown {
-    /** Makes the type unlike all others. */
+    /** Makes the type nominal. */
     protected readonly until = "update";
 }
 
-/** Stands for what only the update will know: outputs of resources that do not exist yet, at preview. */
+/** A value that is unknown during the preview: an output of a resource that does not exist yet. */
 export const UNKNOWN = new Unknown();
 
 /** A property of a resource as rules read it: plain data, secrets unwrapped, unknown parts marked. */
@@ -14,7 +14,7 @@ export interface Fields {
     readonly [key: string]: Value;
 }
 
-/** The value below a path of keys; below something unknown everything is unknown. */
+/** The value at a path of keys. Everything below an unknown value is unknown. */
 export function at(value: Value, ...keys: readonly string[]): Value {
     return keys.reduce<Value>((inner, key) => {
         if (inner === UNKNOWN) return UNKNOWN;
@@ -32,28 +32,28 @@ export function isRecord(value: Value): value is Fields {
     return typeof value === "object" && value !== null && value !== UNKNOWN && !Array.isArray(value);
 }
 
-/** The text, if it is known and is one. */
+/** The value if it is a known string. */
 export function text(value: Value): string | undefined {
     return typeof value === "string" ? value : undefined;
 }
 
-/** The number, if it is known and is one; Kubernetes takes a fallback where a field is left out. */
+/** The value if it is a known number. @param fallback Kubernetes' default for an absent field */
 export function count(value: Value, fallback?: number): number | undefined {
     if (isAbsent(value)) return fallback;
     return typeof value === "number" ? value : undefined;
 }
 
-/** The list's items, those that are unknown included; empty for everything that is no known list. */
+/** A list's items, including unknown ones. Empty unless the value is a known list. */
 export function items(value: Value): readonly Value[] {
     return Array.isArray(value) ? (value as readonly Value[]) : [];
 }
 
-/** The record's fields; empty for everything that is no known record. */
+/** An object's fields. Empty unless the value is a known object. */
 export function fields(value: Value): readonly (readonly [key: string, value: Value])[] {
     return isRecord(value) ? Object.entries(value) : [];
 }
 
-/** Whether two values are known and alike in every part. */
+/** Whether two values are fully known and deeply equal. */
 export function isSame(one: Value, other: Value): boolean {
     if (one === UNKNOWN || other === UNKNOWN) return false;
     if (Array.isArray(one) && Array.isArray(other)) {

@@ -2,7 +2,7 @@ import { isServingPort, isSidecarPolicy } from "../../model/containers";
 import { type GraphResource, type Typed, nameOf } from "./resource";
 import { UNKNOWN, type Value, at, count, isAbsent, items, text } from "./value";
 
-/** Where each kind keeps its pods' template. */
+/** The path of the pod template in each kind. */
 const TEMPLATES: Readonly<Record<string, readonly string[]>> = {
     "kubernetes:apps/v1:Deployment": ["spec", "template"],
     "kubernetes:apps/v1:StatefulSet": ["spec", "template"],
@@ -17,7 +17,7 @@ const DEPLOYMENT = "kubernetes:apps/v1:Deployment";
 const STATEFUL_SET = "kubernetes:apps/v1:StatefulSet";
 const DAEMON_SET = "kubernetes:apps/v1:DaemonSet";
 
-/** The pods that a resource makes. */
+/** The pods that a resource creates. */
 export interface Workload {
     readonly resource: GraphResource;
     readonly namespace: Value;
@@ -26,30 +26,30 @@ export interface Workload {
     readonly podSpec: Value;
 }
 
-/** A container with the words for it in findings. */
+/** A container and its name in findings. */
 export interface Container {
     readonly name: string;
     readonly value: Value;
-    /** Whether it starts before those that the pod is made for, and is told to stop once they have ended (KEP-753). */
+    /** Whether it is a native sidecar, which starts before the main containers and stops after them (KEP-753). */
     readonly isSidecar: boolean;
 }
 
-/** What keeps running: pods of these are evicted by a drain, or come back on their node. */
+/** Whether it runs long-lived pods: a Deployment, StatefulSet or DaemonSet. */
 export function isServiceKind({ type }: Typed): boolean {
     return type === DEPLOYMENT || type === STATEFUL_SET || type === DAEMON_SET;
 }
 
-/** What has a number of replicas that a drain moves. */
+/** Whether it has replicas that a drain moves. */
 export function isReplicated({ type }: Typed): boolean {
     return type === DEPLOYMENT || type === STATEFUL_SET;
 }
 
-/** Whether pods come of it. */
+/** Whether it creates pods. */
 export function makesPods({ type }: Typed): boolean {
     return type in TEMPLATES;
 }
 
-/** The pods of a resource; undefined for one that makes none. */
+/** The pods of a resource; undefined if it creates none. */
 export function workloadOf(resource: GraphResource): Workload | undefined {
     const place = TEMPLATES[resource.type];
     if (place === undefined) return undefined;
@@ -63,12 +63,11 @@ export function workloadOf(resource: GraphResource): Workload | undefined {
     };
 }
 
-/** The pods of all resources that make any. */
+/** The pods of all resources that create any. */
 export function workloadsOf(resources: readonly GraphResource[]): readonly Workload[] {
     return resources.map(workloadOf).filter((workload) => workload !== undefined);
 }
 
-/** The namespace that an object lives in. */
 export function namespaceOf(resource: GraphResource): Value {
     const namespace = at(resource.properties, "metadata", "namespace");
     return isAbsent(namespace) || namespace === "" ? "default" : namespace;
@@ -85,14 +84,14 @@ export function hasUnknownContainers(podSpec: Value): boolean {
     return containers === UNKNOWN || items(containers).includes(UNKNOWN);
 }
 
-/** The containers that run as long as the pod, and those that run before them. */
+/** All containers, including init containers. */
 export function allContainersOf(podSpec: Value): readonly Container[] {
     return [...named(podSpec, "initContainers"), ...named(podSpec, "containers")];
 }
 
 /**
- * Containers that say they listen: those whose end somebody may notice. Who reads metrics asks again, and a port with an
- * unknown name may be for metrics.
+ * The containers that declare a port, and so have clients that would notice them stop. Metrics ports do not count,
+ * because scrapers retry, and neither does a port whose name is unknown.
  */
 export function servingContainers(podSpec: Value): readonly Container[] {
     return containersOf(podSpec).filter(({ value }) =>
@@ -108,19 +107,19 @@ export function usesRecreate({ resource }: Workload): boolean {
     return strategy === "Recreate" || strategy === UNKNOWN;
 }
 
-/** How findings call a container. */
+/** A container's name in findings. */
 export function containerName({ resource }: Workload, { name }: Container): string {
     return `${nameOf(resource)}, container ${name}`;
 }
 
-/** How long its pods may take to end, in seconds; undefined while unknown. 30 s is what Kubernetes takes by itself. */
+/** The termination grace period in seconds, 30 by default; undefined while unknown. */
 export function gracePeriod(podSpec: Value): number | undefined {
     return count(at(podSpec, "terminationGracePeriodSeconds"), 30);
 }
 
 /**
- * How long a container's preStop takes, in seconds: the `sleep` action, or a `sleep` in its command; undefined when there
- * is none, or when it does something whose length the object does not say.
+ * The length of a container's preStop hook in seconds, from the `sleep` action or a `sleep` command. Undefined if there
+ * is no hook, or its length cannot be determined.
  */
 export function preStopSeconds({ value }: Container): number | undefined {
     const preStop = at(value, "lifecycle", "preStop");

@@ -3,8 +3,8 @@ import { autoscalerMinimum as minimumOf, isAutoscaler } from "../graph/replicas"
 import { resourceRule } from "./rule";
 
 /**
- * TRAPS 31, 32: the minimum is what a drain meets in a quiet hour. What stands behind an Ingress has a rule of its own; a worker that
- * nobody dials may well be one.
+ * A drain in a quiet hour finds only the minimum (TRAPS 31, 32). Workloads behind an Ingress have their own rule, and a
+ * background worker without clients may have one replica.
  */
 export const autoscalerMinimum = resourceRule({
     name: "autoscaler-minimum",

@@ -31,8 +31,8 @@ export const budgetAllowsEviction = stackRule({
 });
 
 /**
- * A budget may be meant for the largest of several workloads with one name. Where the stack has the same budget as often as the
- * workload, every cluster has it, that of the smallest, too.
+ * Among workloads with the same name, a PDB may be meant only for the largest. But if the stack has as many copies of
+ * the PDB as of the workload, it also covers the smallest.
  */
 function fewestUnder(budget: GraphResource, budgets: readonly GraphResource[], stack: readonly Counted[]): Selected {
     const spec = at(budget.properties, "spec");

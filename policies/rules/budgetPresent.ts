@@ -4,7 +4,7 @@ import { hidesPods, isBudget, selects } from "../graph/selectors";
 import { isReplicated, workloadsOf } from "../graph/workloads";
 import { stackRule } from "./rule";
 
-/** Advisory, because the budget may stand in another stack. */
+/** Advisory, because the PDB may be in another stack. */
 export const budgetPresent = stackRule({
     name: "budget-present",
     wants: "Replicas have a PodDisruptionBudget.",

@@ -3,7 +3,7 @@ import { type GraphResource, nameOf } from "../graph/resource";
 import { at, fields, text } from "../graph/value";
 import { resourceRule } from "./rule";
 
-/** What looks like a secret that stands there itself; a shell variable or a placeholder in its place is fine. */
+/** Patterns of literal secrets. A shell variable or a placeholder in their place is fine. */
 const SECRETS: readonly { readonly what: string; readonly pattern: RegExp }[] = [
     { what: "a private key", pattern: /-----BEGIN [A-Z ]*PRIVATE KEY-----/ },
     { what: "a kubeadm bootstrap token", pattern: /(?<![\w.-])[a-z0-9]{6}\.(?=[a-z]*\d)[a-z0-9]{16}(?![\w.-])/ },
@@ -19,15 +19,15 @@ const SECRETS: readonly { readonly what: string; readonly pattern: RegExp }[] = 
 ];
 
 /**
- * Last whole words of names whose values are secrets: TOKEN_TTL, MAX_TOKENS and BYPASS are none, nor are names of Secrets
- * for pulls of images, for TLS, and in charts. PostgreSQL and sshpass write theirs in one word.
+ * Matches variable names whose last word suggests a secret. Not TOKEN_TTL, MAX_TOKENS or BYPASS, nor the names of
+ * Secrets for image pulls, TLS and charts. PGPASSWORD and SSHPASS are single words.
  */
-const TELLING_NAME =
+const SECRET_NAME =
     /(?:^|_)(?:pass|password|passwd|passphrase|pwd|pgpassword|sshpass|(?<!(?:pull|tls|existing)_)secret|token|(?:private|api|access|secret)_?key)$/;
 /** Settings about secrets, such as ALLOW_EMPTY_PASSWORD=yes, and paths to files with them. */
 const HARMLESS_VALUE = /^$|^\/|^(?:true|false|yes|no|on|off)$/i;
 
-/** TRAPS 59: text is shown by previews and kept in the state; standard input can be a secret. */
+/** Command text appears in previews and in the state, whereas standard input can be secret (TRAPS 59). */
 export const commandSecrets = resourceRule({
     name: "no-secret-in-command-text",
     wants: "No secret appears in a command's text, in its environment, or in a file given as text.",
@@ -50,7 +50,7 @@ export const commandSecrets = resourceRule({
                     "it as stdin: pulumi.secret(...) and read it in the script",
             })),
         ),
-        ...tellingVariables(resource).map((variable) => ({
+        ...secretVariables(resource).map((variable) => ({
             resource,
             message:
                 `${nameOf(resource)}: environment.${variable} appears to contain a secret, judging by its name; ` +
@@ -66,15 +66,15 @@ function foundIn({ text: given }: HostText): readonly { what: string; line: numb
     });
 }
 
-/** Variables whose name says that the value is a secret. */
-function tellingVariables({ properties }: GraphResource): readonly string[] {
+/** The variables whose names suggest a secret. */
+function secretVariables({ properties }: GraphResource): readonly string[] {
     return fields(at(properties, "environment"))
-        .filter(([name, value]) => TELLING_NAME.test(inWords(name)) && !HARMLESS_VALUE.test(text(value) ?? ""))
+        .filter(([name, value]) => SECRET_NAME.test(snakeCase(name)) && !HARMLESS_VALUE.test(text(value) ?? ""))
         .map(([name]) => name);
 }
 
-/** A name with its words in lower case between underscores: `db_password` for DB_PASSWORD, db-password and dbPassword. */
-function inWords(name: string): string {
+/** `db_password` for DB_PASSWORD, db-password and dbPassword. */
+function snakeCase(name: string): string {
     return name
         .replace(/([a-z\d])([A-Z])/g, "$1_$2")
         .replace(/[^A-Za-z\d]+/g, "_")

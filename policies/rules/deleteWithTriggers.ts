@@ -3,7 +3,7 @@ import { nameOf } from "../graph/resource";
 import { at, isAbsent, items, text } from "../graph/value";
 import { resourceRule } from "./rule";
 
-/** TRAPS 57: a changed trigger replaces, and a replacement ends with the old `delete`. */
+/** A changed trigger replaces the resource, which runs the old `delete` (TRAPS 57). */
 export const deleteWithTriggers = resourceRule({
     name: "no-delete-with-triggers",
     wants: "A command with triggers has no delete, unless it is deleted before it is replaced.",

@@ -4,18 +4,18 @@ import { at, text } from "../graph/value";
 import { resourceRule } from "./rule";
 
 /**
- * What makes a cluster's identity or its data, once; with a list of phases in a variable, nothing can be said. One certificate in a
- * variable may be the authority's only where the text names that.
+ * Commands that create a cluster's identity or data. A list of phases in a variable cannot be evaluated. A certificate
+ * name in a variable counts as the CA only if the text mentions the CA.
  */
-const MAKES = [
+const CREATING_COMMANDS = [
     { what: "creates the cluster's etcd", pattern: /\bkubeadm\s+init\b(?!\s+phase)(?![^\n]*--skip-phases[= ]"?\$)/ },
     {
         what: "creates the cluster's etcd CA",
         pattern: /\bphase\s+certs\s+(?:all|etcd-ca)|^(?=[^]*\betcd-ca\b)[^]*\bphase\s+certs\s+"?\$/,
     },
 ];
-/** What takes a member or its data away. */
-const ENDS = [
+/** Commands that remove a member or its data. */
+const DESTROYING_COMMANDS = [
     { what: "resets a host with kubeadm", pattern: /\bkubeadm\s+reset\b/ },
     { what: "removes an etcd member", pattern: /\bmember\s+remove\b/ },
     { what: "deletes etcd's data", pattern: /\brm\s[^\n]*\/var\/lib\/etcd\b/ },
@@ -38,9 +38,9 @@ export const etcdProtected = resourceRule({
     check: (resource) => {
         if (resource.protect || !isCommand(resource)) return [];
         const made = hostTexts(resource).filter(({ place }) => place !== "delete");
-        const makes = MAKES.filter(({ pattern }) => made.some((given) => pattern.test(given.text)));
+        const makes = CREATING_COMMANDS.filter(({ pattern }) => made.some((given) => pattern.test(given.text)));
         const end = text(at(resource.properties, "delete")) ?? "";
-        const ends = ENDS.filter(({ pattern }) => pattern.test(end));
+        const ends = DESTROYING_COMMANDS.filter(({ pattern }) => pattern.test(end));
         return [...makes, ...ends.map(({ what }) => ({ what: `${what} when it is deleted` }))]
             .slice(0, 1)
             .map(({ what }) => ({

@@ -2,7 +2,7 @@ import { at, text } from "../graph/value";
 import { allContainersOf, containerName, makesPods, workloadOf } from "../graph/workloads";
 import { resourceRule } from "./rule";
 
-/** Also of jobs and single pods: they start on other nodes as well. */
+/** Also applies to Jobs and bare pods, because they can start on any node, too. */
 export const imageTag = resourceRule({
     name: "image-tag",
     wants: "Every image is pinned to a version or a digest.",

@@ -4,7 +4,7 @@ import { resourceRule } from "./rule";
 
 const HANDLERS = ["httpGet", "tcpSocket", "grpc", "exec"] as const;
 
-/** Compares the time until each probe acts; only probes with the same question can act for the same reason. */
+/** Compares how long each probe takes to act. Only probes with the same check can fail for the same reason. */
 export const livenessPatience = resourceRule({
     name: "liveness-patience",
     wants: "A liveness probe with the same check as the readiness probe takes longer to fail.",
@@ -26,8 +26,8 @@ export const livenessPatience = resourceRule({
         return containersOf(workload.podSpec).flatMap((container) => {
             const liveness = at(container.value, "livenessProbe");
             const readiness = at(container.value, "readinessProbe");
-            if (isAbsent(liveness) || isAbsent(readiness) || !asksTheSame(liveness, readiness)) return [];
-            const [restarts, leaves] = [patience(liveness), patience(readiness)];
+            if (isAbsent(liveness) || isAbsent(readiness) || !haveSameCheck(liveness, readiness)) return [];
+            const [restarts, leaves] = [secondsToFail(liveness), secondsToFail(readiness)];
             if (restarts === undefined || leaves === undefined || restarts > leaves) return [];
             return [
                 {
@@ -42,12 +42,12 @@ export const livenessPatience = resourceRule({
     },
 });
 
-function asksTheSame(one: Value, other: Value): boolean {
+function haveSameCheck(one: Value, other: Value): boolean {
     return HANDLERS.some((handler) => !isAbsent(at(one, handler)) && isSame(at(one, handler), at(other, handler)));
 }
 
-/** Seconds of failing until something happens, with Kubernetes' own defaults of 3 failures, 10 s apart. */
-function patience(probe: Value): number | undefined {
+/** Seconds of failures until a probe acts. Kubernetes defaults to 3 failures, 10 s apart. */
+function secondsToFail(probe: Value): number | undefined {
     const failures = count(at(probe, "failureThreshold"), 3);
     const period = count(at(probe, "periodSeconds"), 10);
     return failures === undefined || period === undefined ? undefined : failures * period;

@@ -3,7 +3,7 @@ import { connectionTimeout, nodeGracePeriod } from "../graph/controlPlane";
 import { nameOf } from "../graph/resource";
 import { stackRule } from "./rule";
 
-/** TRAPS 22: compares what controller managers are told with what kubelets need. */
+/** Compares the controller manager's grace period with the time that kubelets need to reconnect (TRAPS 22). */
 export const nodePatience = stackRule({
     name: "node-patience",
     wants: "The node monitor grace period is longer than a kubelet keeps a dead connection to the API server.",

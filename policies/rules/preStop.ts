@@ -12,8 +12,8 @@ import {
 import { resourceRule } from "./rule";
 
 /**
- * TRAPS 32, 65. A DaemonSet's pods are not evicted; what they do when they stop is their balancer's matter. A sidecar
- * serves until the other containers have ended (KEP-753), so that it need not wait itself where one of them does.
+ * TRAPS 32, 65. DaemonSet pods are skipped, because they are not evicted. A sidecar serves until the other containers
+ * have stopped (KEP-753), so it needs no hook if one of them has one.
  */
 export const preStop = resourceRule({
     name: "pre-stop",

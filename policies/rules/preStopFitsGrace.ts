@@ -10,7 +10,7 @@ import {
 } from "../graph/workloads";
 import { type Change, resourceRule } from "./rule";
 
-/** What the remediation leaves to the application after its preStop: what Kubernetes gives by itself. */
+/** The time that the remediation leaves the application after its preStop hook: Kubernetes' default grace period. */
 const OWN_SECONDS = 30;
 
 /** TRAPS 32. The remediation only gives pods more time, so it cannot cut anything short. */

@@ -4,10 +4,7 @@ import { nameOf } from "../graph/resource";
 import { isReplicated, usesRecreate, workloadsOf } from "../graph/workloads";
 import { stackRule } from "./rule";
 
-/**
- * TRAPS 32. No replica at all is switched off on purpose. What stands behind an Ingress, and an autoscaler's minimum, have
- * rules of their own.
- */
+/** TRAPS 32. Zero replicas is deliberate. Workloads behind an Ingress, and autoscalers, have their own rules. */
 export const replicas = stackRule({
     name: "replicas",
     wants: "A Deployment or StatefulSet has at least two replicas.",

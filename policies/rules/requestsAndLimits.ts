@@ -2,14 +2,14 @@ import { at, isAbsent } from "../graph/value";
 import { containerName, containersOf, isServiceKind, workloadOf } from "../graph/workloads";
 import { resourceRule } from "./rule";
 
-/** No limit on CPU is asked for: it slows a pod down where a busy neighbour already has to give way. */
+/** No CPU limit is required: it only throttles the pod, and requests already protect its neighbours. */
 const WANTED = [
     ["requests", "cpu"],
     ["requests", "memory"],
     ["limits", "memory"],
 ] as const;
 
-/** TRAPS 34: a drain needs to know what fits elsewhere. */
+/** A drain needs requests to know what fits on other nodes (TRAPS 34). */
 export const requestsAndLimits = resourceRule({
     name: "requests-and-limits",
     wants: "Every container has CPU and memory requests and a memory limit.",
@@ -29,7 +29,7 @@ export const requestsAndLimits = resourceRule({
         const workload = workloadOf(resource);
         if (workload === undefined) return [];
         return containersOf(workload.podSpec).flatMap((container) => {
-            // Kubernetes takes the limit for a request that is left out; the pod may say both for all of its containers.
+            // A missing request defaults to the limit, and the pod may set both for all its containers.
             const missing = WANTED.filter(([kind, name]) =>
                 [container.value, workload.podSpec].every((whose) =>
                     [kind, "limits"].every((place) => isAbsent(at(whose, "resources", place, name))),

@@ -1,10 +1,10 @@
 import type { GraphResource, Typed } from "../graph/resource";
 import type { Value } from "../graph/value";
 
-/** One thing that a rule does not accept. */
+/** One violation of a rule. */
 export interface Finding {
     readonly resource: GraphResource;
-    /** Which object, what is wrong with which value, what to write instead. Never holds a secret. */
+    /** The object, the wrong value, and the fix. Never contains a secret. */
     readonly message: string;
 }
 
@@ -12,7 +12,7 @@ export interface Finding {
 export interface Setting {
     readonly default: number;
     readonly minimum: number;
-    /** What the number says, with its unit. */
+    /** A description, with the unit. */
     readonly means: string;
 }
 
@@ -28,36 +28,36 @@ export interface Change {
 }
 
 interface RuleText<S extends Settings> {
-    /** Name in the policy configuration and in findings; stays for ever. */
+    /** The name in the policy configuration and in findings. It never changes. */
     readonly name: string;
-    /** What holds when the rule finds nothing, as a sentence. */
+    /** The requirement, as a sentence. */
     readonly wants: string;
-    /** What happens otherwise. */
+    /** What goes wrong if it is violated. */
     readonly why: string;
-    /** Where that was found out. */
+    /** The evidence for the rule. */
     readonly source: { readonly title: string; readonly url: string };
     /** What to do about a finding. */
     readonly advice: string;
     /**
-     * Level unless configured: mandatory for what loses the cluster or lets planned maintenance drop requests, advisory for
-     * what makes it likelier.
+     * The default level: mandatory if a violation can lose the cluster or drop requests during planned maintenance, and
+     * advisory if it only makes that more likely.
      */
     readonly level: "mandatory" | "advisory";
     readonly severity: "low" | "medium" | "high" | "critical";
     readonly settings: S;
 }
 
-/** Judges each resource by itself, before the engine touches it. */
+/** Validates each resource on its own, before the engine changes it. */
 export interface ResourceRule<S extends Settings = Settings> extends RuleText<S> {
     readonly scope: "resource";
-    /** Whether the rule may have anything to say about resources of the type. */
+    /** Whether the rule applies to resources of this type. */
     concerns(resource: Typed): boolean;
     check(resource: GraphResource, settings: SettingValues<S>): readonly Finding[];
-    /** What makes the findings go away without a risk; only with level `remediate`. */
+    /** A safe fix for the findings. Applied only at level `remediate`. */
     remedy?(properties: Value): readonly Change[];
 }
 
-/** Judges resources by each other, at the end of a preview or update. */
+/** Validates resources against each other, at the end of a preview or update. */
 export interface StackRule<S extends Settings = Settings> extends RuleText<S> {
     readonly scope: "stack";
     /** Whether the rule reads resources of the type; it is given no others. */
@@ -68,17 +68,17 @@ export interface StackRule<S extends Settings = Settings> extends RuleText<S> {
 /** One rule of the pack. */
 export type Rule = ResourceRule | StackRule;
 
-/** A rule about single resources; settings keep their names in `check`. */
+/** Defines a rule about single resources, with typed settings. */
 export function resourceRule<S extends Settings>(rule: Omit<ResourceRule<S>, "scope">): ResourceRule<S> {
     return { scope: "resource", ...rule };
 }
 
-/** A rule about a stack as a whole; settings keep their names in `check`. */
+/** Defines a rule about a whole stack, with typed settings. */
 export function stackRule<S extends Settings>(rule: Omit<StackRule<S>, "scope">): StackRule<S> {
     return { scope: "stack", ...rule };
 }
 
-/** What a rule finds in a stack, with its own settings where none are configured. */
+/** Runs a rule on a stack, with defaults for the settings that are not configured. */
 export function findingsOf(
     rule: Rule,
     resources: readonly GraphResource[],
@@ -91,7 +91,6 @@ export function findingsOf(
         : concerned.flatMap((resource) => rule.check(resource, settings));
 }
 
-/** The values that hold where nothing is configured. */
 function defaultsOf(settings: Settings): Record<string, number> {
     return Object.fromEntries(Object.entries(settings).map(([name, setting]) => [name, setting.default]));
 }

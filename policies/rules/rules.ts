@@ -25,7 +25,7 @@ import { shutdownOutlastsChecks } from "./shutdownOutlastsChecks";
 import { spreadOverNodes } from "./spreadOverNodes";
 import { twoLoadBalancers } from "./twoLoadBalancers";
 
-/** Every rule of the pack: first the cluster from the ground up, then what runs on it. */
+/** Every rule of the pack: those for the cluster, then those for workloads. */
 export const RULES: readonly Rule[] = [
     hostKeyPinned,
     commandSecrets,

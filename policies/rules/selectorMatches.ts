@@ -5,14 +5,14 @@ import { makesPods, namespaceOf, workloadsOf } from "../graph/workloads";
 import { stackRule } from "./rule";
 
 /**
- * Kubernetes keeps these names for itself: static pods and add-ons stand there, made by whoever made the cluster.
+ * Kubernetes reserves these namespaces. Their static pods and add-ons come from the cluster's installer.
  * @see https://kubernetes.io/docs/concepts/overview/working-with-objects/namespaces/
  */
 const SYSTEM_NAMESPACE = /^kube-/;
 
 /**
- * Advisory, because another stack may make the pods. Silent where they surely may come from what the stack does not show,
- * such as charts, and in a stack without pods.
+ * Advisory, because another stack may create the pods. Reports nothing if the stack has no pods, or has resources such
+ * as charts that may create pods which are not visible.
  */
 export const selectorMatches = stackRule({
     name: "selector-matches",

@@ -6,7 +6,7 @@ import { nameOf } from "../graph/resource";
 import { apiBackends } from "./apiBackends";
 import { stackRule } from "./rule";
 
-/** TRAPS 18: compares what API servers are told with what the slowest balancer in the stack needs. */
+/** Compares the API servers' shutdown delay with the detection time of the slowest load balancer (TRAPS 18). */
 export const shutdownOutlastsChecks = stackRule({
     name: "shutdown-outlasts-checks",
     wants: "A terminating API server keeps serving until the load balancers have detected its shutdown.",

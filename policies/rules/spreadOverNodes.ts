@@ -34,7 +34,7 @@ export const spreadOverNodes = stackRule({
             })),
 });
 
-/** Also true while that is not known. */
+/** Also true while the answer is unknown. */
 function isSpread(podSpec: Value): boolean {
     const antiAffinity = at(podSpec, "affinity", "podAntiAffinity");
     const terms = AFFINITIES.map((kind) => at(antiAffinity, kind));

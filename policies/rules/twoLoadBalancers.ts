@@ -4,8 +4,8 @@ import { apiBackends } from "./apiBackends";
 import { stackRule } from "./rule";
 
 /**
- * Says nothing about a stack without a balancer of its own: the API may stand behind somebody else's. Nor while another host
- * gets an unknown text, which may bring the second one. A node's own balancer serves nobody else and is none of the two.
+ * Reports nothing if the stack has no load balancer, because it may be external, or if another host gets an unknown
+ * text, which may configure the second. Node-local load balancers do not count.
  */
 export const twoLoadBalancers = stackRule({
     name: "two-load-balancers",

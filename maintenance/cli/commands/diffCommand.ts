@@ -39,7 +39,7 @@ export function diffCommand(io: Io): Command {
     );
 }
 
-/** `quorate reconcile`: repairs it. */
+/** `quorate reconcile`: repairs configuration drift. */
 export function reconcileCommand(io: Io): Command {
     const command = new Command("reconcile")
         .summary("repair configuration drift")

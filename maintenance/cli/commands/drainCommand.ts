@@ -8,7 +8,7 @@ import { addHostArgument, NEW_RUN_OPTIONS, RUN_OPTIONS, type RunOptions } from "
 
 const LONGEST_REASON = 200;
 
-/** Those of a reboot. Each half offers some, and keeps the defaults of the others. */
+/** The options of a reboot. `drain` and `undrain` each offer some of them, and use the defaults of the others. */
 const OPTIONS: readonly Option[] = [
     ...NEW_RUN_OPTIONS,
     ...inGroup("The run:", [outOfServiceOption()]),

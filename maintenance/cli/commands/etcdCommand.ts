@@ -121,7 +121,7 @@ function dataCommands(io: Io): Command[] {
 interface Subcommand {
     readonly description: string;
     readonly example: readonly [options: string, purpose: string];
-    /** Its own options, if it changes etcd. */
+    /** The subcommand's own options. Set only if it changes etcd. */
     readonly changes?: readonly Option[];
     readonly timeout?: string;
 }

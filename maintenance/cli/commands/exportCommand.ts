@@ -10,7 +10,7 @@ export interface ExportOptions extends ClusterOptions {
     readonly secrets: boolean;
 }
 
-/** `quorate export`: what people have declared, as files. */
+/** `quorate export`: writes the objects that users have declared to files. */
 export function exportCommand(io: Io): Command {
     const command = new Command("export")
         .summary("write the cluster's objects as YAML files")

@@ -11,7 +11,7 @@ export interface ImportOptions extends ClusterOptions {
     readonly forceConflicts: boolean;
 }
 
-/** `quorate import`: objects from files into a cluster. */
+/** `quorate import`: applies objects from files to a cluster. */
 export function importCommand(io: Io): Command {
     const command = new Command("import")
         .summary("apply an export or other manifests to the cluster")

@@ -4,14 +4,14 @@ import { examples } from "../options/examples";
 import type { Io } from "../../base/io";
 import type { Answers } from "../../init/answers";
 
-/** What `quorate init` is told. */
+/** Options of `quorate init`. */
 export interface InitOptions extends Partial<Answers> {
     readonly cwd: string;
     readonly yes: boolean;
     readonly replace: boolean;
 }
 
-/** `quorate init`: from addresses and roles to the file of a stack. */
+/** `quorate init`: writes a stack file from addresses and roles. */
 export function initCommand(io: Io): Command {
     const command = new Command("init")
         .summary("create the stack file for a new cluster")
@@ -76,7 +76,7 @@ export function initCommand(io: Io): Command {
     });
 }
 
-/** An option that takes hosts; when it is repeated, they add up. */
+/** A repeatable option that takes hosts. */
 function hostsOption(flag: string, description: string): Option {
     const added = (hosts: string, before: string | undefined) => (before ? `${before},${hosts}` : hosts);
     return new Option(`${flag} <hosts>`, description).argParser(added);

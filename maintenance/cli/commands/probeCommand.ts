@@ -32,7 +32,10 @@ export interface ProbeOptions extends ClusterOptions, BudgetOptions {
     readonly untilInputEnds: boolean;
 }
 
-/** `quorate probe`: asks as users do and counts what fails. Exit status 0 within budget, 1 over it, 2 invalid or usage. */
+/**
+ * `quorate probe`: sends requests and counts failures. Exits 0 within the error budget, 1 over it, and 2 if
+ * inconclusive or misused.
+ */
 export function probeCommand(io: Io): Command {
     const command = new Command("probe")
         .summary("measure availability, for example during maintenance")

@@ -20,7 +20,7 @@ export async function runCreate(directory: string, { cwd, stack, arch }: BundleO
 
 /** `quorate bundle list`. */
 export function runList({ cwd, stack, arch, ...output }: BundleListOptions, io: Io): void {
-    // What a mirror is filled from is never the mirror itself.
+    // Ignore the configured mirror, because this list is for filling it.
     const { artifacts, ...rest } = readBundleSpec(cwd, stack);
     const { checksums, digests } = artifacts;
     const spec = { ...rest, images: [], artifacts: { source: "release", checksums, digests } } as const;

@@ -14,12 +14,12 @@ import { withCluster } from "../session";
 import { skipOutOfService } from "../skippedWorkers";
 import { certifiedHosts } from "../../facts/topology";
 
-/** Prints every certificate and returns the exit status: 4 when a host could not be asked. @throws ConfigError */
+/** Prints every certificate, and returns the exit status: 4 if a host could not be queried. @throws ConfigError */
 export function runCertsList(options: ClusterOptions, io: Io): Promise<number> {
     return withCluster(options, io, (cluster) => listCerts(cluster, options, io));
 }
 
-/** The same on a cluster that is open. */
+/** {@link runCertsList} on an open cluster. */
 export async function listCerts(cluster: MaintenanceCluster, options: ClusterOptions, io: Io): Promise<number> {
     const ports = cluster.ports(undefined, () => undefined);
     const inventory = markDrained(cluster.inventory, await knownDrains(cluster));

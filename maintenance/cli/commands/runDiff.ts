@@ -41,7 +41,7 @@ export function runDiff(options: ClusterOptions & HostSelection, io: Io): Promis
     });
 }
 
-/** Repairs it, and returns the exit status. @throws ConfigError, RefusedError, LockHeldError */
+/** Repairs the drift, and returns the exit status. @throws ConfigError, RefusedError, LockHeldError */
 export function runReconcile(options: RunOptions & HostSelection, io: Io): Promise<number> {
     return withCluster(options, io, async (whole) => {
         const cluster = withoutDeclared(whole, options);

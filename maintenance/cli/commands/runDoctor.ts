@@ -49,7 +49,7 @@ export async function runDoctor(
         const findings = await diagnose(cluster, status.findings, openProbes(inventory, remote, api), focus);
         const format = dataFormat(options);
         const { outOfService = [] } = inventory;
-        // Warnings: they account for no symptom, and do not change the exit status.
+        // Gaps are only warnings: they explain no symptom, and do not change the exit status.
         const gaps = focus === undefined ? await availabilityGaps(remote, inventory) : [];
         const warnings =
             focus === undefined
@@ -86,7 +86,7 @@ export async function runDoctor(
     });
 }
 
-/** Of the members on the hosts that were examined. */
+/** Warnings about the etcd members on the examined hosts. */
 export async function etcdWarnings(
     { inventory, hosts }: Examination,
     remote: Remote,

@@ -10,12 +10,12 @@ import { remediesFor } from "../../distributions/distribution";
 import { compareData, type Comparison } from "../../facts/compareData";
 import { dataText } from "../../report/dataText";
 
-/** Compares the members' data and returns the exit status: 4 when one differs or was not heard. @throws ConfigError */
+/** Compares the members' data, and returns the exit status: 4 if one differs or is unreachable. @throws ConfigError */
 export function runEtcdCheck(options: ClusterOptions, io: Io): Promise<number> {
     return withHosts(options, io, (cluster) => checkEtcd(cluster, options, io));
 }
 
-/** The same on a cluster that is open. */
+/** {@link runEtcdCheck} on an open cluster. */
 export async function checkEtcd(
     { inventory, remote }: HostsOfCluster,
     options: ClusterOptions,

@@ -18,7 +18,7 @@ export function runEtcdMembers(options: ClusterOptions, io: Io): Promise<number>
     return withHosts(options, io, (cluster) => listMembers(cluster, options, io));
 }
 
-/** The same on a cluster that is open. */
+/** {@link runEtcdMembers} on an open cluster. */
 export async function listMembers(
     { inventory, remote }: { readonly inventory: ClusterInventory; readonly remote: Remote },
     options: Pick<ClusterOptions, "timeout" | "format" | "json">,

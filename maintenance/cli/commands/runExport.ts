@@ -16,12 +16,12 @@ import { RefusedError } from "../../base/refusedError";
 import { StopRequest } from "../../base/stopRequest";
 import type { ExportOptions } from "./exportCommand";
 
-/** Writes the cluster's objects into a folder and returns the exit status. @throws ConfigError, RefusedError */
+/** Writes the cluster's objects into a directory, and returns the exit status. @throws ConfigError, RefusedError */
 export async function runExport(folder: string, options: ExportOptions, io: Io): Promise<number> {
     return withClusterApi(options, io, (api) => exportCluster(api, folder, options, io));
 }
 
-/** The same with an API that is open. */
+/** {@link runExport} with an open API connection. */
 export async function exportCluster(api: ApiCaller, folder: string, options: ExportOptions, io: Io): Promise<number> {
     const { secrets, selector } = options;
     const choice = { namespaces: [...new Set(options.namespace)].sort(), selector, secrets };
@@ -58,7 +58,7 @@ function marker({ namespaces, selector, secrets }: ExportChoice): string {
     return `# Made by quorate export, which replaces the whole folder the next time.\n${stringify(chosen)}`;
 }
 
-/** The missing objects would look as if they had been deleted. */
+/** An incomplete export is an error, because the missing objects would look as if they had been deleted. */
 function incomplete(folder: string, silent: readonly { readonly what: string; readonly why: string }[]): RefusedError {
     const seen = silent.map(({ what, why }) => `cannot list ${what}: ${why}`);
     return new RefusedError(

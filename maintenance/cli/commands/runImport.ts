@@ -27,7 +27,7 @@ export async function runImport(sources: readonly string[], options: ImportOptio
     return withClusterApi(options, io, (api) => importInto(api, objects, options, io));
 }
 
-/** The same with an API that is open. */
+/** {@link runImport} with an open API connection. */
 export async function importInto(
     api: ClusterApi,
     given: readonly ApiObject[],

@@ -24,8 +24,8 @@ import { packageDirectory } from "../installation";
 const SCAN_TIMEOUT = Duration.seconds(10);
 const STACK_FILE = { source: "stack file", maxMiB: 16 };
 
-/** Keys from the hosts themselves, and the known hosts of who runs this. */
-function usualSources(): KeySources {
+/** Scans the hosts for their keys, and reads the current user's known_hosts. */
+function defaultKeySources(): KeySources {
     const path = join(homedir(), ".ssh/known_hosts");
     return {
         scan: (address, port) => scanHostKey(address, port, SCAN_TIMEOUT),
@@ -34,14 +34,15 @@ function usualSources(): KeySources {
 }
 
 /**
- * Writes the stack file of a new cluster, and the files of a project where there is none.
- * @throws ConfigError with everything that is wrong; RefusedError for hosts whose keys cannot be taken, and where nobody can
- * be asked; InterruptedError when the person says no. Nothing is written then.
+ * Writes the stack file of a new cluster, and a Pulumi project if there is none. Writes nothing if it throws.
+ * @throws ConfigError with every problem
+ * @throws RefusedError for unacceptable host keys, or if a prompt is needed without a terminal
+ * @throws InterruptedError if the operator declines
  */
 export async function runInit(
     { cwd, yes, replace, ...given }: InitOptions,
     io: Io,
-    sources: KeySources = usualSources(),
+    sources: KeySources = defaultKeySources(),
 ): Promise<void> {
     const ask = yes ? undefined : io.ask;
     const projectFiles = missingProject(cwd, packageDirectory(cwd));
@@ -49,7 +50,7 @@ export async function runInit(
     if (project.warning !== undefined) io.stderr.write(`quorate: warning: ${project.warning}\n`);
     if (!yes && ask === undefined)
         io.stderr.write("quorate: init cannot prompt without a terminal, so it uses only its options\n");
-    const { answers, hosts } = await rightAnswers(given, io, ask, sources);
+    const { answers, hosts } = await validAnswers(given, io, ask, sources);
     const fileName = project.stackFile(answers.stack);
     const path = join(cwd, fileName);
     const saved = existsSync(path) ? readBytes(path, STACK_FILE) : Buffer.alloc(0);
@@ -57,7 +58,7 @@ export async function runInit(
     if (file.hasCluster && !replace) {
         const seen = `${fileName} already defines a cluster`;
         if (ask === undefined) throw new RefusedError("init", [seen], "use --replace to overwrite it");
-        await agree(`${seen}. Replace it?`, ask);
+        await confirm(`${seen}. Replace it?`, ask);
     }
 
     const keys = `\n${keysText(hosts)}\n`;
@@ -65,7 +66,7 @@ export async function runInit(
     if (!yes) {
         const next = "verify the fingerprints, then rerun with --yes";
         if (ask === undefined) throw new RefusedError("init", ["the host keys were not confirmed"], next);
-        await agree(`${keys}Are these the keys of your hosts?`, ask);
+        await confirm(`${keys}Are these the keys of your hosts?`, ask);
     }
 
     const cluster = clusterOf(answers, ({ name }) => hosts.find((host) => host.name === name)?.hostKey ?? "");
@@ -78,8 +79,11 @@ export async function runInit(
     io.stdout.write(nextSteps(answers.stack, Object.keys(files), Boolean(io.environment["SSH_AUTH_SOCK"])));
 }
 
-/** Asks until nothing is wrong any more, or the same answers fail twice: a host may have been started in between. */
-async function rightAnswers(
+/**
+ * Prompts until the answers are valid, or the same answers fail twice. One retry allows for a host that was just
+ * started.
+ */
+async function validAnswers(
     given: Partial<Answers>,
     io: Io,
     ask: Io["ask"],
@@ -118,7 +122,7 @@ function answersBehind({ hosts, noneReachable }: HostKeysRefusedError): Round["w
     return [...hosts.map(({ role }) => HOST_LISTS[role]), ...(noneReachable ? (["sshPort"] as const) : [])];
 }
 
-async function agree(question: string, ask: NonNullable<Io["ask"]>): Promise<void> {
+async function confirm(question: string, ask: NonNullable<Io["ask"]>): Promise<void> {
     const answer = await ask(`${question} Type "yes" to continue: `);
     if (!isYes(answer)) throw new InterruptedError("nothing was written");
 }

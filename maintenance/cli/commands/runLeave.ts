@@ -29,7 +29,7 @@ const SUBJECT = "quorate leave, standard input";
 const DIAL_TIMEOUT = Duration.seconds(30);
 
 /**
- * Reads a request on standard input and carries it out; returns the exit status.
+ * Runs the request on standard input, and returns the exit status.
  * @throws ConfigError, RefusedError, LockHeldError, RemoteError, InterruptedError
  */
 export async function runLeave({ timeout }: { readonly timeout: Duration }, io: Io): Promise<number> {

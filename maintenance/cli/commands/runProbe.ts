@@ -29,7 +29,10 @@ import { printable } from "../../base/textWidth";
 import { readTextFile } from "../../base/textFile";
 import type { ProbeOptions } from "./probeCommand";
 
-/** Exit statuses of `quorate probe`: other than elsewhere, a run that failed for any reason proves nothing and is a 2. */
+/**
+ * The exit statuses of `quorate probe`. Unlike other commands, it exits 2 for any failure, because the result is then
+ * inconclusive.
+ */
 const EXIT_OF: Readonly<Record<ProbeReport["verdict"], number>> = {
     "within budget": 0,
     "over budget": 1,
@@ -59,7 +62,7 @@ async function measure(options: ProbeOptions, io: Io): Promise<ProbeReport> {
     const { out, events } = options;
     if (out !== undefined) makeFolder(out);
     const stop = new AbortController();
-    if (options.untilInputEnds) endWithInput(stop, io);
+    if (options.untilInputEnds) stopOnStdinClose(stop, io);
     else io.onInterrupt?.(() => stop.abort());
     const log = openSampleLog(out === undefined ? undefined : join(out, "samples.ndjson"));
     const measured = await probe({
@@ -91,17 +94,17 @@ async function measure(options: ProbeOptions, io: Io): Promise<ProbeReport> {
 }
 
 /**
- * A signal to everything at once, from a terminal or a service manager, is for the program that has started this one: it goes
- * on with its work, and that is to be measured to its end.
+ * Stops when standard input closes, and ignores signals. A signal to the whole process group is meant for the parent
+ * run, which keeps working for a while and must be measured to its end.
  */
-function endWithInput(stop: AbortController, io: Io): void {
+function stopOnStdinClose(stop: AbortController, io: Io): void {
     const end = () => stop.abort();
     void io.readStdin().then(end, end);
     const leaveIt = () => undefined;
     io.onInterrupt?.(leaveIt, leaveIt);
 }
 
-/** Keeps the run that has started this prober informed, until the process exits. */
+/** Reports progress to the run that started this prober, until the process exits. */
 function reportToRun(targets: readonly Target[], { samples }: SampleLog, options: ProbeOptions, io: Io): void {
     const phases = followPhases(() => eventsText(options.events));
     const count = requestCounter({ targets, samples }, options.budgetFailed, phases);
@@ -160,7 +163,7 @@ function startLine(targets: readonly Target[], { duration }: ProbeOptions): stri
     return `probing ${targets.length} targets, ${rate} requests per second, ${end}`;
 }
 
-/** The file may be written by another process meanwhile, or come to nothing when nothing was done. */
+/** Another process may still be writing the file, or may never have created it. */
 function eventsText(path: string | undefined): string {
     if (path === undefined || !existsSync(path)) return "";
     return readTextFile(path, { source: "--events", maxMiB: 256, lenient: true });

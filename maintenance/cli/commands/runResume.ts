@@ -38,7 +38,10 @@ export function runResume(verb: "resume" | "abort", options: ContinueOptions, io
     return withCluster(options, io, (cluster) => continueRun(cluster, verb, options, io), REFUSES.none);
 }
 
-/** The same on a cluster that is open. A host lock comes before any journal: the API that a rolling run needs may be down because of it. */
+/**
+ * {@link runResume} on an open cluster. A host lock is handled before any journal, because its operation may have
+ * stopped the API that a rolling run needs.
+ */
 export async function continueRun(
     whole: MaintenanceCluster,
     verb: "resume" | "abort",
@@ -55,7 +58,7 @@ export async function continueRun(
     return run(job, sessionOf({ ...options, probe: false }, io));
 }
 
-/** A run that has stopped for its error budget must not lose sight of its application unnoticed. */
+/** Warns if a run that stopped for its error budget is resumed without measuring its application. */
 function warnIfUnmeasured({ inventory }: MaintenanceCluster, options: ContinueOptions, io: Io): void {
     if (!options.probe || options.probeIngress !== undefined) return;
     const runs = runsFolder(inventory.clusterName, io.environment);
@@ -66,7 +69,10 @@ function warnIfUnmeasured({ inventory }: MaintenanceCluster, options: ContinueOp
     );
 }
 
-/** Opens a run of this machine under its lock, and works on it. @throws ConfigError, LockHeldError */
+/**
+ * Takes the lock of a run that was started on this machine, and calls `work` with it. @throws ConfigError,
+ * LockHeldError
+ */
 export async function workOnRun(
     cluster: MaintenanceCluster,
     options: ContinueOptions,
@@ -87,7 +93,7 @@ export async function workOnRun(
         lock.expectOutage(join(runs, runId), () => isInApiOutage(planned, readRun(runs, runId)));
     io.onInterrupt?.(() => session.stop.ask("a signal"));
     return lock.hold(() => {
-        // Until now, the run may still have been alive and writing to it.
+        // Reopen the journal: until the lock was taken, the run may still have been writing to it.
         const journal = openJournalFile(journalPath(runs, runId), systemClock);
         const { context, window, lanes, nodeEvents } = opened;
         return work({
@@ -111,14 +117,14 @@ export function runUnlock(options: ClusterOptions & { readonly run: string }, io
     return withCluster(options, io, (cluster) => unlockRun(cluster, options.run, io), REFUSES.none);
 }
 
-/** The same on a cluster that is open. */
+/** {@link runUnlock} on an open cluster. */
 export async function unlockRun(cluster: MaintenanceCluster, runId: string, io: Io): Promise<number> {
     const report = (line: string) => void io.stderr.write(`quorate: ${line}\n`);
     const survey = await cluster.recovery.survey();
     const locked = hostsLockedBy(survey, runId);
     const [[, lock] = []] = locked;
     if (lock !== undefined) {
-        // Its Lease says that nobody has to resume it, so the next run takes that by itself.
+        // Its Lease says that it needs no resume, so the next run takes the Lease over automatically.
         if (isAliveHere(lock.holder))
             throw new RefusedError("unlock", [`${lock.holder} is still running`], "interrupt it first");
         for (const [host, claim] of locked) await cluster.recovery.restore.release(host, claim);

@@ -25,7 +25,7 @@ import { statusTable } from "../../report/statusTable";
 import type { ClusterInventory } from "../../../model/inventory";
 import { systemClock } from "../../base/clock";
 
-/** Part of an answer's time that dialling may use up, so that a dead host is told as such and not as a late answer. */
+/** The share of the timeout that connecting may use, so that a dead host is reported as unreachable and not as slow. */
 const DIAL_SHARE = 0.7;
 
 /** Observes the cluster, prints the report and returns the exit status. @throws ConfigError */

@@ -8,7 +8,7 @@ export interface StatusOptions extends Omit<ClusterOptions, "format"> {
     readonly format?: ClusterOptions["format"] | "prometheus";
 }
 
-/** `quorate status`: what the inventory says against what is live. Exit status 0 when healthy, 4 when not. */
+/** `quorate status`: compares the live cluster with the inventory. Exits 0 if it is healthy, and 4 if not. */
 export function statusCommand(io: Io): Command {
     const command = new Command("status")
         .summary("compare the cluster with its inventory")

@@ -34,7 +34,7 @@ const WHAT: readonly Option[] = [
     new Option("--no-snapshot", "take no etcd snapshot before a new version of Kubernetes or etcd"),
 ];
 
-/** @throws ConfigError for what a timer must not do */
+/** @throws ConfigError if an unattended run would upgrade more than packages */
 function requirePackagesOnly(options: UpgradeRequest): void {
     const problems = [
         options.packages === undefined && "needs --packages security or --packages all",

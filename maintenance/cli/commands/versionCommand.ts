@@ -3,7 +3,7 @@ import { addFormatOptions, dataFormat, type ClusterOptions } from "../options/co
 import { examples } from "../options/examples";
 import type { Io } from "../../base/io";
 
-/** `quorate version`: the same as `quorate --version`, also as data. */
+/** `quorate version`: like `quorate --version`, but also as JSON or YAML. */
 export function versionCommand(io: Io, version: string): Command {
     const command = new Command("version").summary("print the version").description("Prints the version of quorate.");
     command.addHelpText("after", examples(command, [["-o json", "for scripts"]]));

@@ -45,7 +45,7 @@ complete -F _quorate quorate
 `;
 }
 
-/** Names of files keep their spaces: one a line. */
+/** File names are completed one per line, so that they keep their spaces. */
 function reply(value: Value): string {
     if (value.kind === "choice") return `COMPREPLY=($(compgen -W "${value.choices.join(" ")}" -- "$word"))`;
     if (value.kind === "host") return '_quorate_hosts "$command"';

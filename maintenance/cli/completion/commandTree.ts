@@ -1,12 +1,12 @@
 import type { Command, Option } from "commander";
 
-/** What can follow an option. */
+/** The kind of value that an option takes. */
 export type Value =
     | { readonly kind: "none" | "file" | "folder" | "host" | "word" }
     | { readonly kind: "choice"; readonly choices: readonly string[] };
 
 export interface CompletedOption {
-    /** With their dashes. */
+    /** Including the leading dashes. */
     readonly flags: readonly string[];
     readonly meaning: string;
     readonly value: Value;
@@ -16,13 +16,13 @@ export interface CompletedCommand {
     readonly name: string;
     readonly meaning: string;
     readonly options: readonly CompletedOption[];
-    /** Words that it takes beside its options. */
+    /** Its subcommands and the fixed choices of its arguments. */
     readonly words: readonly string[];
     /** Its own name, or those of its subcommands, if their arguments are hosts. */
     readonly hostsAfter: readonly string[];
 }
 
-/** Every command that help shows, as a shell needs to know it. */
+/** Every visible command, with what a completion script needs. */
 export function commandTree(program: Command): CompletedCommand[] {
     const help = program.createHelp();
     return help
@@ -44,7 +44,7 @@ function takesHosts({ registeredArguments }: Command): boolean {
     return registeredArguments.some((argument) => ["host", "member"].includes(argument.name()));
 }
 
-/** With those of its subcommands, each once. */
+/** A command's options and those of its subcommands, without duplicates. */
 function optionsOf(command: Command): Option[] {
     const all = [command, ...command.commands].flatMap((one) => [...one.createHelp().visibleOptions(one)]);
     return [...new Map(all.map((option) => [option.flags, option])).values()];

@@ -46,7 +46,7 @@ function valueText(value: Value): string[] {
     }
 }
 
-/** In single quotes fish knows these two escapes only. */
+/** These are fish's only two escapes in single quotes. */
 function quote(text: string): string {
     return `'${text.replace(/[\\']/g, "\\$&")}'`;
 }

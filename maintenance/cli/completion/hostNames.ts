@@ -12,7 +12,7 @@ import { defaultClusterFile } from "../defaultClusterFile";
 const TEXT = { type: "string" } as const;
 const SOURCES = ["cluster", "outputs", "stack"] as const;
 const hostsSchema = z.object({ hosts: z.array(z.object({ name: z.string() })) });
-/** Shells expand what they complete. */
+/** Only such names are offered, because shells expand what they complete. */
 const PLAIN_NAME = /^\w[\w.-]*$/;
 
 /** The hosts of the cluster that an unfinished command line selects. Reads only local files, and returns none on any error. */

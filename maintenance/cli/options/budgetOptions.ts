@@ -2,7 +2,7 @@ import type { Option } from "commander";
 import { Duration } from "../../../model/duration";
 import { durationOption, numberOption } from "./optionValues";
 
-/** What a measurement is judged by: over the first two it is over budget; the others say what it must have measured. */
+/** The error budget (the first two), and the limits within which a measurement is conclusive. */
 export interface BudgetOptions {
     readonly budgetFailed: number;
     readonly budgetOutage?: Duration;
@@ -10,7 +10,7 @@ export interface BudgetOptions {
     readonly maxStall: Duration;
 }
 
-/** The options for it: the same, with the same defaults, for `quorate probe` and for the runs that start it. */
+/** The error budget's options, which `quorate probe` and the runs that start it share. */
 export function budgetOptions(): Option[] {
     return [
         numberOption(

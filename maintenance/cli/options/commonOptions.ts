@@ -28,12 +28,12 @@ export interface ClusterOptions {
     readonly explicitTimeout?: Duration;
 }
 
-/** In which form programs are told; undefined for people. `--json` is short for `-o json`. */
+/** The machine-readable output format; undefined for text. `--json` is short for `-o json`. */
 export function dataFormat({ format, json }: Pick<ClusterOptions, "format" | "json">): DataFormat | undefined {
     return format ?? (json ? "json" : undefined);
 }
 
-/** Adds them. @param timeout what `--timeout` means for this command, with its default */
+/** Adds the {@link ClusterOptions}. @param timeout the description and default of this command's `--timeout` */
 export function addClusterOptions(
     command: Command,
     timeout: { readonly meaning: string; readonly value: string },
@@ -66,7 +66,7 @@ export function addClusterOptions(
 
 const SOURCES = ["stack", "outputs", "cluster"];
 
-/** Adds the options that say where the cluster's description is. */
+/** Adds the options that select the cluster. */
 export function addSourceOptions(command: Command): void {
     inGroup("The cluster:", [
         new Option("--stack <name>", "read the cluster from this Pulumi stack")
@@ -89,7 +89,7 @@ export function addSourceOptions(command: Command): void {
             .env("QUORATE_CLUSTER"),
     ]).forEach((option) => command.addOption(option));
     for (const source of SOURCES) {
-        for (const other of SOURCES.filter((each) => each !== source)) giveWay(command, source, other);
+        for (const other of SOURCES.filter((each) => each !== source)) preferCommandLine(command, source, other);
     }
 }
 
@@ -122,20 +122,20 @@ export function addFormatOptions(command: Command, more: readonly string[] = [])
     return command.on("option:output", (format: string) => command.setOptionValueWithSource("format", format, "cli"));
 }
 
-/** For a command to which a kubeconfig or context alone names the cluster: one that is written counts before a stack of the environment. */
+/** For commands that need only a kubeconfig: `--kubeconfig` or `--context` overrides a stack from the environment. */
 export function takeKubeconfigAlone(command: Command): void {
     for (const written of ["kubeconfig", "context"]) {
-        for (const source of SOURCES) giveWay(command, source, written);
+        for (const source of SOURCES) preferCommandLine(command, source, written);
     }
 }
 
-/** The options, below a heading of their own in the help. */
+/** Puts the options under their own heading in the help. */
 export function inGroup(heading: string, options: readonly Option[]): readonly Option[] {
     return options.map((option) => option.helpGroup(heading));
 }
 
-/** What is written on the command line counts before the environment, also where one option excludes the other. */
-function giveWay(command: Command, name: string, to: string): void {
+/** Lets an option on the command line override a conflicting one from the environment. */
+function preferCommandLine(command: Command, name: string, to: string): void {
     command.on(`optionEnv:${name}`, () => {
         if (command.getOptionValueSource(to) === "cli") command.setOptionValueWithSource(name, undefined, "default");
     });
@@ -146,13 +146,16 @@ export function timeoutOption({ meaning, value }: { readonly meaning: string; re
     return limitOption("--timeout <duration>", meaning, value);
 }
 
-/** A script whose variable is not set must not reboot another cluster. @throws InvalidArgumentError */
+/**
+ * Rejects an empty name, so that a script with an unset variable does not reboot another cluster. @throws
+ * InvalidArgumentError
+ */
 function stackName(text: string): string {
     if (text.trim() !== "") return text;
     throw new InvalidArgumentError("expected a name: without one Pulumi takes whichever stack is selected");
 }
 
-/** As for {@link stackName}. @throws InvalidArgumentError */
+/** Rejects an empty name, like {@link stackName}. @throws InvalidArgumentError */
 function contextName(text: string): string {
     if (text.trim() !== "") return text;
     throw new InvalidArgumentError("expected the name of a context");

@@ -27,7 +27,6 @@ const PROOFS: readonly Option[] = [
     ),
 ];
 
-/** `--out-of-service` */
 export function outOfServiceOption(): Option {
     return listOption(
         "--out-of-service <worker...>",
@@ -36,7 +35,6 @@ export function outOfServiceOption(): Option {
     );
 }
 
-/** `--strict` */
 export function strictOption(): Option {
     return new Option(
         "--strict",
@@ -44,7 +42,6 @@ export function strictOption(): Option {
     ).default(false);
 }
 
-/** `--accept-downtime` */
 export function acceptDowntimeOption(): Option {
     return new Option(
         "--accept-downtime",
@@ -61,7 +58,6 @@ export function selectionOptions(): readonly Option[] {
     ];
 }
 
-/** `--policy` */
 export function policyOption(meaning: string, choices: readonly string[]): Option {
     return new Option("--policy <policy>", meaning).choices(choices).default("block");
 }

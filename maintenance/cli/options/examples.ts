@@ -2,7 +2,7 @@ import type { Command } from "commander";
 
 const OTHER_WAY = "for a cluster that quorate created, write --stack NAME in place of --cluster";
 
-/** Command lines as a person would write them, for the end of a command's help: options, and what they are for. */
+/** Adds examples to a command's help, each as its options and their purpose. */
 export function examples(
     command: Command,
     lines: readonly (readonly [options: string, purpose: string])[],
@@ -15,7 +15,7 @@ export function examples(
     };
 }
 
-/** With the commands that it belongs to, which are known only when it has been added to them. */
+/** The name with its parent commands, which are known only after the command has been added to them. */
 function fullName(command: Command): string {
     return command.parent === null ? command.name() : `${fullName(command.parent)} ${command.name()}`;
 }

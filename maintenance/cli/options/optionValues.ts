@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option } from "commander";
 import { Duration } from "../../../model/duration";
 
-/** What a number may be; 0 or more when nothing is said. */
+/** The allowed range of a number. By default, 0 or more. */
 export interface Bounds {
     readonly above?: number;
     readonly upTo?: number;
@@ -13,7 +13,7 @@ export function numberOption(flags: string, meaning: string, bounds: Bounds, val
     return new Option(flags, meaning).argParser(numberParser(bounds)).default(value);
 }
 
-/** An option with requests a second, more than 0; anything else is a usage error. */
+/** An option with a positive number of requests per second; anything else is a usage error. */
 export function rateOption(flags: string, meaning: string, value?: number): Option {
     return numberOption(flags, meaning, { above: 0 }, value);
 }
@@ -25,8 +25,8 @@ export function durationOption(flags: string, meaning: string, value?: string): 
 }
 
 /**
- * An option with how long something may take. None at all is a usage error: kubectl reads 0 as no limit, and here a host that was
- * told to reboot would be given up at once. So is 2^31 ms or more, which overflows Node's timers.
+ * An option with a timeout. Zero is a usage error, because kubectl reads it as no limit, but here it would expire
+ * immediately. So is 2^31 ms or more, which overflows Node's timers.
  */
 export function limitOption(flags: string, meaning: string, value?: string): Option {
     return durationOption(flags, meaning, value).argParser((text) => {
@@ -37,12 +37,12 @@ export function limitOption(flags: string, meaning: string, value?: string): Opt
     });
 }
 
-/** `--namespace`, as often as wanted. */
+/** The repeatable `--namespace`. */
 export function namespaceOption(meaning: string): Option {
     return new Option("-n, --namespace <name>", meaning).argParser(addNames).default([], "all");
 }
 
-/** An option with names, separated by commas or spaces; repeating it adds up. @param otherwise what holds without it */
+/** A repeatable option with names, separated by commas or spaces. @param otherwise describes the default */
 export function listOption(flags: string, meaning: string, otherwise: string, choices?: readonly string[]): Option {
     const option = new Option(flags, meaning).default([], otherwise);
     if (choices === undefined) return option.argParser(addNames);
@@ -58,13 +58,13 @@ export function addNames(text: string, before: readonly string[] = []): string[]
     return [...before, ...names];
 }
 
-/** @throws InvalidArgumentError in commander's own words */
+/** @throws InvalidArgumentError with commander's own message */
 export function oneOf(choices: readonly string[], text: string): string {
     if (choices.includes(text)) return text;
     throw new InvalidArgumentError(`Allowed choices are ${choices.join(", ")}.`);
 }
 
-/** What a parser of an option throws, as a usage error. @throws InvalidArgumentError */
+/** Turns any error of an option's parser into a usage error. @throws InvalidArgumentError */
 export function orUsageError<T>(parse: () => T): T {
     try {
         return parse();

@@ -47,5 +47,5 @@ export function applicationOptions(urlFlag: string, hostFlag: string): Option[] 
     );
 }
 
-/** Of `quorate probe`, and so of the prober that a run starts. */
+/** The defaults of `quorate probe`, which also apply to the prober that a run starts. */
 export const PROBER_DEFAULTS = { rate: 100, timeout: "5s" } as const;

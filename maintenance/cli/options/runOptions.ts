@@ -19,7 +19,7 @@ export interface ChangeOptions extends ClusterOptions {
     readonly takeOver?: boolean;
 }
 
-/** What a session is made of. */
+/** The options from which a session is built. */
 export type SessionOptions = ChangeOptions & Partial<RunOptions>;
 
 /** Options of rolling runs. */
@@ -51,12 +51,10 @@ export interface ContinueOptions extends RunOptions {
     readonly key?: string;
 }
 
-/** `--dry-run` */
 export function dryRunOption(): Option {
     return new Option("--dry-run", "print the plan, and change nothing").default(false);
 }
 
-/** `--notify` */
 export function notifyOption(): Option {
     return webhookOption(
         "--notify <url>",
@@ -69,14 +67,12 @@ export function webhookOption(flags: `${string} <url>`, description: string): Op
     return new Option(flags, description).argParser(webAddress).env("QUORATE_NOTIFY");
 }
 
-/** `--yes` */
 export function yesOption(): Option {
     return new Option("-y, --yes", "do not ask for confirmation; implied if standard input is not a terminal").default(
         false,
     );
 }
 
-/** `--take-over` */
 export function takeOverOption(): Option {
     return new Option(
         "--take-over",
@@ -84,7 +80,7 @@ export function takeOverOption(): Option {
     ).default(false);
 }
 
-/** Adds the options of a command that takes the host lock. @param own of that command alone */
+/** Adds the options of a command that takes the host lock. @param own the command's specific options */
 export function addChangeOptions(command: Command, own: readonly Option[]): void {
     inGroup("The run:", [...own, dryRunOption(), yesOption(), takeOverOption()]).forEach((option) =>
         command.addOption(option),
@@ -104,7 +100,7 @@ export function ingressOptions(): Option[] {
     ];
 }
 
-/** What the prober is told. Beside `--no-probe` it would be without effect, and is a usage error that names both. */
+/** The prober's options. Each conflicts with `--no-probe`, which would make it ineffective. */
 const PROBER_OPTIONS: readonly Option[] = [
     ...ingressOptions(),
     limitOption("--probe-timeout <duration>", `timeout for each of its requests (default: ${PROBER_DEFAULTS.timeout})`),
@@ -124,7 +120,7 @@ export function proberOptionsOf(options: Partial<RunOptions>): string[] {
     );
 }
 
-/** What resumed and aborted runs take as well. */
+/** The options that `resume` and `abort` also take. */
 export const RUN_OPTIONS: readonly Option[] = [
     ...inGroup("The run:", [
         notifyOption(),
@@ -136,7 +132,7 @@ export const RUN_OPTIONS: readonly Option[] = [
     ]),
 ];
 
-/** How a new run begins, and what goes on around each of its hosts. */
+/** The options that only a new run takes, including its hooks. */
 export const NEW_RUN_OPTIONS: readonly Option[] = inGroup("The run:", [
     dryRunOption(),
     yesOption(),
@@ -164,7 +160,7 @@ export function unattendedOptions(selects: string, implied: Readonly<Record<stri
     ]);
 }
 
-/** `--host`, for everything that goes from host to host. */
+/** `--host`, for rolling commands. */
 export function hostOption(): Option {
     return listOption("--host <name...>", "only these hosts, separated by commas or spaces", "all");
 }
@@ -208,7 +204,9 @@ export function addHostArguments(command: Command): void {
     });
 }
 
-/** A webhook that cannot be reached stops no run, so whoever waits for its notice would wait in vain. @throws InvalidArgumentError */
+/**
+ * Validates a webhook's URL up front, because a failed notification does not stop a run. @throws InvalidArgumentError
+ */
 function webAddress(text: string): string {
     if (URL.canParse(text) && /^https?:$/.test(new URL(text).protocol)) return text;
     throw new InvalidArgumentError("expected an address, for example https://hooks.example.org/quorate");

@@ -12,12 +12,12 @@ import { isOnDemand } from "../../../cluster/snapshots";
 import { withSnapshots } from "../../hostsOfCluster";
 import type { CreateSnapshotOptions } from "./snapshotCommand";
 
-/** Has a control plane take a snapshot, and prints its name. @throws ConfigError, RemoteError with why there is none */
+/** Takes a snapshot on a control plane, and prints its name. @throws ConfigError, RemoteError */
 export function runSnapshotCreate(options: CreateSnapshotOptions, io: Io): Promise<number> {
     return withSnapshots(options, io, (cluster) => createSnapshot(cluster, options, io));
 }
 
-/** The same on a cluster that is open. */
+/** {@link runSnapshotCreate} on an open cluster. */
 export async function createSnapshot(
     { inventory, snapshots }: SnapshotCluster,
     options: CreateSnapshotOptions,

@@ -13,15 +13,15 @@ import { withSnapshots } from "../../hostsOfCluster";
 import type { PullSnapshotOptions } from "./snapshotCommand";
 
 const MEBI = 2 ** 20;
-/** Fetched at once: SSH carries it as text, which stands in memory. */
+/** The size of each download. SSH carries it as text, which is held in memory. */
 const PART_BYTES = 16 * MEBI;
 
-/** Fetches a snapshot and prints where it lies. @throws ConfigError, or Error when what came is not what was taken */
+/** Downloads a snapshot and prints its path. @throws ConfigError; Error if the download does not match its manifest */
 export function runSnapshotPull(name: string | undefined, options: PullSnapshotOptions, io: Io): Promise<number> {
     return withSnapshots(options, io, (cluster) => pullSnapshot(cluster, name, options, io));
 }
 
-/** The same on a cluster that is open. */
+/** {@link runSnapshotPull} on an open cluster. */
 export async function pullSnapshot(
     { inventory, snapshots }: SnapshotCluster,
     name: string | undefined,
@@ -36,7 +36,7 @@ export async function pullSnapshot(
     await mkdir(options.to, { recursive: true });
     try {
         await withProgress(io, (tell) => fetch(snapshots, place, snapshot, { partial, tell }));
-        // The manifest first: whoever finds the other one finds it whole.
+        // Write the manifest first, so that a snapshot file never exists without one.
         await writeFile(path.join(options.to, `${snapshot.name}.json`), `${JSON.stringify(snapshot)}\n`);
         await rename(partial, file);
     } finally {
@@ -60,7 +60,7 @@ async function fetch(
 ): Promise<void> {
     const begun = systemClock.monotonic();
     const hash = createHash("sha256");
-    // Whoever reads it can do nothing with it, but need not know how big the cluster is.
+    // The file is encrypted, but its size alone says something about the cluster.
     const handle = await open(partial, "w", 0o600);
     try {
         for (let offset = 0; offset < snapshot.bytes; offset += PART_BYTES) {

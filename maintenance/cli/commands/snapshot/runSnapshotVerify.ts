@@ -19,7 +19,7 @@ export function runSnapshotVerify(name: string | undefined, options: VerifySnaps
     return withSnapshots(options, io, (cluster) => verifySnapshot(cluster, name, options, io, identities));
 }
 
-/** The same on a cluster that is open. */
+/** {@link runSnapshotVerify} on an open cluster. */
 export async function verifySnapshot(
     given: SnapshotCluster,
     name: string | undefined,

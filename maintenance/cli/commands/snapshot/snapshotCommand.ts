@@ -24,7 +24,7 @@ export interface PullSnapshotOptions extends ClusterOptions {
     readonly to: string;
 }
 
-/** `quorate snapshot`: what control planes do by themselves, when somebody asks. */
+/** `quorate snapshot`: takes, lists, verifies, downloads and prunes etcd snapshots. */
 export function snapshotCommand(io: Io): Command {
     return new Command("snapshot")
         .summary("create, list, verify and download etcd snapshots")
