@@ -241,6 +241,8 @@ export interface DrainedHost {
 export type ClusterInventory = z.output<typeof schema> & {
     /** Added by commands, and never stored. These hosts are also in `outOfService`, whatever their role. */
     drained?: readonly DrainedHost[];
+    /** Added by {@link inService}, and never stored: the hosts that it has left out. */
+    absentHosts?: readonly z.output<typeof host>[];
 };
 export type InventoryHost = ClusterInventory["hosts"][number];
 export type InventoryLoadBalancer = ClusterInventory["loadBalancers"][number];
@@ -290,6 +292,7 @@ export function inService(inventory: ClusterInventory, more: readonly string[] =
         ...inventory,
         outOfService,
         hosts: hosts.filter(isIn),
+        absentHosts: [...(inventory.absentHosts ?? []), ...hosts.filter((each) => !isIn(each))],
         loadBalancers: loadBalancers.filter(({ host: name }) => isIn({ name })).map(served),
         ...(balancerHook && { balancerHook: served(balancerHook) }),
     };

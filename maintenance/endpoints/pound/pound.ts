@@ -16,7 +16,12 @@ export function openPound(context: EndpointContext, balancer: InventoryPound): B
     const backends = balancer.backends.filter((backend) => !backendsOfPound(balancer).includes(backend));
     const haproxy = openHaproxy(context, { ...balancer, backends });
     const on = inventoryHost(context.inventory, balancer.host);
-    const query: Query = (commands) => poundServers(context.remote, on, balancer, commands);
+    // Pound lists only addresses, and the balancer's backends lack the hosts that are out of service.
+    const named = (server: PoundServer): PoundServer => ({
+        ...server,
+        name: context.inventory.absentHosts?.find(({ address }) => address === server.address)?.name ?? server.name,
+    });
+    const query: Query = async (commands) => (await poundServers(context.remote, on, balancer, commands)).map(named);
     return {
         ...haproxy,
         declared: balancer,
