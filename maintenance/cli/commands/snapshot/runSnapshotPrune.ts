@@ -1,28 +1,23 @@
-import { openRecoveryPorts } from "../../../ports/openRecoveryPorts";
-import type { RecoveryPorts } from "../../../cluster/recoveryPorts";
 import { unreadIn, type PlaceContents } from "../../../cluster/snapshots";
 import { dataFormat } from "../../options/commonOptions";
 import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
 import { dataText } from "../../../report/dataText";
-import type { SnapshotCluster } from "../../../cluster/findSnapshot";
-import { withSnapshots } from "../../hostsOfCluster";
+import { areAllDrained, type ClusterWithDrains, withSnapshotsAndDrains } from "./drainedPlaces";
 import type { PruneSnapshotsOptions } from "./snapshotCommand";
 
 /** Removes what the policy does not keep; returns the exit status, 4 when a location other than a drained host cannot be read. @throws ConfigError */
 export function runSnapshotPrune(options: PruneSnapshotsOptions, io: Io): Promise<number> {
-    return withSnapshots(options, io, (cluster, remote) => {
-        const ports = openRecoveryPorts(remote, cluster.inventory, options.timeout);
-        return pruneSnapshots({ ...cluster, drains: () => ports.drains() }, options, io);
-    });
+    return withSnapshotsAndDrains(options, io, (cluster) => pruneSnapshots(cluster, options, io));
 }
 
 /** The same on a cluster that is open. */
 export async function pruneSnapshots(
-    { snapshots, drains }: SnapshotCluster & Partial<Pick<RecoveryPorts, "drains">>,
+    cluster: ClusterWithDrains,
     options: PruneSnapshotsOptions,
     io: Io,
 ): Promise<number> {
+    const { snapshots } = cluster;
     const contents = await snapshots.contents();
     const skipped = contents.filter((found) => !mayPrune(found));
     const unread = skipped.flatMap((found) => unreadIn(found).map((why) => `${found.place.name}: ${why}`));
@@ -43,9 +38,8 @@ export async function pruneSnapshots(
     const text = lines.length === 0 ? "nothing to remove\n" : lines.join("");
     io.stdout.write(format === undefined ? text : dataText({ snapshots: judged, unread }, format));
     unread.forEach((line) => io.stderr.write(`quorate: not pruned: ${line}\n`));
-    if (unread.length === 0) return EXIT.ok;
-    const drained = (await drains?.()) ?? {};
-    return skipped.every(({ place }) => Object.hasOwn(drained, place.name)) ? EXIT.ok : EXIT.unhealthy;
+    const places = skipped.map(({ place }) => place.name);
+    return (await areAllDrained(cluster, places)) ? EXIT.ok : EXIT.unhealthy;
 }
 
 /** Retention goes by file names, which may mean something else in a newer format. */

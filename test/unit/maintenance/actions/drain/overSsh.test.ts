@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { defragJob, moveLeaderJob } from "../../../../../maintenance/actions/actions";
 import { openSnapshots } from "../../../../../maintenance/adapters/host/snapshotProgram";
+import { listSnapshots } from "../../../../../maintenance/cli/commands/snapshot/runSnapshotList";
 import { pruneSnapshots } from "../../../../../maintenance/cli/commands/snapshot/runSnapshotPrune";
 import { Duration } from "../../../../../model/duration";
 import { fakeClock } from "../../../../fakes/fakeClock";
@@ -34,6 +35,15 @@ describe("commands over SSH, while a control plane is drained", () => {
             const { io, printed } = fakeIo();
             assert.equal(await pruneSnapshots({ snapshots, drains }, {}, io), code);
             assert.match(printed().err, /not pruned/);
+        }
+    });
+
+    it("list the snapshots without it, but not without another host", async () => {
+        for (const [name, code] of Object.entries({ cp2: 0, cp3: 4 })) {
+            const snapshots = { contents: async () => [{ place: { name }, snapshots: [], why: "timed out" }] };
+            const { io, printed } = fakeIo();
+            assert.equal(await listSnapshots({ inventory: sampleInventory(), snapshots, drains }, {}, io), code);
+            assert.match(printed().out, /NOT READ cp.: timed out/);
         }
     });
 
