@@ -4,8 +4,10 @@ import { layoutOf } from "../../model/hostLayout";
 import { type ClusterInventory, hasMember, type InventoryHost, inventoryNodes } from "../../model/inventory";
 import { keyHashes } from "../adapters/host/keyHashes";
 import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
+import { openDrainStore } from "../adapters/kubernetes/runRecords";
 import type { Remote } from "../adapters/ssh/remote";
 import { errorLine } from "../base/errorLine";
+import { markDrained } from "../cluster/drains";
 import type { FileDifference } from "../cluster/fileDifference";
 import { type ClusterIdentity, readIdentity } from "./clusterObjects";
 import { describeHost, type HostDescription, observedLayout } from "./hostDescription";
@@ -42,7 +44,15 @@ export async function compareWithCluster(
     };
     const [live, ...onHosts] = await Promise.all([identify().catch(errorLine), ...servers.map(compare)]);
     if (typeof live === "string") return { differences: onHosts.flat(), verified, apiFailure: live };
-    return { differences: [...nodeDifferences(inventory, live), ...onHosts.flat()], verified, nodes: live.nodes };
+    const hasAll = inventoryNodes(inventory).every(({ name }) => live.nodes.some((node) => node.name === name));
+    // An operator or a cloud controller may delete the Node of a host that is fenced or drained.
+    const drains = hasAll
+        ? {}
+        : await openDrainStore(api())
+              .read()
+              .catch(() => ({}));
+    const differences = [...nodeDifferences(markDrained(inventory, drains), live), ...onHosts.flat()];
+    return { differences, verified, nodes: live.nodes };
 }
 
 /** Whether the machine has the host's address, or its API server advertises that address. */

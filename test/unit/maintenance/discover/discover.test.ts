@@ -303,6 +303,26 @@ describe("a cluster of another installer", () => {
             assert.deepEqual((await compared(() => (cluster.machine("cp2").reachedAt = []))).differences, []);
         });
 
+        it("has no difference if the Node of a fenced host was deleted", async () => {
+            const entry = {
+                by: "ann",
+                reason: "",
+                since: "",
+                runId: "",
+                bootId: "",
+                unready: [],
+                downIn: [],
+                notes: {},
+            };
+            const data = { hosts: JSON.stringify({ "cp2.example.org": entry }) };
+            const other = { "/api/v1/namespaces/kube-system/configmaps/quorate-drained": { body: { data } } };
+            const { differences } = await compared(() => cluster.machines.splice(1, 2), other);
+            assert.deepEqual(
+                differences.map(({ subject }) => subject),
+                ["cp3.example.org"],
+            );
+        });
+
         it("refuses a run for replaced workers, but only warns a restore and a resume", async () => {
             const comparison = await compared(() => cluster.machines.splice(3, 1, machine("w2", 32, "worker")));
             const { io, printed } = fakeIo();
