@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { bmc } from "./commands/bmc";
 import { followConsole } from "./commands/console";
 import { down } from "./commands/down";
 import { env } from "./commands/env";
@@ -53,6 +54,9 @@ function program(run: (work: Work) => Promise<void>): Command {
         .action((host: string, state: string, options: { traits?: string }) =>
             run(() => power(host, state, options.traits)),
         );
+    lab.command("bmc")
+        .description("run an IPMI BMC for each host, for quorate fence and quorate repair")
+        .action(() => run(bmc));
     forwarding(lab, "reboot", "reboot all hosts under load with quorate reboot").action((options: string[]) =>
         run(() => reboot(options)),
     );

@@ -41,10 +41,17 @@ const packageOf: Readonly<Record<string, readonly string[]>> = {
     "qemu-system-x86_64": ["qemu-system-x86"],
     mke2fs: ["e2fsprogs"],
     mkswap: ["util-linux"],
+    ipmi_sim: ["openipmi"],
+    ipmitool: ["ipmitool"],
+    fence_ipmilan: ["fence-agents"],
+    pip3: ["python3-pip"],
 };
 
 /** What a virtual machine needs in addition to {@link hostPrograms}. */
 export const vmPrograms: readonly string[] = ["qemu-system-x86_64", "mke2fs", "mkswap"];
+
+/** The hosts' BMCs, and their clients. */
+export const bmcPrograms: readonly string[] = ["ipmi_sim", "ipmitool", "fence_ipmilan"];
 
 /** What the tests with a real dnf need. */
 export const dnfPrograms: readonly string[] = ["dnf", "rpmbuild", "createrepo_c", "cpio"];
@@ -69,6 +76,8 @@ const onDemand = [
     "ksh",
     "mksh",
     "shellcheck",
+    "pip3",
+    ...bmcPrograms,
     ...vmPrograms,
     ...dnfPrograms,
 ];

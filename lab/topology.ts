@@ -29,6 +29,11 @@ export function managementAddress(address: string): string {
     return address.replace(/^10\.89\.0\./, "10.89.1.");
 }
 
+/** The UDP port of a host's BMC, on this machine's loopback interface. */
+export function bmcPort({ address }: LabHost): number {
+    return 62_300 + Number(address.split(".")[3]);
+}
+
 const member =
     (role: LabRole, spare = false) =>
     (name: string, lastByte: number): LabHost => ({

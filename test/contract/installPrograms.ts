@@ -1,6 +1,7 @@
 import { ensurePrograms } from "../../lab/programs";
 import { Progress } from "../../lab/progress";
 import { missingForLab } from "../runner/steps";
+import { powerPrograms } from "./maintenance/redfishServer";
 import { loginPrograms } from "./maintenance/loginServer";
 import { monitoringPrograms } from "./maintenance/monitoring";
 import { promtool } from "./maintenance/promtool";
@@ -16,6 +17,7 @@ async function main(): Promise<void> {
         new Progress(),
     );
     await loginPrograms();
+    await powerPrograms();
     await Promise.all([balancerPrograms(), promtool(), monitoringPrograms(), servicePrograms()]);
 }
 

@@ -1,0 +1,135 @@
+import assert from "node:assert/strict";
+import type { ChildProcess } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { BMC_USER, startBmc } from "../../../lab/hosts/bmc";
+import { finish } from "../../../lab/process";
+import { openFenceAgent } from "../../../maintenance/adapters/power/fenceAgent";
+import { PowerError } from "../../../maintenance/cluster/power";
+import { skip } from "../../runner/requirements";
+import { missingForLab } from "../../runner/steps";
+import { freePort } from "../steps/freePort";
+import { killAndWait } from "../steps/killAndWait";
+import { powerPrograms, RedfishServer } from "./redfishServer";
+
+const PASSWORD = "s3cret=$(x)'y";
+/** `freePort` holds the UDP port on 127.0.0.1. */
+const BMC_ADDRESS = "127.0.62.3";
+
+describe("the real fence agents", function () {
+    this.timeout(120_000);
+    let directory: string;
+    const file = (name: string) => path.join(directory, name);
+    const read = (name: string) => readFileSync(file(name), "utf8");
+
+    before(async function () {
+        const missing = missingForLab();
+        if (missing !== undefined) skip(this, missing);
+        await powerPrograms();
+        directory = mkdtempSync(path.join(tmpdir(), "quorate-power-"));
+    });
+    after(() => directory && rmSync(directory, { recursive: true }));
+
+    function open(agent: string, shared: object, options: Record<string, string>) {
+        const lines = Object.entries({ username: BMC_USER, password: PASSWORD, ...shared });
+        writeFileSync(file("options"), lines.map(([name, value]) => `${name}=${value}\n`).join(""));
+        return openFenceAgent({ agent: `/usr/sbin/${agent}`, optionsFile: file("options"), options });
+    }
+
+    async function fails(call: Promise<unknown>, message: RegExp): Promise<void> {
+        await assert.rejects(call, (error) => {
+            assert.ok(error instanceof PowerError, String(error));
+            assert.match(error.message, message);
+            assert.doesNotMatch(error.message, /s3cret/);
+            return true;
+        });
+    }
+
+    describe("fence_ipmilan with ipmi_sim", () => {
+        let simulator: ChildProcess;
+        let port: number;
+        const agent = (shared = {}) =>
+            open(
+                "fence_ipmilan",
+                { lanplus: 1, cipher: 3, power_wait: 0, ...shared },
+                { ip: BMC_ADDRESS, ipport: String(port) },
+            );
+
+        beforeEach(async () => {
+            port = await freePort();
+            writeFileSync(file("power"), "on\n");
+            rmSync(file("stuck"), { force: true });
+            simulator = await startBmc({
+                directory: file("bmc"),
+                address: BMC_ADDRESS,
+                port,
+                password: PASSWORD,
+                isOn: "grep -q on ../power",
+                // Like a lab host, it is cut off before its processes have stopped.
+                switchPower: ["sh", "-c", '[ -e ../stuck ] || { echo "$0" >../power; sleep 1; echo "$0" >../done; }'],
+            });
+        });
+        afterEach(() => killAndWait(simulator));
+
+        it("turns a host off and on, and reports it as off only once it is", async () => {
+            assert.equal(await agent().status(), "on");
+            await agent().off();
+            assert.equal(read("done"), "off\n");
+            assert.equal(await agent().status(), "off");
+            await agent().on();
+            assert.deepEqual([read("power"), read("bmc/commands")], ["on\n", "off\non\n"]);
+        });
+
+        it("fails if the BMC accepts the command, and the host stays on", async () => {
+            writeFileSync(file("stuck"), "");
+            await fails(agent({ power_timeout: 2 }).off(), /Timed out waiting to power OFF/);
+        });
+
+        it("sends no command with a wrong password or a misspelled option, and shows neither value", async () => {
+            await fails(agent({ password: "s3cret-old" }).off(), /did not report the power status/);
+            await fails(agent({ pasword: PASSWORD }).off(), /ignored the option pasword/);
+            assert.equal(read("bmc/commands"), "");
+        });
+
+        it("does not take a dead BMC for a host that is off", async () => {
+            simulator.kill("SIGSTOP");
+            await fails(agent({ power_timeout: 2 }).off(), /did not report the power status/);
+        });
+    });
+
+    describe("fence_redfish with sushy-tools", () => {
+        const [RUNNING, STOPPED, LAST] = [1, 2, 3].map((index) => `00000000-0000-4000-8000-00000000000${index}`);
+        const server = new RedfishServer();
+        const shared = () => ({ ip: "127.0.0.1", ipport: server.port, ssl_insecure: 1, power_timeout: 60 });
+        const uri = (system: string) => `/redfish/v1/Systems/${system}`;
+
+        before(() => server.start(directory, { [RUNNING]: "On", [STOPPED]: "Off", [LAST]: "On" }));
+        after(() => killAndWait(server.process));
+
+        it("sends no command with a misspelled option, which makes the agent select another system", async () => {
+            const options = { ...shared(), username: BMC_USER, password: PASSWORD, system_uri: uri(STOPPED) };
+            const lines = Object.entries({ ...options, action: "status" }).map((pair) => `${pair.join("=")}\n`);
+            const plain = await finish("/usr/sbin/fence_redfish", [], { input: lines.join("") });
+            assert.deepEqual([plain.status, plain.stdout], [0, "Status: ON\n"]);
+
+            const agent = open("fence_redfish", shared(), { system_uri: uri(RUNNING) });
+            await fails(agent.off(), /ignored the option system_uri/);
+            assert.deepEqual(server.commanded, []);
+        });
+
+        it("does not take an unknown system for one that is off", async () => {
+            const agent = open("fence_redfish", shared(), { systems_uri: uri("unknown") });
+            await fails(agent.off(), /did not report the power status/);
+        });
+
+        it("turns the selected systems off and on", async () => {
+            const [running, stopped] = [RUNNING, STOPPED].map((system) =>
+                open("fence_redfish", shared(), { systems_uri: uri(system) }),
+            );
+            await Promise.all([running.off(), stopped.on()]);
+            assert.deepEqual(await Promise.all([running.status(), stopped.status()]), ["off", "on"]);
+            assert.deepEqual(server.commanded.sort(), [RUNNING, STOPPED]);
+        });
+    });
+});
