@@ -1,4 +1,6 @@
+import type { InventoryHost } from "../../model/inventory";
 import { loginText } from "../adapters/ssh/remote";
+import { fenceCommandFor } from "../cluster/power";
 import type { SharedFacts } from "../facts/sharedFacts";
 import { withoutName } from "../base/withoutName";
 import { problem, type Check } from "./check";
@@ -23,18 +25,26 @@ export const hostsReachable: Check<SharedFacts> = {
                     subject: host.name,
                     found: withoutName(unreachable[host.name] ?? "", host.name),
                     expected: `SSH ${loginText(host)}`,
-                    next: advice({ inventory, unreachable }, host.name),
+                    next: advice({ inventory, unreachable }, host),
                 }),
             ),
 };
 
-function advice({ inventory, unreachable }: Pick<SharedFacts, "inventory" | "unreachable">, host: string): string {
-    const error = unreachable[host] ?? "";
+function advice(
+    { inventory, unreachable }: Pick<SharedFacts, "inventory" | "unreachable">,
+    host: InventoryHost,
+): string {
+    const error = unreachable[host.name] ?? "";
     if (SLOW.test(error)) return "it may only be slow: check its load and network, or raise --timeout";
     const next = inventory.hosts.every(({ name }) => name in unreachable)
         ? "no host is reachable: check their power, and this machine's network, SSH login and load, or raise --timeout"
-        : `check its power, console and network; if it is permanently lost, remove it from the configuration${timeoutAdvice(error)}`;
+        : `check its power, console and network; ${deadHostAdvice(host)}${timeoutAdvice(error)}`;
     return REFUSED.test(error) ? `${next}; if a firewall limits connections, as \`ufw limit\` does, wait 30 s` : next;
+}
+
+/** How to continue without an unreachable host. */
+export function deadHostAdvice(host: InventoryHost): string {
+    return `if it is dead, run \`${fenceCommandFor(host)}\`, and maintenance continues without it`;
 }
 
 /** A clause to append to the advice for a host, if its error is a timeout of quorate, ssh2 or OpenSSH. Otherwise empty. */

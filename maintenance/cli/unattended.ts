@@ -4,9 +4,11 @@ import { EXIT, exitCodeOf } from "../base/exitCodes";
 import type { Io } from "../base/io";
 import { LockHeldError } from "../base/lockErrors";
 import { RefusedError } from "../base/refusedError";
+import { shortList } from "../base/shortList";
 import { isOpen, parseWindow } from "../base/window";
 import type { ClusterPorts } from "../cluster/clusterPorts";
 import { parseHolder } from "../cluster/lockHolder";
+import { outagesOf } from "../cluster/outages";
 import { activePause, faultAdvice, faultText, pauseText } from "../cluster/unattended";
 import { readDrains, withoutDrained } from "../rolling/drained";
 import { rollBackRun } from "../engine/execution";
@@ -164,13 +166,19 @@ class Invocation {
         return this.startAffordable({ yes: true, supervisor, waitingSince });
     }
 
-    /** The peers of a drained host would have the whole plan refused, so they are planned only when no other host is due. */
+    /** The peers of a host that is out of service would have the whole plan refused, so they are planned only when no other host is due. */
     private async startAffordable(added: Partial<Options>): Promise<number> {
         const { cluster, options } = this;
         const { inventory } = withoutDeclared(withoutDrained(cluster, await readDrains(cluster)), options);
-        const host = affordableHosts(inventory, (await resolveHosts(options, cluster)).host);
+        const { host: named } = await resolveHosts(options, cluster);
+        const selected = named.length > 0 ? named : inventory.hosts.map(({ name }) => name);
+        const hasNoPeer = (name: string) =>
+            outagesOf(inventory, name).length > outagesOf(cluster.inventory, name).length;
+        const host = affordableHosts(inventory, selected, hasNoPeer);
         if (host === undefined) return this.start(added);
-        this.log("hosts with the same role as a drained host wait until `quorate undrain`");
+        this.log(
+            `${shortList(selected.filter((name) => !host.includes(name)))}: deferred while a host with the same duty is out of service`,
+        );
         const code = await this.start({ ...added, host });
         return options.dryRun || this.supervisor.hasRun ? code : this.start(added);
     }

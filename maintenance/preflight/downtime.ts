@@ -8,13 +8,20 @@ import type { PlannedRun, PreflightCheck } from "./check";
 export const downtime: PreflightCheck = {
     name: "the plan's downtime",
     evaluate(run) {
-        if (run.settings.acceptDowntime) return [];
         const otherwise = plannedHosts(run.plan).length > 1 ? ", or select other hosts with --host" : "";
-        return plannedOutages(run)
-            .filter((outage) => isServing(run, outage) === true && outage.part !== run.action.downtime?.implied)
-            .map(({ detail }) => blocker(detail, `pass --accept-downtime to accept this${otherwise}`));
+        return unacceptedOutages(run).map(({ detail }) =>
+            blocker(detail, `pass --accept-downtime to accept this${otherwise}`),
+        );
     },
 };
+
+/** The outages for which a plan is refused. */
+export function unacceptedOutages(run: PlannedRun): Outage[] {
+    if (run.settings.acceptDowntime) return [];
+    return plannedOutages(run).filter(
+        (outage) => isServing(run, outage) === true && outage.part !== run.action.downtime?.implied,
+    );
+}
 
 /** The outages that a plan announces: all but those of ingress servers that are known to be down already. */
 export function announcedOutages(run: PlannedRun): Outage[] {

@@ -1,15 +1,47 @@
 import type { ClusterInventory } from "../../model/inventory";
-import { dutiesOf } from "../cluster/drains";
+import { joinWithAnd } from "../checks/check";
+import { drainedPeers } from "../checks/disruption/drainedPeers";
+import { plannedHosts } from "../engine/plan";
+import type { PlannedRun } from "../preflight/check";
+import { unacceptedOutages } from "../preflight/downtime";
 
 /**
- * The hosts that a timer can maintain while a control plane, an etcd member or a load balancer is drained.
+ * The selected hosts that can be maintained while others are out of service.
  * @param inventory without the hosts that are out of service
- * @param named empty means all
  * @returns undefined if that is all of them, or none
  */
-export function affordableHosts(inventory: ClusterInventory, named: readonly string[]): string[] | undefined {
-    const short = (inventory.drained ?? []).flatMap(({ duties }) => duties);
-    const selected = named.length > 0 ? named : inventory.hosts.map(({ name }) => name);
-    const hosts = selected.filter((host) => !dutiesOf(inventory, host).some((duty) => short.includes(duty)));
+export function affordableHosts(
+    inventory: ClusterInventory,
+    selected: readonly string[],
+    causesOutage: (host: string) => boolean,
+): string[] | undefined {
+    if (!inventory.outOfService?.length) return undefined;
+    const hosts = selected.filter(
+        (host) => !causesOutage(host) && drainedPeers.findings({ inventory, going: [host], runId: "" }).length === 0,
+    );
     return hosts.length > 0 && hosts.length < selected.length ? hosts : undefined;
+}
+
+/**
+ * Ends the advice of a refusal with the option that selects the affordable part of its plan; empty if there is none.
+ * @param byRole whether `--role` can replace the operator's selection
+ */
+export function selectionAdvice(run: PlannedRun, byRole: boolean): string {
+    const { inventory, plan } = run;
+    // A step without hosts is part of a change that no control plane may miss.
+    if (plan.steps.some(({ hosts }) => hosts.length === 0)) return "";
+    const [planned, outages] = [plannedHosts(plan), unacceptedOutages(run)];
+    const hosts = affordableHosts(inventory, planned, (name) => outages.some(({ host }) => host === name));
+    if (hosts === undefined) return "";
+    const rolesOf = (isAffordable: boolean) =>
+        inventory.hosts
+            .filter(({ name }) => planned.includes(name) && hosts.includes(name) === isAffordable)
+            .map(({ role }) => role);
+    const roles = new Set(rolesOf(true));
+    const option =
+        byRole && !rolesOf(false).some((role) => roles.has(role))
+            ? `--role ${[...roles].join()}`
+            : `--host ${hosts.join()}`;
+    const absent = joinWithAnd(inventory.outOfService ?? []);
+    return `; to maintain the hosts that are safe without ${absent}, select only them: ${option}`;
 }

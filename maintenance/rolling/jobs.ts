@@ -19,6 +19,7 @@ import { runsToSettle } from "../preflight/earlierFaults";
 import { refuseUnknownGates } from "../preflight/gates";
 import { preflight, refuseProblems } from "../preflight/preflight";
 import { tryVerification, type Verification } from "../preflight/verification";
+import { selectionAdvice } from "./affordableHosts";
 import { readDrains, refuseChangedDrains, refuseWhileDrained, withoutDrained } from "./drained";
 import {
     type DownWorker,
@@ -67,6 +68,7 @@ interface NewRun {
         UnattendedRequest &
         Pick<RunSettings, "hostDelay"> & {
             readonly host: readonly string[];
+            readonly role?: readonly string[];
             readonly acceptFaults?: readonly string[];
             readonly ignoreGate?: readonly string[];
         };
@@ -161,7 +163,8 @@ export function leaseJob(
             };
             const settledRuns = run && (await runsToSettle(run));
             const found = run ? await preflight(run) : findings;
-            refuseProblems(action.noun, found, skipAdvice(needed));
+            const selection = run ? selectionAdvice(run, request.role !== undefined && request.host.length === 0) : "";
+            refuseProblems(action.noun, found, skipAdvice(needed) + selection);
             const trial = await tryVerification(planned, verification);
             refuseProblems(action.noun, [...found, ...trial.findings]).forEach((warning) => warn(warning));
             const drainFacts = run?.drains ? run.facts : undefined;

@@ -1,6 +1,7 @@
 import { ConfigError } from "../../model/configError";
 import { type ClusterInventory, hasMember, inService, inventoryHosts } from "../../model/inventory";
 import { withoutName } from "../base/withoutName";
+import { deadHostAdvice } from "../checks/hostsReachable";
 import type { ClusterPorts } from "../cluster/clusterPorts";
 import { drainedText, drainOf } from "../cluster/drains";
 import { queryEach } from "../facts/disruption/gatherDisruptionFacts";
@@ -31,12 +32,16 @@ export function withoutWorkers(cluster: MaintenanceCluster, names: readonly stri
 export function withoutDeclared(cluster: MaintenanceCluster, { outOfService = [] }: Tolerance): MaintenanceCluster {
     const { inventory } = cluster;
     const workers = [...inventoryHosts(inventory, "worker").map(({ name }) => name), ...(inventory.outOfService ?? [])];
-    const message = `is not a worker of ${inventory.clusterName}; only workers can be out of service, so repair or remove any other host`;
-    const member =
-        "has an etcd member, which counts toward quorum; repair the host, or move the member to another host";
+    const message = (name: string): string => {
+        const host = inventory.hosts.find((each) => each.name === name);
+        const why = workers.includes(name)
+            ? "has an etcd member, which counts toward quorum"
+            : `is not a worker of ${inventory.clusterName}`;
+        return host === undefined ? why : `${why}; ${deadHostAdvice(host)}`;
+    };
     const problems = outOfService
         .filter((name) => !workers.includes(name) || hasMember(inventory, name))
-        .map((name) => ({ path: `--out-of-service ${name}`, message: workers.includes(name) ? member : message }));
+        .map((name) => ({ path: `--out-of-service ${name}`, message: message(name) }));
     if (problems.length > 0) throw new ConfigError("command line", problems);
     return withoutWorkers(cluster, outOfService);
 }

@@ -6,13 +6,12 @@ import { withoutName } from "../../base/withoutName";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { blocker, type Finding, findingsOf, problem, withSeverity } from "../../checks/check";
 import { GATE } from "../../checks/checks";
-import { timeoutAdvice } from "../../checks/hostsReachable";
+import { deadHostAdvice, timeoutAdvice } from "../../checks/hostsReachable";
 import { evaluate } from "../../checks/evaluate";
 import { surgingPods } from "../../checks/disruption/singlePods";
 import { drainedText, type DrainRecord } from "../../cluster/drains";
 import { outagesOf } from "../../cluster/outages";
 import type { Report } from "../../cluster/report";
-import { remediesFor } from "../../distributions/distribution";
 import { rollingDowntime } from "../../rolling/downtime";
 import { DRAINING, type DrainRequest, drainSettings } from "../../rolling/draining";
 import { declaredGates } from "../../preflight/gates";
@@ -130,7 +129,7 @@ function unreachable(facts: DisruptionFacts, name: string, earlier: DrainRecord[
     if (failure === undefined) return [];
     const otherwise = earlier
         ? `it stays ${drainedText(earlier)}`
-        : remediesFor(facts.inventory).editKey("if it is a worker that stays down, set its `outOfService: true`");
+        : deadHostAdvice(inventoryHost(facts.inventory, name));
     const next = `only a running host can be drained${timeoutAdvice(failure)}; ${otherwise}`;
     return [problem({ subject: name, found: withoutName(failure, name), expected: "", next })];
 }

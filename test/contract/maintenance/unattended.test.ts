@@ -10,6 +10,7 @@ import { observation } from "../../fakes/sampleFacts";
 import { OLD_RELEASE } from "../../fakes/sampleReleases";
 import { assertNothingBroken, assertNothingLeft } from "../../unit/maintenance/engine/simulation/invariants";
 import { random } from "../../unit/maintenance/engine/simulation/random";
+import { shapedWorld } from "../../unit/maintenance/engine/simulation/shapedWorld";
 import { simPorts } from "../../unit/maintenance/engine/simulation/simPorts";
 import { stage } from "../../unit/maintenance/engine/simulation/simReleases";
 import { quietWorld } from "../../unit/maintenance/engine/simulation/world";
@@ -171,6 +172,15 @@ describe("unattended runs", () => {
             await exits(0, ...PATCH);
             assert.deepEqual(new Set(boots()), new Set([1]));
             assertNothingBroken(world);
+        });
+
+        it("patch every host but the last ingress server, and then report that one", async () => {
+            const { inventory } = shapedWorld("lb1 lb2 cp1* cp2* cp3* w1+ w2+ w3");
+            Object.assign(world, quietWorld({ ...inventory, release: OLD_RELEASE }));
+            await exits(0, "drain", "w1");
+            assert.match(await exits(0, ...PATCH), /w2: deferred/);
+            assert.deepEqual(rebooted(), ["cp1", "cp2", "cp3", "lb1", "lb2", "w3"]);
+            assert.match(await exits(4, ...PATCH), /ingress .* is down while w2 restarts/);
         });
 
         it("touch no other host if they select only its peers", async () => {

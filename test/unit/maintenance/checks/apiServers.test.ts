@@ -52,7 +52,7 @@ describe("API servers, asked themselves", () => {
         const facts = external({ cp3: "no SSH" }, { unreachable: { cp3: "no SSH" } });
         const found = reasons(DISRUPTION, { ...facts, runId: "r", going: ["cp1"] });
         assert.deepEqual(found, [
-            "cp3: no SSH: check its power, console and network; if it is permanently lost, remove it from the configuration",
+            "cp3: no SSH: check its power, console and network; if it is dead, run `quorate fence cp3 --is-off`, and maintenance continues without it",
         ]);
     });
 });

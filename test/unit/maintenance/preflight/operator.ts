@@ -63,8 +63,8 @@ export class Operator {
         const top = program(io).commands.find((each) => each.name() === verb)!;
         const command = top.commands.find((each) => each.name() === words[0]) ?? top;
         const [host] = command.parseOptions(this.options.probe ? words : [...words, "--no-probe"]).operands;
-        const ports = () => {
-            const opened = simPorts(this.world, random(1), () => undefined);
+        const ports = (_route?, _warn?, { loadBalancers } = this.world.inventory) => {
+            const opened = simPorts(this.seenWith(loadBalancers), random(1), () => undefined);
             this.faults.forEach((fault) => fault(opened));
             return opened;
         };
@@ -77,6 +77,13 @@ export class Operator {
         });
         const seconds = (this.world.now - start) / 1000;
         return { code, error, seconds, text: printed().out + printed().err + error };
+    }
+
+    /** Like the real ports, these know only the load balancers that are in service. */
+    private seenWith(loadBalancers) {
+        if (loadBalancers.length === this.world.inventory.loadBalancers.length) return this.world;
+        const inventory = { ...this.world.inventory, loadBalancers };
+        return new Proxy(this.world, { get: (all, key) => (key === "inventory" ? inventory : all[key]) });
     }
 
     close(): void {

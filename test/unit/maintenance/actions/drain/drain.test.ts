@@ -126,7 +126,7 @@ describe("quorate drain and undrain", function () {
             await powerOff(world, first);
             repairHosts(world);
             const before = changeable(world);
-            await assert.rejects(quorate(second), new RegExp(`no second .*quorate undrain ${first}`));
+            await assert.rejects(quorate(second), new RegExp(`(no second|the last) .*quorate undrain ${first}`));
             assert.equal(changeable(world), before);
         });
 
@@ -284,12 +284,12 @@ describe("quorate drain and undrain", function () {
         const { text } = await quorate(`reboot --host lb2 --hook-before test\t-e\t${marker}`);
         await succeeds("drain lb1");
         const resumed = await quorate(`resume --run ${/run (\S+) on /.exec(text)![1]}`);
-        assert.match(resumed.text, /no second load balancer/);
+        assert.match(resumed.text, /lb2 is the last load balancer/);
     });
 
     it("refuses a host that nothing can replace, and one that is down", async () => {
         await powerOff(world, "w1");
-        await assert.rejects(quorate("drain w1"), /only a running host[^]*outOfService/);
+        await assert.rejects(quorate("drain w1"), /only a running host[^]*quorate fence w1/);
         world = shapedWorld("lb1 lb2 cp1* w1+ w2+");
         await assert.rejects(quorate("drain cp1 --accept-downtime"), /only control plane[^]*by hand/);
     });

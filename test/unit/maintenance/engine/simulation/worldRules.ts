@@ -176,7 +176,9 @@ export function brokenByReboot(world: World, going: SimHost): string[] {
         const states = world.inventory.loadBalancers.map(({ host }) => world.ingress.get(`${host}/${name}`));
         if (!states.every((state) => state === "maint"))
             broken.push(`${name} rebooted while balancers send it requests`);
-        const outs = others.filter(({ host, ...rest }) => host.ingress && !isIngressServing(world, { host, ...rest }));
+        const peers = others.filter(({ host }) => host.ingress);
+        const alive = peers.filter(({ host }) => !world.drains?.[host.name]?.fence);
+        const outs = (alive.length > 0 ? alive : peers).filter((peer) => !isIngressServing(world, peer));
         if (outs.length > 0)
             broken.push(`${name} rebooted while ingress of ${outs.map(({ host }) => host.name).join()} is out`);
     }
