@@ -8,8 +8,8 @@ import { until } from "./wait";
 const partialMark = ".partial-";
 
 /**
- * The cache entry of that name, made by `make` when it is not there. `make` fills a temporary folder that gets its name
- * only when complete, so that an interrupted run leaves nothing that looks finished.
+ * The path of a cache entry, which `make` creates if it is missing. `make` fills a temporary directory that is renamed
+ * when complete, so an interrupted run leaves no partial entry.
  */
 export async function ensureCached(name: string, make: (directory: string) => Promise<void>): Promise<string> {
     const final = cachePath(name);
@@ -28,7 +28,9 @@ export async function ensureCached(name: string, make: (directory: string) => Pr
     return final;
 }
 
-/** Removes what runs that were killed left half made, and ends what still works on it. Runs that live are left alone. */
+/**
+ * Removes the partial entries of killed runs, and kills processes that still write to them. Live runs are left alone.
+ */
 export async function removeAbandonedEntries(): Promise<void> {
     for (const directory of [cachePath(), cachePath("artifacts")]) {
         const entries = await readdir(directory).catch(() => []);
@@ -36,7 +38,7 @@ export async function removeAbandonedEntries(): Promise<void> {
     }
 }
 
-/** Again until nobody is found: between the look and its end a process may have started another. */
+/** Repeats until no process is found, because one may start another just before it is killed. */
 async function removeAbandoned(directory: string): Promise<void> {
     await until({
         what: `the work on ${directory} to finish`,

@@ -4,7 +4,7 @@ import { LabError, exitCode } from "./errors";
 import { claimState } from "./hosts/claim";
 import { statePath } from "./settings";
 
-/** Something that a lab is created with and keeps, chosen by name. */
+/** A named option, such as the profile, that is fixed when a lab is created. */
 export interface Choice<Name extends string> {
     /** Names its option, and its file in the lab's state. */
     readonly kind: string;

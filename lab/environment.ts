@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { statePath } from "./settings";
 
-/** Where the lab leaves the cluster's administrator credentials. */
+/** The path of the lab cluster's admin kubeconfig. */
 export function kubeconfigPath(): string {
     return statePath("kubeconfig");
 }

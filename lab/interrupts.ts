@@ -1,12 +1,12 @@
 import { exitCode } from "./errors";
 import { stopRunningCommands } from "./process";
 
-/** One key press can arrive twice, from the terminal and from npm; only a later one is a second wish. */
+/** One key press can arrive twice, from the terminal and from npm. Only a later signal counts as a second one. */
 const samePressMs = 1_000;
 
 /**
- * At the first SIGINT or SIGTERM, ends running commands and waits so that work stops where it is and cleans up behind
- * itself; at a second one, ends this program.
+ * At the first SIGINT or SIGTERM, stops running commands and waits, so that the work can clean up. At the second,
+ * exits.
  */
 export function handleInterrupts(): { happened(): boolean } {
     let first: number | undefined;

@@ -17,7 +17,7 @@ export async function whileLocked<T>(work: () => Promise<T>): Promise<T> {
     }
 }
 
-/** Beside the state folder, because `down` removes that. */
+/** Next to the state directory, because `down` removes that. */
 function lockFile(): string {
     return `${stateDirectory()}.lock`;
 }
@@ -43,7 +43,7 @@ function take(file: string): void {
     }
 }
 
-/** A process's number and start time: numbers are used again, the pair is not. */
+/** A process's PID and start time. PIDs are reused, but the pair is unique. */
 function identity(pid: number): string | undefined {
     try {
         const stat = readFileSync(`/proc/${pid}/stat`, "utf8");

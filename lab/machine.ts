@@ -32,9 +32,9 @@ export interface MachineFacts {
 
 type KernelFeature = "overlay" | "bridge" | "veth" | "nf_tables";
 
-/** One thing to say about the machine. */
+/** A problem or a note about the machine. */
 export interface MachineFinding {
-    /** `refused`: the lab cannot run here. `note`: it can, and this is how. */
+    /** `refused`: the lab cannot run here. `note`: it can, with a caveat. */
     readonly kind: "refused" | "note";
     readonly text: string;
     readonly exitStatus: number;
@@ -46,7 +46,7 @@ const needed = { diskCold: 18 * gibibyte, diskWarm: 3 * gibibyte, memory: 6 * gi
 const hostsBytes = 11 * gibibyte;
 const sysResourceBit = 24n;
 
-/** Looks at this machine. Never throws for what is missing. */
+/** Inspects this machine. A missing feature is a fact, not an error. */
 export async function machineFacts(): Promise<MachineFacts> {
     const linux = process.platform === "linux";
     const root = process.getuid?.() === 0;
@@ -68,7 +68,7 @@ export async function machineFacts(): Promise<MachineFacts> {
     };
 }
 
-/** Judges the facts: what the lab lacks here and what to do, and which way it goes where there are two. */
+/** Evaluates the facts: what the lab lacks here and how to fix it, and which fallbacks it uses. */
 export function machineFindings(facts: MachineFacts): MachineFinding[] {
     const refused = (text: string, exitStatus: number = exitCode.unhealthy): MachineFinding => {
         return { kind: "refused", text, exitStatus };
@@ -106,7 +106,7 @@ export function machineFindings(facts: MachineFacts): MachineFinding[] {
     return [...findings, ...notes(facts)];
 }
 
-/** Refuses a machine on which the lab cannot run. @throws LabError with every reason. @returns notes for the person */
+/** @returns notes for the user @throws LabError with every reason why the lab cannot run on this machine */
 export async function requireMachine(): Promise<string[]> {
     const findings = machineFindings(await machineFacts());
     const refusals = findings.filter(({ kind }) => kind === "refused");
@@ -158,7 +158,7 @@ const unknownKernel: MachineFacts["kernel"] = {
     nf_tables: undefined,
 };
 
-/** Tries the features in a network namespace that is thrown away; loads modules where there are any. */
+/** Tries the features in a temporary network namespace, loading modules if necessary. */
 async function kernelFeatures(): Promise<MachineFacts["kernel"]> {
     const works = async (args: readonly string[]): Promise<boolean | undefined> => {
         return (await finish("unshare", ["--net", ...args]).catch(() => undefined))?.status === 0;

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { LabError, exitCode } from "./errors";
 
-/** What a finished command left behind. */
+/** The result of a finished command. */
 export interface Finished {
     readonly status: number;
     readonly stdout: string;
@@ -75,7 +75,7 @@ export function runInteractive(command: string, args: readonly string[]): Promis
 const killAfterMs = 2_000;
 let stopping = false;
 
-/** Ends every command that {@link run} still waits for and lets no other start. Used when the person interrupts. */
+/** Stops the commands that {@link run} is waiting for, and prevents new ones. Used on an interrupt. */
 export function stopRunningCommands(): void {
     stopping = true;
     for (const child of running) {
@@ -84,7 +84,7 @@ export function stopRunningCommands(): void {
     }
 }
 
-/** Ends work that waits for something else than a command. @throws LabError once the person has interrupted */
+/** Lets other waits notice an interrupt. @throws LabError after one */
 export function throwIfStopping(): void {
     if (stopping) throw new LabError("interrupted", exitCode.interrupted);
 }

@@ -16,12 +16,12 @@ export function machineProcesses(): MachineProcess[] {
         .map((pid) => ({ pid, words: commandLine(pid) }));
 }
 
-/** Ends a process without a chance to object; one that is gone already is fine. */
+/** Sends SIGKILL. A process that has already exited is fine. */
 export function kill(pid: number): void {
     try {
         process.kill(pid, "SIGKILL");
     } catch {
-        // ended in the meantime
+        // It has already exited.
     }
 }
 

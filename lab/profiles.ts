@@ -5,11 +5,11 @@ import { defaultHostNames, labHosts } from "./topology";
 
 /** One way to lay out a cluster on the lab's hosts. */
 export interface Profile {
-    /** In a few words, for help. */
+    /** A short description, for the help. */
     readonly about: string;
     /** Names of its hosts. */
     readonly hosts: readonly string[];
-    /** What its configuration has otherwise than the default profile's. */
+    /** Changes the default profile's configuration. */
     readonly configure?: (cluster: ClusterConfigInput) => ClusterConfigInput;
     /** Of the reference application's PodDisruptionBudget, which limits batches; 1 by default. */
     readonly maxUnavailable?: number;
@@ -116,7 +116,7 @@ export type ProfileName = keyof typeof profiles;
 
 const PROFILE: Choice<ProfileName> = { kind: "profile", options: profiles, fallback: "default" };
 
-/** The one that the lab was made with; the default one for a lab that is not there yet. */
+/** The profile that the lab was created with; the default if there is no lab yet. */
 export async function labProfile(): Promise<Profile> {
     return profiles[await labProfileName()];
 }

@@ -16,7 +16,7 @@ const firstLineAfter = 2_000;
 /** Another line each time this has passed, in milliseconds. */
 const lineEvery = 15_000;
 
-/** Plain progress lines: a step that lasts says so, again and again, and each step ends with how long it took. */
+/** Prints plain progress lines: periodically while a step runs, and with its duration when it finishes. */
 export class Progress {
     constructor(private readonly output: ProgressOutput = terminal) {}
 
@@ -51,7 +51,7 @@ export function runningLine(title: string, elapsed: string, detail: string): str
     return `${title}, ${elapsed} so far${detail ? `: ${detail}` : ""}`;
 }
 
-/** Milliseconds for people: `0.4 s`, `12.3 s`, `3 min 05 s`. */
+/** A readable duration: `0.4 s`, `12.3 s`, `3 min 05 s`. */
 export function formatSeconds(milliseconds: number): string {
     const seconds = milliseconds / 1000;
     if (seconds < 60) return `${seconds.toFixed(1)} s`;

@@ -1,15 +1,15 @@
 import { createHash } from "node:crypto";
 import path from "node:path";
 
-/** Where the state of a lab is unless it is told otherwise. */
+/** The default state directory. */
 export const ordinaryState = "/var/lib/quorate-lab";
 
-/** Folder of everything a running lab owns: hosts, keys, credentials. `down` removes it. */
+/** The directory of a running lab's hosts, keys and credentials. `down` removes it. */
 export function stateDirectory(): string {
     return path.resolve(process.env["QUORATE_LAB_STATE"] || ordinaryState);
 }
 
-/** Folder of everything that can be made again and is worth keeping: bundles, images, tools. `down` keeps it. */
+/** The directory of what can be rebuilt but is worth keeping: bundles, images and tools. `down` keeps it. */
 export function cacheDirectory(): string {
     return path.resolve(process.env["QUORATE_CACHE"] || "/var/cache/quorate");
 }

@@ -2,12 +2,15 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { shellQuote } from "./shellQuote";
 
-/** Where a host keeps quorate's own functions; put there by the step that prepares it. */
+/** The directory of quorate's shell library on a host. The step `prepare` installs it. */
 export const LIBRARY_DIRECTORY = "/usr/local/lib/quorate";
 
 const FILE_END = "QUORATE_FILE";
 
-/** A file a step puts onto its host; previews show it, so only a component's `files` may hold a secret (`hasExtraFiles`). */
+/**
+ * A file that a step writes on its host. Previews show it, so only a component's `files` may hold a secret
+ * (`hasExtraFiles`).
+ */
 export interface HostFile {
     readonly path: string;
     /** Octal permissions, for example `0644`. */
@@ -30,9 +33,12 @@ export interface HostScript {
     readonly files?: readonly HostFile[];
     /** Bash, run after the files are in place. */
     readonly body: string;
-    /** Runs with the functions in the text itself, for the step that installs them. */
+    /** Inlines the shell library, for the step that installs it. */
     readonly bringsLibrary?: boolean;
-    /** Runs without the functions, the log and the turn, and prints its result itself: for a host that is not ours yet. */
+    /**
+     * Runs without the library, the log and the host lock, and prints its own result. For a host that is not yet the
+     * cluster's.
+     */
     readonly alone?: boolean;
     /**
      * The host records its files and units for `quorate diff`, and its text for `quorate reconcile`. It must have no secret input,
@@ -45,13 +51,13 @@ export interface HostScript {
     readonly output?: "own";
 }
 
-/** Whose a host must be before a step does anything on it. */
+/** The cluster that a host must belong to before a step changes it. */
 export interface Owner {
     readonly cluster: string;
     readonly host: string;
 }
 
-/** Reads a host script that lies beside its renderer. */
+/** Reads a shell script from the directory of its renderer. */
 export function loadScript(directory: string, name: string): string {
     return readFileSync(path.join(directory, name), "utf8");
 }
@@ -73,8 +79,8 @@ export function stepLibrary(): string {
 }
 
 /**
- * The text of a step: settings, files, body. Stable for equal input, so that a preview shows real changes only.
- * @param owner the step does nothing on a host without this mark
+ * The text of a step: settings, files and body. Deterministic, so that a preview shows only real changes.
+ * @param owner the step does nothing on a host without this ownership marker
  */
 export function renderHostScript(script: HostScript, owner?: Owner): string {
     const whose = owner === undefined ? "" : ` ${owner.cluster} ${owner.host}`;

@@ -4,16 +4,16 @@ import { isInService } from "../model/hosts";
 import type { ClusterInventory, InventoryHost } from "../model/inventory";
 
 /**
- * What was recorded about a cluster that was formed; undefined while there is none. An `up --target` on a new stack records
- * hosts, too, but no CA.
+ * The recorded inventory, if the cluster has been bootstrapped. An `up --target` on a new stack also records hosts, but
+ * no CA.
  */
 export function formedCluster(recorded: ClusterInventory | undefined): ClusterInventory | undefined {
     return recorded?.caHash ? recorded : undefined;
 }
 
 /**
- * Whether an `up` that finished has recorded this very machine. Another address, host key or instance ID means another machine; an
- * instance ID that only one side has does not.
+ * Whether a successful `up` has recorded this exact machine. A different address, host key or instance ID means another
+ * machine; an instance ID that only one side has does not.
  */
 export function isRecordedMachine(recorded: ClusterInventory | undefined, host: HostConfig): boolean {
     const before = recorded?.hosts.find(({ name }) => name === host.name);
@@ -60,12 +60,12 @@ export function machines(hosts: readonly HostConfig[]): string {
     return createHash("sha256").update(hosts.map(machine).join("\n")).digest("hex").slice(0, 16);
 }
 
-/** One machine, in words for a step: name, key type, key, address and, if there is one, instance ID. */
+/** Identifies a machine to a step: name, key type, key, address and any instance ID. */
 export function machine({ name, hostKey, address, instanceId }: HostConfig): string {
     return [name, keyOf(hostKey), address, ...(instanceId === undefined ? [] : [instanceId])].join(" ");
 }
 
-/** Type and key; a comment behind them says nothing about the machine. */
+/** A host key's type and key, without its comment. */
 function keyOf(line: string): string {
     return line.split(" ", 2).join(" ");
 }

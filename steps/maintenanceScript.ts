@@ -1,12 +1,12 @@
 import { loadScript, renderSettings, type ShellSettings, stepLibrary } from "./hostScript";
 
-/** Stands before a change that no step of `pulumi up` may meet; the script fails beside one. */
+/** Takes the host lock before a change. The script fails if a step of `pulumi up` is running. */
 export const HOST_LOCK = loadScript(__dirname, "hostLock.sh");
 /** The function `retry`, for scripts that wait. */
 export const RETRY = loadScript(__dirname, "retry.sh");
 /** The function `unload`, for scripts that reuse the name of a transient unit; needs `retry`. */
 export const UNLOAD = loadScript(__dirname, "unload.sh");
-/** The function `own_servers`, for scripts that end servers of the control plane. */
+/** The function `own_servers`, for scripts that stop control plane components. */
 export const OWN_SERVERS = loadScript(__dirname, "ownServers.sh");
 /** The function `end_servers`; needs `retry` and `own_servers`. */
 export const END_SERVERS = loadScript(__dirname, "endServers.sh");
@@ -14,10 +14,10 @@ export const END_SERVERS = loadScript(__dirname, "endServers.sh");
 export const STEP_FUNCTIONS = `${stepLibrary()}log=/dev/null\nexec 4>&1\n`;
 
 /**
- * Shell that `quorate` sends to a host while it maintains a cluster. Unlike a step it needs nothing that lies on the host, prints its
- * answer itself, and says itself whether it ends at the first command that fails.
- * @param name begins the text, so that errors of the connection name it
- * @param texts of the scripts it is made of
+ * Builds a shell script that the CLI sends to a host during maintenance. Unlike a step, it needs no files on the host,
+ * prints its own result, and sets its own shell options.
+ * @param name goes in the first line, so that SSH errors name the script
+ * @param texts the scripts to concatenate
  */
 export function maintenanceScript(name: string, settings: ShellSettings, ...texts: readonly string[]): string {
     return [`# quorate: ${name}`, ...renderSettings(settings), ...texts.map((text) => text.trimEnd()), ""].join("\n");

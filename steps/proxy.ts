@@ -4,10 +4,9 @@ import { hostNetworks } from "../model/hosts";
 type Proxied = Pick<ClusterConfig, "endpoint" | "network" | "proxy">;
 
 /**
- * Variables for everything that goes through the site's proxy: downloads, packages, containerd, and the static pods that
- * kubeadm writes them into; empty without one. What is in the cluster is dialled directly: addresses of hosts, pods and
- * services, the endpoint, names of services. Names of hosts are not in it, because nothing dials them: they would restart
- * every API server with each host that comes.
+ * The proxy variables for downloads, packages, containerd, and the static pods that kubeadm copies them into; empty
+ * without a proxy. Cluster addresses bypass it: hosts, pods, Services, the endpoint and Service names. Host names are
+ * not listed, because nothing connects to them, and each new host would restart every API server.
  */
 export function proxyEnvironment({ endpoint, network, proxy }: Proxied): readonly string[] {
     if (proxy.http === undefined && proxy.https === undefined) return [];
@@ -29,7 +28,7 @@ export function proxyEnvironment({ endpoint, network, proxy }: Proxied): readonl
     ];
 }
 
-/** The same for a unit of systemd; a file that is not there without a proxy. */
+/** The proxy variables as a systemd drop-in. Without a proxy, the file is absent. */
 export function proxyDropIn(unit: string, environment: readonly string[]) {
     if (environment.length === 0) return [];
     const lines = environment.map((variable) => `Environment="${variable}"\n`);

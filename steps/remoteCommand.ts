@@ -1,11 +1,10 @@
 /**
- * The one way in which quorate runs something on a host. sshd hands a constant text to the login shell, whatever shell that
- * is, and the text ends in a bash as root with an environment of its own. What is to be done comes on standard input, so it
- * may be long, and is followed there by what it reads itself: secrets. What it says stands between two marks, because
- * login shells speak as well.
+ * How quorate runs anything on a host. sshd passes a constant command to the login shell, whichever that is, and the
+ * command starts bash as root with a clean environment. The script comes on standard input, so it may be long, followed
+ * by its own input, such as secrets. Its output is framed by two markers, because login shells print things too.
  */
 
-/** Starts a program with what every step relies on: where programs lie, English words, decimal points, and no proxy. */
+/** The environment that every step relies on: a fixed PATH, the C locale, and no proxy. */
 export const CLEAN_ENVIRONMENT =
     "env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C HOME=/root";
 
@@ -14,9 +13,9 @@ const ANSWER = "quorate:answer";
 const END = "quorate:end";
 
 /**
- * For bash: reads the size of a script in bytes, the script, no byte more, and runs it with the rest of the input. A script
- * that did not come whole is not begun. It runs in a shell below this one, so its own traps and exits do not take the
- * closing mark away. A step finds its own text in `script`.
+ * For bash: reads a script's size in bytes, then exactly that many bytes, and runs it with the rest of the input. A
+ * truncated script does not start. It runs in a subshell, so that its traps and exits cannot suppress the closing
+ * marker. A step finds its own text in `script`.
  */
 const RECEIVE = [
     'IFS= read -r size && IFS= read -r -N "$size" script || { echo "the step did not arrive whole; run again" >&2; exit 1; }',
@@ -27,7 +26,7 @@ const RECEIVE = [
     "exit $status",
 ].join("; ");
 
-/** For sh. Later versions of sudo ask no password, but say so in the language of the user; whether it refuses is asked again. */
+/** For sh. With sudo, a refusal is detected by a second call, because sudo's message is localized. */
 const AS_ROOT = `exec ${BASH}`;
 const WITH_SUDO = [
     'command -v sudo >/dev/null || { echo "sudo is missing on this host; install it, or give ssh.user root" >&2; exit 127; }',
@@ -44,9 +43,9 @@ const FIND_BASH = [
 ];
 
 /**
- * What sshd is asked to run: the same for every step, and valid in sh, bash, dash, zsh, fish and csh, because single
- * quotes mean the same to all of them as long as neither quotes, backslashes, line ends nor "!" stand within.
- * @param user who logs in; other users than root become root by `sudo -n`
+ * The command for sshd, identical for every step. It is valid in sh, bash, dash, zsh, fish and csh, which all treat
+ * single quotes alike as long as they contain no quotes, backslashes, newlines or "!".
+ * @param user the login user; anyone but root uses `sudo -n`
  */
 export function remoteCommand(user: string): string {
     const start = [...FIND_BASH, user === "root" ? AS_ROOT : WITH_SUDO].join("; ");
@@ -73,15 +72,15 @@ export function handshakeCommand({ mayPrompt }: { readonly mayPrompt: boolean })
 }
 
 /**
- * Standard input for `remoteCommand`.
- * @param script for bash
- * @param stdin what the script itself reads
+ * The standard input for `remoteCommand`.
+ * @param script a bash script
+ * @param stdin the script's own input
  */
 export function remoteInput(script: string, stdin = ""): string {
     return `${Buffer.byteLength(script)}\n${script}${stdin}`;
 }
 
-/** The two parts of what `remoteInput` has made; undefined when the text is something else. */
+/** Splits the result of `remoteInput` into its two parts; undefined for any other text. */
 export function readInput(input: string): { readonly script: string; readonly stdin: string } | undefined {
     const [head = "", size] = /^(\d+)\n/.exec(input) ?? [];
     const rest = Buffer.from(input.slice(head.length));
@@ -90,16 +89,16 @@ export function readInput(input: string): { readonly script: string; readonly st
 }
 
 /**
- * What came back on standard output. `whole`: the script came to its end. `partial`: it was begun and killed. `none`: it was
- * not begun, and whatever was said was said by others.
+ * The parsed standard output. `whole`: the script finished. `partial`: it started and was killed. `none`: it did not
+ * start, and any output came from something else.
  */
 export interface RemoteAnswer {
     readonly kind: "whole" | "partial" | "none";
-    /** What the script itself has written. */
+    /** The script's own output. */
     readonly text: string;
 }
 
-/** Reads standard output of `remoteCommand`, of which one line end at the end may be missing. */
+/** Parses the standard output of `remoteCommand`, whose final newline may be missing. */
 export function readAnswer(stdout: string): RemoteAnswer {
     const begun = after(stdout, ANSWER);
     if (begun === undefined) return { kind: "none", text: "" };
@@ -107,21 +106,21 @@ export function readAnswer(stdout: string): RemoteAnswer {
     return end === -1 ? { kind: "partial", text: begun } : { kind: "whole", text: begun.slice(0, end) };
 }
 
-/** The whole answer, or undefined when there is none. */
+/** The output of a script that finished; otherwise undefined. */
 export function answerOf(stdout: string): string | undefined {
     const { kind, text } = readAnswer(stdout);
     return kind === "whole" ? text : undefined;
 }
 
-/** First line of a script whose errors are to be told from those of the login shell by `errorsOf`. */
+/** A script's first line, which lets `errorsOf` separate its errors from those of the login shell. */
 export const MARK_ERRORS = `{ echo; echo ${ANSWER}; } >&2`;
 
-/** What a script with `MARK_ERRORS` has written to standard error; everything when it was not begun. */
+/** The standard error of a script with `MARK_ERRORS`; everything if the script did not start. */
 export function errorsOf(stderr: string): string {
     return after(stderr, ANSWER) ?? stderr;
 }
 
-/** What follows the first line that is the mark. */
+/** The text after the first line that equals the marker. */
 function after(text: string, mark: string): string | undefined {
     const at = `\n${text}`.indexOf(`\n${mark}\n`);
     return at === -1 ? undefined : text.slice(at + mark.length + 1);

@@ -1,8 +1,8 @@
 import { Document, visit } from "yaml";
 
 /**
- * Objects as documents for Kubernetes' programs. Those read YAML 1.1, where no, on and y are not text, so such words are quoted:
- * a zone may be called "no".
+ * Objects as YAML documents for Kubernetes' components. They read YAML 1.1, where no, on and y are booleans, so such
+ * strings are quoted: a zone may be called "no".
  */
 export function yamlDocuments(objects: readonly object[]): string {
     return objects.map(yamlDocument).join("---\n");
@@ -18,7 +18,10 @@ function yamlDocument(object: object): string {
     return document.toString({ lineWidth: 0 });
 }
 
-/** More than in any YAML: underscores are dropped wherever they stand, and every base may have a sign (go-yaml, resolve.go). */
+/**
+ * Whether go-yaml reads a string as a number. It drops underscores anywhere, and allows a sign in every base
+ * (resolve.go).
+ */
 export function isNumberInGo(text: string): boolean {
     return /^[-+\d]\S*$/.test(text) && Number.isFinite(Number(text.replace(/^[-+]|_/g, "")));
 }

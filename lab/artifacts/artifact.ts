@@ -7,7 +7,10 @@ import type { Artifact } from "./catalogue";
 import { buildWithGo, goRecipe } from "./goBuild";
 import { downloadRelease, releaseIsReachable } from "./release";
 
-/** The cache folder with an artifact's programs: downloaded where its project's site answers, built where not. */
+/**
+ * The cache directory with an artifact's binaries. They are downloaded if the project's site is reachable, and built
+ * otherwise.
+ */
 export async function ensureArtifact(artifact: Artifact, progress: Progress): Promise<string> {
     return ensureCached(await artifactEntry(artifact), async (directory) => {
         const title = `${artifact.name} ${artifact.version}`;
@@ -24,14 +27,10 @@ export async function ensureArtifact(artifact: Artifact, progress: Progress): Pr
     });
 }
 
-/** The file of a program, which is named `artifact/program`. */
+/** Returns the path of a binary, given as `artifact/program`. */
 export type Locate = (program: string) => string;
 
-/**
- * Ensures each of the artifacts.
- *
- * @param others directories of programs that come from elsewhere, by the name that stands for the artifact's
- */
+/** Downloads or builds each artifact. @param others directories of binaries from other sources, by artifact name */
 export async function ensureArtifacts(
     artifacts: readonly Artifact[],
     progress: Progress,

@@ -14,14 +14,14 @@ import { type ImageRecipe, releaseImages } from "./imageCatalogue";
 import { ensureNetworkLayer, ensureProgramLayer, ensureSkeletonLayer } from "./imageLayers";
 import type { ReleaseName } from "./labReleases";
 
-/** A folder with everything a cluster is made of: `bin`, `cni`, `images` and SHA256SUMS. */
+/** A directory with all binaries and images of a cluster: `bin`, `cni`, `images` and SHA256SUMS. */
 export interface Bundle {
     readonly directory: string;
     /** sha256 of the SHA256SUMS file: names the bundle's exact contents. */
     readonly sha256sums: string;
 }
 
-/** Programs of the bundle by folder, as `artifact/program`. */
+/** The bundle's binaries by directory, as `artifact/program`. */
 export const bundlePrograms: Readonly<Record<string, readonly string[]>> = {
     bin: [
         ...["kubernetes/kubeadm", "kubernetes/kubelet", "kubernetes/kubectl"],
@@ -32,8 +32,7 @@ export const bundlePrograms: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * The bundle of a release, from the cache or made now: downloaded or built artifact by artifact, so that
- * an interrupted run continues where it stopped.
+ * A release's bundle, from the cache or built now. Each artifact is cached separately, so an interrupted build resumes.
  */
 export async function ensureBundle(progress: Progress, release: ReleaseName = "current"): Promise<Bundle> {
     const started = Date.now();
@@ -46,7 +45,7 @@ export async function ensureBundle(progress: Progress, release: ReleaseName = "c
     return { directory, sha256sums: createHash("sha256").update(sums).digest("hex") };
 }
 
-/** The folder of the current release's bundle, if it is made already. */
+/** The directory of the current release's bundle, if it has been built. */
 export async function bundleDirectory(): Promise<string | undefined> {
     const directory = await bundlePath("current");
     return existsSync(directory) ? directory : undefined;
@@ -71,7 +70,7 @@ export async function ensurePulumi(progress: Progress): Promise<string> {
     return tool;
 }
 
-/** Ensures the artifacts, and the program of the `pause` image. */
+/** Downloads or builds the artifacts, and the binary of the `pause` image. */
 export async function ensureClusterPrograms(artifacts: readonly Artifact[], progress: Progress): Promise<Locate> {
     return ensureArtifacts(artifacts, progress, { pause: await ensureDebianFiles("pause", ["catatonit"], progress) });
 }

@@ -1,15 +1,15 @@
 import { type Component, type CondaBuild, type ReleaseName, labReleases } from "./labReleases";
 import { architecture, artifactVersions as versions } from "./versions";
 
-/** Programs that come from one place, under one version. */
+/** Binaries that share a source and a version. */
 export interface Artifact {
     readonly name: string;
     readonly version: string;
-    /** File names of the programs. */
+    /** The binaries' file names. */
     readonly programs: readonly string[];
-    /** Without, they are always downloaded. */
+    /** If omitted, they are always downloaded. */
     readonly build?: GoBuild;
-    /** Where the project itself offers them ready made; without, they are always built. */
+    /** The project's published binaries. If omitted, they are always built. */
     readonly release?: Release;
 }
 
@@ -21,7 +21,7 @@ export interface GoBuild {
     readonly module?: string;
     /** Import path of each program, in the order of `programs`. */
     readonly packages: readonly string[];
-    /** String variables set by the linker: how programs learn their version. */
+    /** String variables for the linker to set, such as the version. */
     readonly variables?: Readonly<Record<string, string>>;
     /** Links C code statically; needs a C compiler. */
     readonly staticC?: boolean;
@@ -36,7 +36,7 @@ export interface Release {
 
 export type ReleaseFile = {
     readonly url: string;
-    /** For an archive: the path in it of each program wanted. Without, the file is itself the program. */
+    /** For an archive, the path of each wanted binary. If omitted, the file itself is the binary. */
     readonly members?: readonly string[];
 } & (
     | {
@@ -207,7 +207,7 @@ const skipper: Artifact = {
     build: { module: "skipper", packages: ["github.com/zalando/skipper/cmd/skipper"] },
 };
 
-/** Everything a release's cluster is made of, small things first so that a first run shows early that it works. */
+/** All artifacts of a release, smallest first, so that a first run shows progress early. */
 export function releaseArtifacts(release: ReleaseName): readonly Artifact[] {
     const { versions: changed, module, conda } = labReleases[release];
     const inRelease = (component: Component, describe: (version: string) => Artifact): Artifact => {

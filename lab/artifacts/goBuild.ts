@@ -20,7 +20,7 @@ export function moduleDirectory({ module = "lab" }: GoBuild): string {
     return path.join(__dirname, "modules", module);
 }
 
-/** Arguments of `go` that build the packages into a folder, the same for every machine. */
+/** The arguments of a reproducible `go build` of the packages into a directory. */
 export function goArguments(build: GoBuild, output: string): string[] {
     const flags = ["-s", "-w"];
     if (build.staticC) flags.push("-linkmode external", "-extldflags -static");
@@ -32,7 +32,7 @@ export function goArguments(build: GoBuild, output: string): string[] {
     return [...command, ...common, "-ldflags", flags.join(" "), "-o", `${output}/`, ...build.packages];
 }
 
-/** Everything that decides what a build produces: part of its cache entry's name. */
+/** Everything that determines a build's output, for its cache key. */
 export async function goRecipe(build: GoBuild): Promise<unknown[]> {
     const module = moduleDirectory(build);
     const files = (await readdir(module, { recursive: true })).filter((file) => /\.(go|mod|sum)$/.test(file)).sort();
@@ -56,7 +56,7 @@ export async function buildWithGo(
     await requireGo();
     const environment = { ...compilerGc, GOFLAGS: "", GOWORK: "off", CGO_ENABLED: build.staticC ? "1" : "0" };
     const onLine = (line: string): void => detail(line.slice(0, 100));
-    // the module files are copied: `go` must never find a reason to write into the checkout
+    // Copy the module files, so that `go` never writes into the checkout.
     const module = path.join(directory, ".module");
     await cp(moduleDirectory(build), module, { recursive: true });
     for (const [file, text] of Object.entries(build.sources ?? {})) await writeFile(path.join(module, file), text);

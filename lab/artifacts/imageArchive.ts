@@ -11,7 +11,7 @@ import { architecture } from "./versions";
 
 const searchPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin";
 
-/** The image's configuration: what runs in it, and which layers it is made of, as sha256 of each, the lowest first. */
+/** The image's configuration: its entry point, and the sha256 of each layer, lowest first. */
 export function renderImageConfig(recipe: ImageRecipe, layers: readonly string[]): string {
     return JSON.stringify({
         architecture,
@@ -61,7 +61,7 @@ export async function writeImageArchive(
     await rm(stage, { recursive: true });
 }
 
-/** The same archive, as a file in the cache. */
+/** Like {@link writeImageArchive}, but cached. */
 export async function ensureImageArchive(recipe: ImageRecipe, layerFiles: readonly string[]): Promise<string> {
     const archive = (directory: string) => path.join(directory, "image.tar");
     const entry = `artifacts/${recipe.name}-${recipeHash(recipe, layerFiles)}`;

@@ -7,7 +7,7 @@ export interface ImageRecipe {
     readonly reference: string;
     /** Programs by path in the image: `artifact/program`, as in the catalogue. */
     readonly programs: Readonly<Record<string, string>>;
-    /** Below the programs lies the packet-filter layer: nft, iptables, conntrack, a shell. */
+    /** Adds a lower layer with nft, iptables, conntrack and a shell. */
     readonly networkTools?: boolean;
     readonly entrypoint: readonly string[];
     readonly command?: readonly string[];

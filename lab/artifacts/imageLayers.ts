@@ -59,8 +59,8 @@ export async function ensureProgramLayer(name: string, programs: Readonly<Record
 }
 
 /**
- * A layer archive in the cache, the same bytes for the same files. `fill` puts the layer's files into a folder; they
- * must not be changed there, because they may be links.
+ * A reproducible layer archive in the cache. `fill` puts the layer's files into a directory, and must not modify them
+ * there, because they may be hard links.
  */
 export async function ensureLayer(
     name: string,
@@ -78,7 +78,7 @@ export async function ensureLayer(
     return path.join(directory, "layer.tar");
 }
 
-/** Packs entries of a folder so that only names, contents and modes decide the archive's bytes. */
+/** Creates a reproducible archive: only names, contents and modes determine its bytes. */
 export async function tar(directory: string, archive: string, entries: readonly string[]): Promise<void> {
     const stable = ["--sort=name", "--mtime=@0", "--owner=0", "--group=0", "--numeric-owner", "--format=gnu"];
     await run("tar", [

@@ -8,7 +8,7 @@ export type ReleaseName = "current" | "newer" | "older" | "oldest" | "etcd-3.6" 
 
 /** A set of versions for which the lab can make a bundle. */
 export interface LabRelease {
-    /** In a few words, for help. */
+    /** A short description, for the help. */
     readonly about: string;
     /** Versions that differ from the current ones. All other components are the current release's artifacts. */
     readonly versions: Readonly<Partial<Record<Component, string>>>;

@@ -10,7 +10,7 @@ const probeTimeout = 4_000;
 const downloadTimeout = 600_000;
 const reachable = new Map<string, Promise<boolean>>();
 
-/** Whether the project's own site answers from here; asked once per site and program run. */
+/** Whether the project's download site is reachable. Checked once per site and process. */
 export function releaseIsReachable(artifact: Artifact): Promise<boolean> {
     const [file] = artifact.release?.files ?? [];
     const url = file && "checksumUrl" in file ? file.checksumUrl : file?.url;

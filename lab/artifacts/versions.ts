@@ -1,4 +1,4 @@
-/** What the lab's cluster is made of. One version here is one place to change it; the Go modules pin the same. */
+/** The versions of the lab's cluster. The Go modules pin the same. */
 export const artifactVersions = {
     kubernetes: "1.36.3",
     etcd: "3.6.10",
@@ -14,5 +14,5 @@ export const artifactVersions = {
     skipper: "0.26.0",
 } as const;
 
-/** Go's and the release files' name of this machine's processor. */
+/** This machine's CPU architecture, as Go and the release files name it. */
 export const architecture = process.arch === "arm64" ? "arm64" : "amd64";

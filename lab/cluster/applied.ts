@@ -22,7 +22,7 @@ export async function programHash(...configuration: readonly object[]): Promise<
     return hash.digest("hex");
 }
 
-/** Whether the layer's last `up` that ended well was for this hash. */
+/** Whether the layer's last successful `up` had this hash. */
 export async function isApplied(layer: Layer, hash: string): Promise<boolean> {
     return (await readFile(recordPath(layer), "utf8").catch(() => "")) === hash;
 }
@@ -31,7 +31,7 @@ export async function recordApplied(layer: Layer, hash: string): Promise<void> {
     await writeFile(recordPath(layer), hash);
 }
 
-/** After hosts were thrown away: the next `npm run lab` brings everything up again. */
+/** Makes the next `npm run lab` apply everything again, after hosts were deleted. */
 export async function forgetApplied(): Promise<void> {
     await Promise.all(LAYERS.map((layer) => rm(recordPath(layer), { force: true })));
 }

@@ -11,9 +11,9 @@ import { stackOutputs, writeClusterStack, writeWorkloadsStack } from "./stack";
 export const outputsPath = () => statePath("outputs.json");
 
 /**
- * Brings the lab's cluster to the given configuration through the real Pulumi engine and leaves its kubeconfig and outputs
- * in the lab's folder, readable by root only.
- * @throws LabError when `pulumi up` fails; it has said why itself
+ * Runs `pulumi up` with this configuration, and saves the kubeconfig and outputs in the lab's state, readable only by
+ * root.
+ * @throws LabError if `pulumi up` fails; it has printed the reason
  */
 export async function bringUp(cluster: ClusterConfigInput): Promise<void> {
     await writeClusterStack(cluster);
@@ -21,7 +21,7 @@ export async function bringUp(cluster: ClusterConfigInput): Promise<void> {
     await saveOutputs();
 }
 
-/** The same for what stands on the cluster: its ingress and the reference application. */
+/** Like {@link bringUp}, for the workloads stack: the ingress controller and the reference application. */
 export async function bringUpWorkloads(workloads: WorkloadsConfigInput): Promise<void> {
     await writeWorkloadsStack(workloads);
     await pulumiUp(workloadsStackName());

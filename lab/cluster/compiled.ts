@@ -7,7 +7,7 @@ import { projectDirectory } from "./pulumi";
 /** The folders that `npm run build` compiles, and from which it copies the scripts for hosts. */
 const SOURCES = ["model", "steps", "components", "stacks", "maintenance", "policies", "lab"];
 
-/** Compiles quorate and the lab's engine where a source is newer than what was compiled last. */
+/** Compiles quorate and the lab's engine if any source is newer than the last build. */
 export async function ensureCompiled(progress: Progress): Promise<void> {
     if (!isStale()) return;
     await progress.during("quorate and the lab's engine compiled", () =>
@@ -15,13 +15,13 @@ export async function ensureCompiled(progress: Progress): Promise<void> {
     );
 }
 
-/** Whether a source is newer than the last build, which copies all scripts anew, or there was none. */
+/** Whether there is no build, or a source is newer than it. */
 export function isStale(): boolean {
     const [built = 0, ...sources] = ["dist", ...SOURCES].map((folder) => newestIn(path.join(projectDirectory, folder)));
     return Math.max(...sources) > built;
 }
 
-/** Milliseconds since 1970; 0 for a directory that is not there. */
+/** The latest modification time in a directory, in milliseconds; 0 if it does not exist. */
 function newestIn(folder: string): number {
     const files = existsSync(folder) ? readdirSync(folder, { encoding: "utf8", recursive: true }) : [];
     const times = files

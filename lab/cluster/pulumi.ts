@@ -13,12 +13,12 @@ import { labProfile } from "../profiles";
 /** The checkout: Pulumi's project folder. */
 export const projectDirectory = path.resolve(__dirname, "../..");
 
-/** The lab's stack in the project: `lab`, or a name of its own for a lab that keeps its state elsewhere. */
+/** The name of the lab's stack: `lab`, or a unique name for a lab with another state directory. */
 export function stackName(state = stateDirectory()): string {
     return state === ordinaryState ? "lab" : `lab-${recipeHash(state)}`;
 }
 
-/** The stack of what stands on the lab's cluster. */
+/** The name of the lab's workloads stack. */
 export function workloadsStackName(state = stateDirectory()): string {
     return `${stackName(state)}-workloads`;
 }
@@ -29,8 +29,8 @@ export function pulumiBinary(): string {
 }
 
 /**
- * Variables with which `pulumi`, typed in the checkout, works on the lab: the user's own engine where it is complete, else
- * the lab's with its stand-in plugins; state in a folder of the lab, secrets encrypted with a passphrase kept beside it.
+ * The environment in which `pulumi`, run in the checkout, works on the lab. It uses the user's own engine if that is
+ * complete, and otherwise the lab's stand-in plugins. State and passphrase are in the lab's state directory.
  */
 export async function pulumiEnvironment(): Promise<Record<string, string>> {
     await claimState();

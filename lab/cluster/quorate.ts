@@ -30,7 +30,7 @@ export const GETS_AND_POSTS: readonly string[] = [
     ...["--probe-body-file", PROBE_BODY_FILE],
 ];
 
-/** Whether an `up` of the lab has ended once, so that there is a cluster to ask. */
+/** Whether the lab has a cluster, because an `up` has finished. */
 export function hasCluster(): boolean {
     return existsSync(outputsPath()) || existsSync(clusterFilePath());
 }
@@ -47,8 +47,8 @@ export async function clusterStatus(): Promise<number> {
 }
 
 /**
- * Waits until `quorate status` finds the cluster healthy, or `deadlineMs` is over: balancers, for example, use a new ingress proxy
- * only after two of their checks. @returns the look that ended the wait
+ * Waits until `quorate status` is healthy, or `deadlineMs` has passed. Load balancers, for example, need two checks
+ * before they use a new ingress pod. @returns the last result
  */
 export async function awaitHealthy(deadlineMs: number): Promise<Finished> {
     const deadline = Date.now() + deadlineMs;
@@ -98,7 +98,7 @@ export function withDefaults(defaults: readonly string[], options: readonly stri
     return [...defaults.filter((_, index) => !given.has(defaults[index - (index % 2)])), ...options];
 }
 
-/** The compiled program, on the lab's cluster and this terminal. */
+/** Runs the compiled CLI on the lab's cluster, attached to this terminal. */
 async function quorate(command: string, ...options: readonly string[]): Promise<number> {
     return runInteractive(process.execPath, quorateWords(command, ...options));
 }

@@ -12,7 +12,7 @@ interface StackFile {
     config?: Record<string, unknown>;
 }
 
-/** Makes the cluster's stack where it is missing and writes its configuration; an unchanged file is left alone. */
+/** Creates the cluster's stack if it is missing, and writes its configuration if that has changed. */
 export async function writeClusterStack(cluster: ClusterConfigInput): Promise<void> {
     // The usual program refuses this layer; it would otherwise delete Cilium.
     const layer = (await labProfile()).cilium ? "cilium" : "cluster";
@@ -31,7 +31,7 @@ export async function readClusterStack(): Promise<ClusterConfigInput> {
     );
 }
 
-/** Like {@link writeClusterStack}, for the stack of what stands on the cluster. */
+/** Like {@link writeClusterStack}, for the workloads stack. */
 export async function writeWorkloadsStack(workloads: WorkloadsConfigInput): Promise<void> {
     await writeStack(workloadsStackName(), { "quorate:layer": "workloads", "quorate:workloads": workloads });
 }
@@ -51,7 +51,7 @@ async function writeStack(stack: string, settings: Record<string, unknown>): Pro
     return content.config ?? {};
 }
 
-/** Forgets a stack whose hosts are gone; a lock that an interrupted run left behind goes first. */
+/** Removes a stack whose hosts are gone, and any lock that an interrupted run left on it. */
 export async function removeStack(stack: string): Promise<void> {
     const selected = await pulumi(["stack", "select", stack]);
     if (selected.status !== 0) return;

@@ -32,8 +32,8 @@ export function probeOptions(rate: number, host: string = applicationHost, schem
 }
 
 /**
- * What stands on the lab's cluster, the value of `quorate:workloads`: Skipper as ingress on the control planes, and a web
- * application whose `/hostname` names the pod that answers.
+ * The value of `quorate:workloads` for the lab: Skipper on the control planes, and a web application whose `/hostname`
+ * returns the pod's name.
  */
 export function labWorkloadsConfig(
     { endpoint }: Pick<ClusterConfigInput, "endpoint">,

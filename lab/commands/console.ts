@@ -4,7 +4,7 @@ import { hostFolders } from "../hosts/folders";
 import { runInteractive } from "../process";
 import { findHost } from "../topology";
 
-/** `npm run lab -- console HOST`: what the host wrote on its console, and what it goes on writing. */
+/** `npm run lab -- console HOST`: prints and follows a host's console. */
 export async function followConsole(name: string): Promise<number> {
     const { consoleLog } = hostFolders(findHost(name).name);
     if (!existsSync(consoleLog))

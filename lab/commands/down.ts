@@ -12,7 +12,7 @@ export async function down(): Promise<void> {
     await new Progress().during("lab removed", () =>
         whileLocked(async () => {
             await assertLabState();
-            // The stacks' files are worth nothing without the state and the passphrase that go with the lab.
+            // The stack files are useless without the lab's state and passphrase.
             const stacks = existsSync(statePath("pulumi")) ? [stackName(), workloadsStackName()] : [];
             await Promise.all(stacks.map((stack) => rm(stackConfigFile(stack), { force: true })));
             await removeHosts();

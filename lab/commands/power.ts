@@ -7,9 +7,9 @@ import { labReleaseName } from "../releaseChoice";
 import { findHost } from "../topology";
 
 /**
- * `npm run lab -- power HOST off|on`: pulls the plug without warning, or starts the host; spare hosts as well.
- * @param list one host, or several with commas, at the same moment
- * @param traitList traits of a host that is new, as typed
+ * `npm run lab -- power HOST off|on`: cuts a host's power without warning, or starts it. Also works for spare hosts.
+ * @param list comma-separated hosts, which are switched at the same time
+ * @param traitList the traits of a new host, as typed
  */
 export async function power(list: string, state: string, traitList = ""): Promise<void> {
     const hosts = list.split(",").map((name) => findHost(name).name);

@@ -7,13 +7,13 @@ import { Progress } from "../progress";
 import { labReleaseName } from "../releaseChoice";
 import { findHost } from "../topology";
 
-/** What may be said about new hosts, as typed. */
+/** The options of `reset`, as typed. */
 export interface ResetOptions {
     readonly traits?: string;
     readonly newKeys?: boolean;
 }
 
-/** `npm run lab -- reset [HOST...]`: new hosts in place of the named ones, or of all; their SSH host keys may stay. */
+/** `npm run lab -- reset [HOST...]`: recreates the named hosts, or all. They may keep their SSH host keys. */
 export async function reset(names: readonly string[], options: ResetOptions = {}): Promise<void> {
     const renewal = { traits: parseTraits(options.traits ?? ""), newKeys: options.newKeys ?? false };
     const hosts = names.length > 0 ? names.map((name) => findHost(name).name) : (await labProfile()).hosts;

@@ -4,7 +4,10 @@ import { exitCode } from "../errors";
 import { type HostStatus, hostStatuses } from "../hosts/status";
 import { labProfile } from "../profiles";
 
-/** `npm run lab -- status`: machines and cluster. @returns 4 when a host of its profile does not answer or the cluster is unwell */
+/**
+ * `npm run lab -- status`: prints the hosts and the cluster. @returns 4 if a host is unreachable or the cluster is
+ * unhealthy
+ */
 export async function status(): Promise<number> {
     const hosts = await hostStatuses();
     process.stdout.write(`${renderHosts(hosts)}\n`);

@@ -33,17 +33,19 @@ const NEXT =
     "                                           a pod of the application, through load balancers and ingress\n" +
     "  npm run lab -- down                      remove everything but the cache\n";
 
-/** For balancers and controllers to notice what `pulumi up` has made. What stays wrong is in the status that is shown then. */
+/**
+ * How long load balancers and controllers get to settle after `pulumi up`. Any remaining problem shows in the status.
+ */
 const SETTLE_MS = 60_000;
 
-/** What may be said about a lab that is to be made, as typed. */
+/** The options of `up`, as typed. */
 export interface UpOptions {
     readonly profile?: string;
     readonly release?: string;
     readonly etcdDisk?: boolean;
 }
 
-/** `npm run lab`: makes whatever of the lab is not there yet. @returns 4 when the cluster is not healthy */
+/** `npm run lab`: creates whatever is missing of the lab. @returns 4 if the cluster is unhealthy */
 export async function up({ profile, release, etcdDisk = false }: UpOptions = {}): Promise<number> {
     const progress = new Progress();
     const started = Date.now();

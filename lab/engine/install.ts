@@ -49,7 +49,7 @@ async function exists(path: string): Promise<boolean> {
     );
 }
 
-/** Writes an executable file in one step, so that an engine that starts meanwhile sees the old or the new one. */
+/** Writes an executable atomically, because an engine may be starting at the same time. */
 async function writeProgram(path: string, text: string): Promise<void> {
     if ((await readFile(path, "utf8").catch(() => "")) === text) return;
     await mkdir(dirname(path), { recursive: true });
@@ -78,7 +78,7 @@ function quoted(word: string): string {
     return `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-/** A program that runs a compiled stand-in with the node that runs us. */
+/** A wrapper script that runs a compiled stand-in with the current Node.js. */
 function wrapper(script: string): string {
     return `#!/bin/sh\nexec ${quoted(process.execPath)} ${quoted(script)} "$@"\n`;
 }
@@ -95,9 +95,9 @@ export function pluginProgram(home: string, { name, version }: PluginVersion): s
 }
 
 /**
- * Lays out an engine that needs no download: the given `pulumi` with the stand-in language host beside it and the
- * stand-in resource plugins below PULUMI_HOME. Doing it again changes nothing.
- * @throws when the stand-ins have not been compiled, or `pulumiBinary` does not exist.
+ * Installs an engine that needs no download: the given `pulumi`, the stand-in language host next to it, and the
+ * stand-in resource plugins in PULUMI_HOME. Idempotent.
+ * @throws if the stand-ins have not been compiled, or `pulumiBinary` does not exist
  */
 export async function installEngine(options: {
     pulumiBinary: string;
@@ -129,8 +129,8 @@ function userPulumiHome(): string {
 }
 
 /**
- * Tells whether the real engine can be used as it is: `pulumi` with its language host on the PATH and the real plugins
- * in the user's PULUMI_HOME. The missing parts are named by their paths or program names.
+ * What is missing to use the real engine: `pulumi` and its language host on the PATH, and the real plugins in the
+ * user's PULUMI_HOME. Returns their paths or names.
  */
 export async function missingRealParts(home = userPulumiHome()): Promise<readonly string[]> {
     const folders = (process.env["PATH"] ?? "").split(":").filter((folder) => folder !== "");

@@ -29,11 +29,10 @@ export interface BootReport {
 }
 
 /**
- * Starts the named hosts that do not run, all at once, and returns when every one of them answers SSH. New hosts are
- * made from the image; hosts that exist keep what they hold.
- *
+ * Starts the named hosts that are not running, concurrently, and returns when all accept SSH. New hosts are created
+ * from the image, and existing ones keep their files.
  * @param traitsOf the traits of a new host; with `vm`, the image must come from `ensureVmImage`
- * @throws LabError when a host exists already and traits are asked for that it has not
+ * @throws LabError if an existing host lacks a requested trait
  */
 export async function bootHosts(
     names: readonly string[],
@@ -80,7 +79,7 @@ async function bootIfDown(host: LabHost, image: HostImage, wanted: readonly stri
     return { supervisor: await launch(host, folders), outdated };
 }
 
-/** A host gets its traits when it is made. @returns those that it has, or will have */
+/** Traits are fixed when a host is created. @returns those that it has, or will have */
 function requireTraits(host: LabHost, traits: readonly string[]): readonly string[] {
     const existing = hostTraits(host.name) ?? traits;
     const [has, wanted] = [existing.join(","), traits.join(",")];
@@ -107,7 +106,7 @@ async function prepare(
     await writeFile(folders.prepared, traits.join(","));
 }
 
-/** Hands the host to a supervisor of its own that outlives this program. */
+/** Starts the host's supervisor, which outlives this process. */
 async function launch(host: LabHost, folders: HostFolders): Promise<ChildProcess> {
     const layout = machineCgroups();
     const cpu = host.role === "worker" ? (await labProfile()).workerCpu : undefined;

@@ -41,8 +41,8 @@ export function hostCgroups(layout: CgroupLayout, host: string, state = stateDir
 }
 
 /**
- * Who gets how much of processors that are not enough, 1 being what one thread of this machine gets. Left alone, the whole lab would
- * count as one thread, and a worker that boots would take as much as a control plane, which all requests pass.
+ * The lab's CPU weight, 1 being one thread of this machine. By default the whole lab would count as one thread, and a
+ * booting worker would get as much as a control plane, which serves all requests.
  */
 const labWeight = 8;
 const hostWeights: Readonly<Record<LabRole, number>> = {
@@ -53,7 +53,7 @@ const hostWeights: Readonly<Record<LabRole, number>> = {
     bastion: 1,
 };
 
-/** Makes the host's control groups and hands the machine's processors down to them. */
+/** Creates the host's cgroups, and gives them the machine's CPUs. */
 export async function createHostCgroups(
     layout: CgroupLayout,
     { name: host, role }: LabHost,

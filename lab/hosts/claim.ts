@@ -7,17 +7,17 @@ import { mountsBelow } from "./mounts";
 const MARK = "quorate-lab";
 const TEXT = "This folder belongs to a lab of quorate. `npm run lab -- down` removes it with everything in it.\n";
 
-/** What a lab has made that knew no mark. */
+/** The files that identify the state of an older lab, which has no marker. */
 const EARLIER_LABS = [["hosts", "keys/id_ed25519", "keys/known_hosts"], ["pulumi/passphrase"]];
 
-/** Makes the state folder the lab's own, which only a new or an empty folder becomes. @throws LabError for one with files */
+/** Marks a new or empty state directory as the lab's. @throws LabError if it has other files */
 export async function claimState(): Promise<void> {
     await assertLabState();
     await mkdir(stateDirectory(), { recursive: true });
     await writeFile(statePath(MARK), TEXT);
 }
 
-/** @throws LabError when the state folder holds files and no lab has made it: somebody's files would be removed with it */
+/** @throws LabError if the state directory has files but is not a lab's, because removing it would delete them */
 export async function assertLabState(): Promise<void> {
     const state = stateDirectory();
     const isThere = (file: string) => existsSync(statePath(file));
@@ -37,7 +37,10 @@ export async function assertLabState(): Promise<void> {
     );
 }
 
-/** @throws LabError while something is mounted below the state folder: removing it would reach through */
+/**
+ * @throws LabError if something is mounted below the state directory, because removing it would delete the mounted
+ * files
+ */
 export async function assertNothingMounted(): Promise<void> {
     const left = mountsBelow(await readFile("/proc/self/mountinfo", "utf8"), stateDirectory());
     if (left.length === 0) return;

@@ -20,13 +20,13 @@ export interface HostFolders {
     readonly supervisorPid: string;
     /** Colon-separated image folders below the overlay, as mounted at first. */
     readonly lower: string;
-    /** There once the host's own files are written; holds the names of its traits. */
+    /** Created once the host's own files are written. Lists its traits. */
     readonly prepared: string;
 }
 
 type DataFolder = "containerd" | "kubelet" | "etcd";
 
-/** The folders of one host; nothing is created. */
+/** The paths of one host. Creates nothing. */
 export function hostFolders(name: string): HostFolders {
     return foldersIn(statePath("hosts", name));
 }
@@ -50,7 +50,7 @@ export function foldersIn(directory: string): HostFolders {
     };
 }
 
-/** Creates the folders of one host. `containerd` is left to whoever fills it. */
+/** Creates one host's directories, except `containerd`, which is copied later. */
 export async function createHostFolders(folders: HostFolders): Promise<void> {
     const { root, upper, work, data } = folders;
     for (const folder of [root, upper, work, data.kubelet, data.etcd]) await mkdir(folder, { recursive: true });

@@ -21,7 +21,7 @@ export function renderHostFiles(host: LabHost, authorizedKeys: string): Readonly
     return {
         "etc/hostname": `${host.name}\n`,
         "etc/hosts": renderHosts(host),
-        // without an id of its own systemd would take each boot for the first and enable every installed service
+        // Without a machine ID, systemd would treat each boot as the first, and enable every installed service.
         "etc/machine-id": `${createHash("sha256").update(`quorate lab ${host.name}`).digest("hex").slice(0, 32)}\n`,
         "etc/systemd/network/10-host0.network": renderNetwork(host),
         "etc/systemd/system/writable-kernel.service.d/system-cgroup.conf": GROUP_SYSTEM_PROCESSES,
@@ -60,7 +60,7 @@ function managementFiles(host: LabHost): Readonly<Record<string, string>> {
     };
 }
 
-/** Writes them into the host's file system, its SSH host key and what its traits add among them. */
+/** Writes those files into the host's file system, with its SSH host key and the files of its traits. */
 export async function writeHostFiles(host: LabHost, folders: HostFolders, traits: readonly string[]): Promise<void> {
     const key = await authorizedKey();
     const files = {

@@ -11,7 +11,7 @@ export interface LabHostEntry {
     readonly hostKey: string;
 }
 
-/** Every host the lab knows, spare ones included, with the key it identifies itself by. */
+/** Every lab host, including spare ones, with its SSH host key. */
 export async function hostInventory(): Promise<LabHostEntry[]> {
     await ensureKeys();
     return Promise.all(labHosts.map(async (host) => ({ ...host, hostKey: await hostKey(host.name) })));

@@ -5,7 +5,7 @@ import { run } from "../process";
 import { statePath } from "../settings";
 import { labHosts, managementAddress } from "../topology";
 
-/** The private key that opens every lab host as root. */
+/** The private key for logging in to every lab host as root. */
 export function privateKeyPath(): string {
     return statePath("keys", "id_ed25519");
 }
@@ -20,7 +20,7 @@ export function sshConfigPath(): string {
     return statePath("keys", "ssh_config");
 }
 
-/** The private host key of one host; kept when the host is thrown away, so that pinned keys stay right. */
+/** A host's private host key. It is kept when the host is deleted, so that pinned keys stay valid. */
 export function hostKeyPath(name: string): string {
     return statePath("keys", `host_${name}`);
 }
@@ -49,7 +49,7 @@ export async function ensureKeys(): Promise<void> {
     await writeFile(knownHostsPath(), (await Promise.all(known)).join(""));
 }
 
-/** Throws a host's own key away; {@link ensureKeys} makes another. */
+/** Deletes a host's key; {@link ensureKeys} creates a new one. */
 export async function forgetHostKey(name: string): Promise<void> {
     await Promise.all([hostKeyPath(name), `${hostKeyPath(name)}.pub`].map((file) => rm(file, { force: true })));
 }

@@ -11,8 +11,8 @@ import { hostFolders } from "./folders";
 const killDeadline = 20_000;
 
 /**
- * Takes a host's power: its cable goes dead first, then everything in it is killed. In this order no peer gets a FIN or
- * RST from the dying processes, as with a machine whose plug is pulled. The host keeps its files.
+ * Simulates a power loss: disconnects the host's network first, and then kills its processes, so that no peer gets a
+ * FIN or RST. The host keeps its files.
  */
 export async function powerOff(name: string): Promise<void> {
     const { name: host } = findHost(name);
@@ -22,7 +22,7 @@ export async function powerOff(name: string): Promise<void> {
     await removeHostPort(host);
 }
 
-/** Gives a host its power back and returns when it answers SSH. */
+/** Powers a host on, and returns when it accepts SSH. */
 export async function powerOn(name: string, image: HostImage, traits: readonly string[] = []): Promise<void> {
     await bootHosts([name], image, () => traits);
 }

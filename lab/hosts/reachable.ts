@@ -33,7 +33,7 @@ export async function awaitSsh(host: LabHost, supervisor?: ChildProcess): Promis
     });
 }
 
-/** What an SSH server says first, or why there was nothing. */
+/** An SSH server's banner, or why there was none. */
 export interface Greeting {
     readonly greeting?: string;
     readonly problem?: string;
@@ -59,7 +59,7 @@ export function sshGreeting(host: LabHost): Promise<Greeting> {
     });
 }
 
-/** Checks that an answer was given to a name the lab knows. @throws LabError when the host does not answer */
+/** @throws LabError if the host's SSH server is unreachable */
 export async function requireReachable(host: LabHost): Promise<void> {
     const { problem } = await sshGreeting(host);
     if (problem)

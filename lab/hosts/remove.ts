@@ -14,10 +14,9 @@ import { unmountBelow, unmountLab } from "./mounts";
 import { killAllHosts, powerOff } from "./power";
 
 /**
- * Ends all hosts and removes everything of theirs: processes, mounts, control groups, network, files, keys. Works from
- * any state a crash may have left, and on a machine where there is nothing to remove.
- *
- * @throws LabError when the state folder is not a lab's, or something in it cannot be unmounted
+ * Stops all hosts, and removes their processes, mounts, cgroups, network, files and keys. Works after any crash, and if
+ * there is nothing to remove.
+ * @throws LabError if the state directory is not a lab's, or something in it cannot be unmounted
  */
 export async function removeHosts(): Promise<void> {
     await assertLabState();
@@ -32,14 +31,14 @@ export async function removeHosts(): Promise<void> {
     await rm(stateDirectory(), { recursive: true, force: true });
 }
 
-/** How new hosts differ from those that were thrown away. */
+/** How recreated hosts differ from the deleted ones. */
 export interface Renewal {
     readonly traits?: readonly string[];
-    /** Whether they identify themselves by new SSH host keys, as a machine that was installed anew. */
+    /** Whether they get new SSH host keys, like a reinstalled machine. */
     readonly newKeys?: boolean;
 }
 
-/** Throws the named hosts away, data and all, and starts new ones from the image. */
+/** Deletes the named hosts with all their data, and starts new ones from the image. */
 export async function resetHosts(
     names: readonly string[],
     image: HostImage,
@@ -50,14 +49,14 @@ export async function resetHosts(
     return bootHosts(names, image, () => traits);
 }
 
-/** Ends one host and removes its files. */
+/** Kills one host and removes its files. */
 export async function discardHost(name: string): Promise<void> {
     await powerOff(name);
     await unmountBelow(hostFolders(name).directory);
     await rm(hostFolders(name).directory, { recursive: true, force: true });
 }
 
-/** Supervisors and containers of this state folder that are in no control group of ours, as a half-made start leaves. */
+/** This lab's supervisors and containers that are outside its cgroups, as after an interrupted start. */
 function strayProcesses(): number[] {
     const hosts = statePath("hosts");
     const ours = machineProcesses().filter(({ words }) => belongsToLab(words, hosts));

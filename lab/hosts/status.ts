@@ -13,15 +13,15 @@ import { isVm } from "./traits";
 export interface HostStatus extends LabHost {
     readonly exists: boolean;
     readonly running: boolean;
-    /** Whether its SSH server greets. */
+    /** Whether its SSH server responds. */
     readonly answers: boolean;
     /** Memory of its processes, without page cache. */
     readonly memoryBytes: number;
-    /** Disk of its own: what it shares with the image and with other hosts is not counted. */
+    /** Its own disk usage, without what it shares with the image and other hosts. */
     readonly diskBytes: number;
 }
 
-/** Every host the lab knows, looked at in parallel. */
+/** The status of every lab host, queried concurrently. */
 export async function hostStatuses(): Promise<HostStatus[]> {
     return Promise.all(labHosts.map(hostStatus));
 }

@@ -2,7 +2,7 @@ import { type LabHost, labNetwork } from "../topology";
 import type { HostFolders } from "./folders";
 import { type Accelerator, qemuCommand } from "./qemu";
 
-/** What the machine decides about how a host is started. */
+/** The boot settings that depend on the machine. */
 export interface BootSettings {
     readonly cgroupVersion: 1 | 2;
     /** The host's own control group in every hierarchy. */
@@ -19,9 +19,9 @@ export interface BootSettings {
 const rebootStatus = 133;
 
 /**
- * By so many nanoseconds a timer of a host's programs may be late, so that the kernel can serve several at once (prctl(2),
- * PR_SET_TIMERSLACK; children inherit it). With the default of 50 µs, the short sleeps of Go's runtime in some hundred programs
- * are nearly half of what an idle lab costs.
+ * How late a host's timers may fire, so that the kernel can coalesce them (prctl(2), PR_SET_TIMERSLACK; children
+ * inherit it). With the default of 50 µs, the Go runtime's short sleeps in hundreds of processes use nearly half of an
+ * idle lab's CPU time.
  */
 export const timerSlackNs = 4_000_000;
 
@@ -41,12 +41,12 @@ export function nspawnArguments(host: LabHost, folders: HostFolders, settings: B
     ];
 }
 
-/** systemd in the host refuses cgroup version 1 unless told twice. */
+/** systemd needs both settings to accept cgroup v1. */
 const legacyInitArguments = ["SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1", "systemd.unified_cgroup_hierarchy=0"];
 
 /**
- * The script that keeps one host running: it enters the host's control groups and starts the host again each time it
- * reboots. Groups that the last boot left are removed before: kubelet would spend 3 s on each dead container (TRAPS 67).
+ * The script that keeps one host running: it enters the host's cgroups, and restarts the host at each reboot. It first
+ * removes the last boot's cgroups, because kubelet would spend 3 s on each dead container (TRAPS 67).
  */
 export function renderSupervisor(host: LabHost, folders: HostFolders, settings: BootSettings): string {
     const legacy = settings.cgroupVersion === 1;
@@ -83,7 +83,7 @@ rm -f ${quote(folders.supervisorPid)}
 
 const enterLegacyGroups = `for group in $groups; do echo $$ > "$group/cgroup.procs"; done`;
 
-/** Version 2 allows processes in leaves only: this script sits in one, every boot of the host in another. */
+/** cgroup v2 allows processes only in leaves, so this script and each boot of the host get their own. */
 const prepareUnifiedGroup = `mkdir -p "$groups/supervisor"
 echo $$ > "$groups/supervisor/cgroup.procs"
 for controller in cpu cpuset io memory pids; do echo "+$controller" > "$groups/cgroup.subtree_control"; done`;

@@ -6,28 +6,28 @@ import { stateDirectory } from "../settings";
 import { type LabHost, labNetwork, managementAddress } from "../topology";
 import { foldersIn } from "./folders";
 
-/** One way in which a site's host is not a plain one. */
+/** One way in which a real site's hosts can differ from a default installation. */
 export interface Trait {
-    /** What a host with it is, in words. */
+    /** A description of such a host. */
     readonly is: string;
-    /** More of its files, by path. */
+    /** Additional files, by path. */
     readonly files?: Readonly<Record<string, string>>;
     /** Variables of every login and of everything that sudo starts. */
     readonly environment?: Readonly<Record<string, string>>;
     /** Login shell of the user {@link LOGIN_USER}. */
     readonly shell?: string;
-    /** Traits without which it means nothing. */
+    /** The traits that it requires. */
     readonly needs?: readonly string[];
     /** Traits with which it cannot be combined. */
     readonly excludes?: readonly string[];
 }
 
-/** The user of hosts that root cannot reach. */
+/** The login user on hosts that refuse root. */
 export const LOGIN_USER = "deploy";
-/** A proxy that is not there: what asks it fails. */
+/** A proxy that does not exist, so anything that uses it fails. */
 const DEAD_PROXY = `http://${labNetwork.gateway}:3128`;
 const PROXY_VARIABLES = ["http_proxy", "https_proxy", "HTTP_PROXY", "HTTPS_PROXY"];
-/** No line end last, as with programs that set a terminal's title. */
+/** Has no final newline, like programs that set a terminal's title. */
 const NOISE = `Welcome to this host
  12:00:00 up 3 days, load average: 0.42
 {"changed":["noise"]}
@@ -66,7 +66,7 @@ export const TRAITS: Readonly<Record<string, Trait>> = {
             "etc/motd.noise": NOISE,
             "etc/issue.net": "Authorised users only\n",
             "etc/ssh/sshd_config.d/07-banner.conf": "Banner /etc/issue.net\n",
-            // Which of them is read: .ssh/rc for every shell, the others by bash, csh and fish.
+            // .ssh/rc runs for every shell, and the others for bash, csh and fish.
             [`${home}/.ssh/rc`]: noise,
             [`${home}/.bashrc`]: noise,
             [`${home}/.profile`]: noise,
@@ -151,7 +151,10 @@ export function traitFiles(names: readonly string[], authorizedKeys: string): Re
     };
 }
 
-/** What root runs in a host's file system once those files are there, before the host first starts; empty for none. */
+/**
+ * The script that root runs in a host's file system before its first boot, after {@link traitFiles}; empty if none is
+ * needed.
+ */
 export function traitScript(names: readonly string[]): string {
     if (!names.includes("deploy")) return "";
     const shell = names.map((name) => TRAITS[name]?.shell).find((program) => program !== undefined) ?? "/bin/bash";

@@ -57,7 +57,7 @@ async function importImages(
     }
 }
 
-/** Starts containerd on folders of its own and returns what stops it. */
+/** Starts containerd with its own directories, and returns a function that stops it. */
 async function startContainerd(
     bundle: Bundle,
     directory: string,
@@ -107,7 +107,7 @@ export async function copyContainerdStore(store: string | undefined, target: str
     }
     const linked = await finish("cp", ["--archive", "--link", store, target]);
     if (linked.status !== 0) {
-        // another file system: copy
+        // Hard links fail across file systems, so copy.
         await rm(target, { recursive: true, force: true });
         await run("cp", ["--archive", store, target]);
     }

@@ -10,7 +10,7 @@ import { ensureContainerdStore } from "./containerdStore";
 
 /** What a new host is made from. */
 export interface HostImage {
-    /** Folders that lie over one another below every host's own file system, the uppermost first. */
+    /** The lower directories of every host's overlay, uppermost first. */
     readonly lower: readonly string[];
     /** A containerd data folder in which the bundle's images are imported already. */
     readonly containerdStore: string;

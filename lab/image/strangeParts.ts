@@ -8,8 +8,8 @@ import { ensureDebianFiles } from "../artifacts/debian";
 export const COMMA_LOCALE = "de_DE.UTF-8";
 
 /**
- * What some sites' hosts have and a test wants to meet: the login shell fish, a decimal comma. Of the packages only these
- * files are taken: with the rest would come Python and every language.
+ * Extras for testing unusual hosts: fish as login shell, and a locale with a decimal comma. Only these files are
+ * extracted, because the full packages would bring Python and every locale.
  */
 export const strangeParts = {
     packages: ["fish", "locales"],

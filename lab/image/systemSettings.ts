@@ -22,7 +22,7 @@ MaxSessions 64
 `,
         "etc/resolv.conf": "nameserver 10.89.0.1\noptions timeout:1 attempts:1\n",
         "etc/machine-id": "uninitialized\n",
-        // newer than /usr: no host rebuilds its library cache at its first start
+        // Newer than /usr, so that no host rebuilds its library cache at its first boot.
         "etc/.updated": "",
         "var/.updated": "",
     },
@@ -47,7 +47,7 @@ export async function configureSystem(root: string, { files, enabled, masked }: 
     }
 }
 
-/** Keys and ids that the packages made for themselves: every host gets its own. */
+/** Removes the keys and IDs that packages generated, so that every host gets its own. */
 async function removeIdentities(root: string): Promise<void> {
     for (const kind of ["ed25519", "ecdsa", "rsa"]) {
         const key = path.join(root, `etc/ssh/ssh_host_${kind}_key`);

@@ -49,7 +49,7 @@ export async function removeNetwork(): Promise<void> {
     if (isInstalled("nft")) await finish("nft", [`delete table ${TABLE}`]);
 }
 
-/** Name of the machine's end of a host's cable. */
+/** The name of a host's interface on the bridge. */
 export function hostPort(host: string): string {
     return `vb-${host}`;
 }
@@ -61,7 +61,7 @@ export async function addTapPort(host: string): Promise<void> {
     await run("ip", ["link", "set", hostPort(host), "address", "fe:ff:ff:ff:ff:ff", "master", labNetwork.bridge, "up"]);
 }
 
-/** Pulls a host's cable: from now on no packet reaches it or leaves it, and nothing tells its peers so. */
+/** Disconnects a host's network without notifying its peers. */
 export async function unplug(host: string): Promise<void> {
     await finish("ip", ["link", "set", hostPort(host), "down"]);
 }

@@ -4,25 +4,25 @@ import { profileOf } from "../hostProfile";
 import { loadScript } from "../hostScript";
 import { END_SERVERS, maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
 
-/** Units of the two steps. Each begins with ending the other: one may be left under way by a driver that was killed. */
+/** The units of the stop and the start. Each first stops the other, which a killed run may have left running. */
 export const STOP_API_SERVER_UNIT = "quorate-stop-api-server";
 export const START_API_SERVER_UNIT = "quorate-start-api-server";
 
 /** Longer than the grace period of the API server's static pod, after which kubelet would kill it (TRAPS 18). */
 const STOP_SECONDS = 150;
-/** For one that has lost its etcd. */
+/** The shorter timeout for an API server that has lost its etcd. */
 const ORPHAN_SECONDS = 10;
 /** From the start of kubelet until the API server is ready, on a busy host. */
 const START_SECONDS = 120;
-/** For what a script does beside waiting, such as ending what does not end by itself. */
+/** Extra time for a script's other work, such as killing a server that does not exit. */
 const MARGIN = Duration.seconds(45);
 
-/** Until its stop has succeeded or failed. */
+/** The timeout of the whole stop. */
 export const API_SERVER_STOP_DEADLINE = Duration.seconds(STOP_SECONDS).plus(MARGIN);
-/** Until its start has succeeded or failed. */
+/** The timeout of the whole start. */
 export const API_SERVER_START_DEADLINE = Duration.seconds(START_SECONDS).plus(MARGIN);
 
-/** Timer that starts a kubelet again which was stopped for a reboot that never came. */
+/** The timer that restarts a stopped kubelet if the reboot never happens. */
 export const KUBELET_RETURN = "quorate-kubelet-return";
 /** When that timer fires. */
 export const KUBELET_RETURN_SECONDS = 600;
@@ -67,9 +67,9 @@ const KUBELET_STOP_SETTINGS = {
 export const STOP_KUBELET = maintenanceScript("stop-kubelet", KUBELET_STOP_SETTINGS, KUBELET_STOP);
 
 /**
- * Stops kubelet and the API server until the next boot. May be run again after an interruption.
- * @param ingressPods uids of pods that balancers send nothing to any more; they end as well
- * @param isImmediate kills the API server in its shutdown delay, for when all of them stop
+ * Stops kubelet and the API server until the next boot. Idempotent.
+ * @param ingressPods the UIDs of ingress pods that are out of rotation, which are stopped too
+ * @param isImmediate kills the API server without its shutdown delay, for when all of them stop
  */
 export function stopApiServerScript(ingressPods: readonly string[], isImmediate = false, host = OWN_HOST): string {
     const settings = {
@@ -91,7 +91,7 @@ export function stopApiServerScript(ingressPods: readonly string[], isImmediate 
     );
 }
 
-/** Takes that back. May be run again after an interruption. */
+/** Undoes {@link stopApiServerScript}. Idempotent. */
 export function startApiServerScript(host: ApiServerHost): string {
     const settings = {
         ...readyzSettings(host),
@@ -103,5 +103,5 @@ export function startApiServerScript(host: ApiServerHost): string {
     return maintenanceScript("start-api-server", settings, RETRY, READYZ, loadScript(__dirname, "startApiServer.sh"));
 }
 
-/** The same for any of quorate's own hosts. */
+/** {@link startApiServerScript} for any host that quorate has set up. */
 export const START_API_SERVER = startApiServerScript(OWN_HOST);

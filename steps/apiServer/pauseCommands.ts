@@ -1,8 +1,8 @@
 import { maintenanceScript, OWN_SERVERS } from "../maintenanceScript";
 
 /**
- * A paused API server goes on by itself after so long, whatever has become of us and our connection. No longer than load balancers
- * wait for the answer to one check (`endpoint.apiCheck.timeout`).
+ * The host resumes a paused API server after this time, even if quorate has died. It does not exceed the load
+ * balancers' timeout for one check (`endpoint.apiCheck.timeout`).
  */
 export const PAUSE_MILLISECONDS = 1000;
 
@@ -12,7 +12,10 @@ export const FIND_API_SERVERS = maintenanceScript("find-api-servers", {}, OWN_SE
 /** The function `now`: the host's uptime in milliseconds, which no correction of its clock changes. */
 const NOW = "now() { local up; read -r up _ </proc/uptime; echo $((10#${up/./}0)); }";
 
-/** Prints the same, and then the line `uptime MILLISECONDS`. The other commands take times on this clock. */
+/**
+ * Like {@link FIND_API_SERVERS}, followed by the line `uptime MILLISECONDS`. The other commands take times on this
+ * clock.
+ */
 export const FIND_WITH_UPTIME = `${FIND_API_SERVERS}${NOW}\necho "uptime $(now)"\n`;
 
 /**
@@ -32,7 +35,7 @@ export function pauseCommand(pids: string, at: number): string {
     );
 }
 
-/** Exit status of `betweenCommand` when its time was over, as timeout(1) has it. */
+/** The exit status of `betweenCommand` after its timeout, as for timeout(1). */
 export const TOO_LATE = 124;
 
 /** Runs a program no earlier than `from`, and stops it, or does not start it, at `to`. */
@@ -49,7 +52,7 @@ export function betweenCommand(program: string, from: number, to: number): strin
     );
 }
 
-/** Lets them go on before that. */
+/** Resumes the paused processes early. */
 export function continueCommand(pids: string): string {
     return `kill -CONT ${pids}`;
 }

@@ -17,7 +17,7 @@ import {
 import imageDigests from "./imageDigests.json";
 import releases from "./releases.json";
 
-/** What is installed on nodes, once for all sources: programs with where they go, and container images. */
+/** A binary that is installed on nodes, whatever its source. */
 export interface Program {
     readonly name: string;
     /** Path inside a bundle. */
@@ -83,14 +83,14 @@ export function programs(): readonly Program[] {
 }
 
 /**
- * The same of a control plane. It restores snapshots into an etcd that serves nobody, to look into them; with a member of its own it has that
- * program in an image.
+ * The binaries of a control plane. It needs etcd to inspect snapshots: as a binary with external etcd, and otherwise
+ * from the image.
  */
 export function controlPlanePrograms({ etcd }: Pick<ClusterConfig, "etcd">): readonly Program[] {
     return etcd.topology === "external" ? [...programs(), binary("etcd")] : programs();
 }
 
-/** Every program of a host that has nothing but a member of etcd; kubeadm makes its certificates. */
+/** The binaries of an external etcd host. kubeadm creates its certificates. */
 export function etcdPrograms(): readonly Program[] {
     return ["kubeadm", "etcd", "etcdctl", "etcdutl"].map(binary);
 }

@@ -16,15 +16,14 @@ import {
 type Digests = Readonly<Record<string, string>>;
 type Settings = Pick<ClusterConfig, "artifacts" | "versions"> & SecurityConfig;
 
-/** An image with the digest by which it is pulled; without one it comes from a bundle, checked by the bundle's own sums. */
+/**
+ * An image and the digest by which it is pulled. Without a digest it comes from a bundle, which has its own checksums.
+ */
 export interface PinnedImage extends Image {
     readonly digest?: string;
 }
 
-/**
- * The images of a node's own programs, as they are pulled.
- * @throws Error naming an image that no digest is known of
- */
+/** The system images of a node, with their digests. @throws Error naming an image whose digest is unknown */
 export function pinnedImages(config: Settings, role: NodeRole): readonly PinnedImage[] {
     const { artifacts } = config;
     if (artifacts.source === "bundle") return neededImages(config, role);

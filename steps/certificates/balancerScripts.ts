@@ -10,33 +10,36 @@ import { HOST_LOCK, maintenanceScript, RETRY } from "../maintenanceScript";
 
 const load = (name: string) => loadScript(__dirname, name);
 
-/** A certificate of load balancers that end TLS. */
+/** A certificate of load balancers that terminate TLS. */
 interface BalancerCertificate {
-    /** Of its file, and the common name in it. */
+    /** Its file name and common name. */
     readonly name: string;
-    /** Who signs it. */
+    /** The CA that signs it. */
     readonly authority: string;
     readonly usage: "serverAuth" | "clientAuth";
 }
 
-/** What clients of the endpoint are shown, and what API servers believe whom a request is from. */
+/**
+ * The endpoint's serving certificate, and the front-proxy client certificate with which API servers trust a request's
+ * user.
+ */
 export const BALANCER_CERTIFICATES: readonly BalancerCertificate[] = [
     { name: "endpoint", authority: "ca", usage: "serverAuth" },
     { name: "front-proxy-client", authority: "front-proxy-ca", usage: "clientAuth" },
 ];
 
-/** As long as kubeadm's. */
+/** The same lifetime as kubeadm's certificates. */
 const DAYS = 365;
 
-/** Where the new one waits: `.key` and `.crt`. */
+/** The paths of the new key and certificate until they are installed. */
 const prepared = (name: string) => ({ pki: CERTIFICATE_FOLDER, prepared: `renewal-${name}` });
 
-/** On the load balancer: prints the request, in PEM; the key stays there. */
+/** On the load balancer: prints a certificate signing request (PEM). The key stays on the host. */
 export function balancerRequestScript({ name }: BalancerCertificate): string {
     return maintenanceScript("request-for-balancer", { ...prepared(name), name }, load("requestForBalancer.sh"));
 }
 
-/** On a control plane: prints the certificate, in PEM. @param request no secret */
+/** On a control plane: signs the request, and prints the certificate (PEM). Neither is secret. */
 export function signForBalancerScript({ authority, usage }: BalancerCertificate, request: string): string {
     const settings = {
         ca_directory: layoutOf({}).pkiDirectory,
@@ -49,18 +52,18 @@ export function signForBalancerScript({ authority, usage }: BalancerCertificate,
     return maintenanceScript("sign-for-balancer", settings, load("requireAuthorities.sh"), load("signForBalancer.sh"));
 }
 
-/** On the load balancer: puts the signed certificate beside its key. @param certificate PEM; no secret */
+/** On the load balancer: stores the signed certificate next to its key. @param certificate PEM; not secret */
 export function keepForBalancerScript({ name }: BalancerCertificate, certificate: string): string {
     const settings = { ...prepared(name), certificate: certificate.trim() };
     return maintenanceScript("keep-for-balancer", settings, load("keepForKubelet.sh"));
 }
 
-/** Until the API is served with the new certificates. */
+/** How long to wait until the API is served with the new certificates. */
 const PROOF_SECONDS = 60;
-/** For the whole step. */
+/** The timeout of the whole installation. */
 export const BALANCER_DEADLINE = Duration.seconds(2 * PROOF_SECONDS);
 
-/** Gives Pound and HAProxy the prepared certificates, and the old ones back when that does not work. */
+/** Installs the prepared certificates for Pound and HAProxy, and rolls back if they do not work. */
 export function installBalancerScript({ address, port }: ClusterInventory["endpoint"]): string {
     const settings = {
         admin_socket: ADMIN_SOCKET,

@@ -16,7 +16,7 @@ import { AS_OTHER_POD, AS_POD, AS_UNIT, type EtcdTopology } from "../members/mem
 
 const load = (name: string) => loadScript(__dirname, name);
 
-/** Where a kubelet's certificates lie; the new one is called `prepared` until kubelet uses it, and its key as well. */
+/** The paths of kubelet's certificates. The new certificate and key are `prepared` until kubelet uses them. */
 const KUBELET = { pki: "/var/lib/kubelet/pki", prepared: "quorate-renewal" };
 
 const OWN_PKI = { ca_directory: layoutOf({}).pkiDirectory };
@@ -41,7 +41,10 @@ const pkiOf = ({ pkiDirectory, etcdCaFile, etcdUnit = "" }: HostLayout) => ({
     etcd_unit: etcdUnit,
 });
 
-/** The same for any host. On another installer's, the line `unmanaged` follows each certificate that a renewal leaves alone. */
+/**
+ * Like {@link SHOW_CERTIFICATES}, for any host. On another installer's host, the line `unmanaged` follows each
+ * certificate that a renewal skips.
+ */
 export function showCertificatesScript(declared: HostLayout | undefined): string {
     const host = { layout: declared };
     if (profileOf(host).hasManagedPki) return SHOW_CERTIFICATES;
@@ -74,12 +77,12 @@ export function kubeletRequestScript(host: string): string {
     return maintenanceScript("request-for-kubelet", { ...KUBELET, host }, load("requestForKubelet.sh"));
 }
 
-/** As long as the cluster's own signer gives. */
+/** The same lifetime as the cluster's own signer gives. */
 const KUBELET_DAYS = 365;
 
 /**
- * Signs the request where it is made, and keeps the certificate: a control plane has the key of the authority, and needs no API that
- * answers. Fails, in words, where kubeadm can renew nothing.
+ * Signs kubelet's request locally and stores the certificate. A control plane has the CA's key, so this needs no API.
+ * Fails with an explanation if kubeadm cannot renew certificates there.
  */
 export function signKubeletScript(host: string, other?: KubeadmHost): string {
     const configuration = other && configurationOf(other);
@@ -94,27 +97,28 @@ export function signKubeletScript(host: string, other?: KubeadmHost): string {
     );
 }
 
-/** Fails, in words, where kubeadm can renew nothing of an etcd member that is alone on its host. */
+/** Fails with an explanation if kubeadm cannot renew the certificates of an external etcd member. */
 export const REQUIRE_MEMBER_AUTHORITY = maintenanceScript(
     "require-authority",
     { ...OWN_PKI, authorities: ["etcd/ca"] },
     load("requireAuthorities.sh"),
 );
 
-/** Puts the signed certificate beside its key. @param certificate PEM; no secret */
+/** Stores the signed certificate next to its key. @param certificate PEM; not secret */
 export function keepCertificateScript(certificate: string): string {
     const settings = { ...KUBELET, certificate: certificate.trim() };
     return maintenanceScript("keep-for-kubelet", settings, load("keepForKubelet.sh"));
 }
 
-/** Until the API has taken the new certificate, on a busy host. */
+/** How long to wait until the API accepts the new certificate, on a busy host. */
 const PROOF_SECONDS = 60;
-/** For the whole step. */
+/** The timeout of the whole installation. */
 export const INSTALL_DEADLINE = Duration.seconds(2 * PROOF_SECONDS);
 
 /**
- * Gives a kubelet its prepared certificate, and the old one back when that does not work.
- * @param layout of another installer's host. Its kubelet keeps its serving certificate, because nothing may approve a new one.
+ * Installs kubelet's prepared certificate, and rolls back if it does not work.
+ * @param layout of another installer's host. Its kubelet keeps its serving certificate, because nothing may approve a
+ * new one.
  */
 export function installKubeletScript(host: string, layout?: HostLayout): string {
     const settings = {
@@ -126,21 +130,24 @@ export function installKubeletScript(host: string, layout?: HostLayout): string 
     return maintenanceScript("install-for-kubelet", settings, HOST_LOCK, RETRY, load("installForKubelet.sh"));
 }
 
-/** Until an etcd member has ended that was told to, or one on a host of its own has begun anew. */
+/** How long to wait for an etcd member to stop, or for an external one to restart. */
 const ETCD_STOP_SECONDS = 60;
-/** For the whole step. */
+/** The timeout of the whole renewal. */
 export const RENEWAL_DEADLINE = Duration.seconds(2 * ETCD_STOP_SECONDS);
 
 /**
- * By what kubeadm has made the certificates: where etcd has hosts of its own, the cluster's configuration says so, and kubeadm leaves out what
- * is etcd's by that (kubernetes' cmd/kubeadm/app/phases/certs/renewal/manager.go).
+ * The kubeadm configurations to renew with. With external etcd, kubeadm skips etcd's certificates for the cluster's
+ * configuration (kubernetes' cmd/kubeadm/app/phases/certs/renewal/manager.go).
  */
 const renewalOf = ({ etcd }: EtcdTopology) => ({
     configuration: `/etc/kubernetes/${etcd.topology === "external" ? ETCD_CONFIG : "quorate/cluster.yaml"}`,
     seconds: ETCD_STOP_SECONDS,
 });
 
-/** Renews the certificates of a control plane whose kubelet and API server are stopped, and ends its etcd member, if it has one. */
+/**
+ * Renews the certificates of a control plane whose kubelet and API server are stopped, and stops its etcd member, if
+ * any.
+ */
 export function renewControlPlaneScript(inventory: EtcdTopology, other?: KubeadmHost): string {
     const configuration = other && configurationOf(other);
     return maintenanceScript(
@@ -155,19 +162,22 @@ export function renewControlPlaneScript(inventory: EtcdTopology, other?: Kubeadm
     );
 }
 
-/** Renews the certificates of an etcd member that has a host of its own, and starts it anew. */
+/** Renews the certificates of an external etcd member, and restarts it. */
 export function renewMemberScript(inventory: EtcdTopology): string {
     const texts = [HOST_LOCK, ...AS_UNIT.functions, load("renewAll.sh"), load("renewMember.sh")];
     return maintenanceScript("renew-member", { ...AS_UNIT.settings, ...renewalOf(inventory) }, ...texts);
 }
 
-/** For the whole of a renewal in place. */
+/** The timeout of a whole renewal in place. */
 export const IN_PLACE_DEADLINE = [API_SERVER_STOP_DEADLINE, INSTALL_DEADLINE, RENEWAL_DEADLINE].reduce(
     (sum, deadline) => sum.plus(deadline),
     API_SERVER_START_DEADLINE,
 );
 
-/** All of it in one go, for nobody can be asked meanwhile. Whatever comes of the renewal, the servers begin again. */
+/**
+ * Stops, renews and starts in one script, because the API is down meanwhile. The servers start again even if the
+ * renewal fails.
+ */
 export function renewInPlaceScript(host: string, inventory: EtcdTopology, other?: KubeadmHost): string {
     return maintenanceScript(
         "renew-in-place",

@@ -19,7 +19,7 @@ import { declaredRelease } from "../release/declaredRelease";
 import { storedCheck } from "../../model/cluster/healthChecks";
 import { powerOf } from "../../model/cluster/power";
 
-/** The contract with `quorate`, made from the configuration that made the cluster. Pure; holds no secret. */
+/** The inventory that the `quorate` CLI reads, from the cluster's configuration. Pure; contains no secret. */
 export function clusterInventory(config: ClusterConfig, caHash: string, foundingId?: string): StackInventory {
     const { endpoint, network, ssh, versions } = config;
     const times = nodeTimes(config);
@@ -92,7 +92,7 @@ export function clusterInventory(config: ClusterConfig, caHash: string, founding
     };
 }
 
-/** The member of etcd that a host has, if it has one. */
+/** A host's etcd member, if it has one. */
 export function memberOn({ name, address }: Pick<HostConfig, "name" | "address">): InventoryMember {
     return {
         name,

@@ -4,8 +4,8 @@ import type { HostScript } from "../hostScript";
 import { yamlDocuments } from "../yaml";
 
 /**
- * The step that keeps the inventory in the cluster, too: whoever has nothing but SSH to a control plane finds it there, as a host
- * that leaves does, and so does whoever restores etcd.
+ * The step that also stores the inventory in the cluster, where a host removal and an etcd restore can read it with
+ * only SSH to a control plane.
  */
 export function renderInventoryRecord(inventory: ClusterInventory): HostScript {
     const { namespace, name, key } = INVENTORY_RECORD;

@@ -8,7 +8,7 @@ import { type HostScript, loadScript } from "../hostScript";
 import { poolOf } from "../workers/pools";
 import { yamlDocuments } from "../yaml";
 
-/** Label of nodes that carry the ingress proxy; its DaemonSet selects by it. */
+/** The label of nodes that run the ingress controller. Its DaemonSet selects them by it. */
 const INGRESS_LABEL = "node-role.kubernetes.io/ingress";
 
 const CONTROL_PLANE_LABEL = "node-role.kubernetes.io/control-plane";

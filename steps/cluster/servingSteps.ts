@@ -28,10 +28,10 @@ import { renderKubeletServer, renderLocalBalancer } from "../localBalancer/local
 import { renderLoadBalancer } from "../loadBalancer/loadBalancerScript";
 
 /**
- * Stands for everything that is put onto load balancers, control planes and hosts of etcd, without secrets: another one when any of these steps
- * is another one. Not for what is only written into the cluster through one of them, such as labels.
+ * A digest of all steps on load balancers, control planes and etcd hosts, without secrets. It changes when any of them
+ * does, but not for steps that only write to the API, such as labels.
  * @param first the control plane that holds the cluster's identity
- * @param kubeconfigEdition as its step has it
+ * @param kubeconfigEdition as passed to its step
  */
 export function servingSteps(config: ClusterConfig, first: HostConfig, kubeconfigEdition: number): string {
     const steps: readonly HostScript[] = [
@@ -57,7 +57,7 @@ export function servingSteps(config: ClusterConfig, first: HostConfig, kubeconfi
         ...(config.etcd.topology === "external" ? etcdSteps(config) : []),
         ...(config.endpoint.localBalancer ? [renderLocalBalancer(first, config), renderKubeletServer(config)] : []),
     ];
-    // A kubelet that restarts during a drain would be in the way, too.
+    // Included because a kubelet restart would also disturb a drain.
     const pools = config.pools.flatMap(({ kubelet }) => kubelet ?? []);
     const runtimes = config.pools.flatMap(({ containerd }) => containerd ?? []);
     const nodes = config.pools

@@ -14,7 +14,8 @@ import { dnsAddress } from "../network/coredns";
 import { kubeProxyDigest } from "../network/kubeProxy";
 
 /**
- * The last step of `up`: waits, with deadlines, until the cluster is what the configuration says, or says what is not.
+ * The last step of `pulumi up`: waits until the cluster matches the configuration, and reports what does not at the
+ * timeout.
  * @param recorded by the last `up`; a worker that is out of service counts as verified only if it is recorded there
  */
 export function renderVerify(config: ClusterConfig, recorded?: ClusterInventory): HostScript {
@@ -76,9 +77,9 @@ function dnsSettings(config: ClusterConfig): ShellSettings {
 }
 
 /**
- * The configuration with only the machines that a verification has seen, by its own output: `pulumi up --target` may skip the step.
- * A host whose new machine was not seen keeps the recorded one, which a later `up` has to remove. Earlier versions printed no hosts,
- * or only names and keys.
+ * The configuration with only the machines that the verification's output lists, because `pulumi up --target` may skip
+ * that step. A host whose new machine is not listed keeps the recorded one, which a later `up` has to remove. Earlier
+ * versions printed no hosts, or only names and keys.
  */
 export function verifiedConfig(config: ClusterConfig, said: string, recorded?: ClusterInventory): ClusterConfig {
     const seen = said.split("\n").flatMap((line) => (line.startsWith(VERIFIED) ? [line.slice(VERIFIED.length)] : []));
@@ -93,7 +94,7 @@ export function verifiedConfig(config: ClusterConfig, said: string, recorded?: C
     return { ...config, hosts };
 }
 
-/** Begins the line of each host; see verify.sh. */
+/** The prefix of each host's line; see verify.sh. */
 const VERIFIED = "verified ";
 
 /** A DNS query for an A record as `printf %b` escapes (RFC 1035): id 0x5152, recursion desired, one question. */

@@ -9,7 +9,7 @@ export function adminScript(adminSocket: string): string {
     return maintenanceScript("haproxy-admin", { admin_socket: adminSocket }, ADMIN, "admin");
 }
 
-/** Functions that end connections at quiet moments; they need `RETRY` and `ADMIN`. */
+/** Functions that close connections while they are idle. They need `RETRY` and `ADMIN`. */
 export const END_QUIETLY = loadScript(__dirname, "endQuietly.sh");
 
 /** Filter of `ss` for the sockets of clients at any of these ports. */
@@ -21,13 +21,13 @@ export function atPorts(ports: readonly number[]): string {
 export interface ServerRoute {
     readonly backend: string;
     readonly server: string;
-    /** Of the frontends that lead there. */
+    /** The ports of the frontends that lead to it. */
     readonly ports: readonly number[];
 }
 
 /**
- * Closes the connections to a server at quiet moments, and prints for each route how many are left.
- * @param seconds for each route at most
+ * Closes the connections to a server while they are idle, and prints how many are left for each route.
+ * @param seconds the timeout for each route
  * @param purpose an API connection that only waits is a watch, and is closed; an ingress connection is left alone
  */
 export function endServerConnectionsScript(

@@ -1,8 +1,7 @@
 /**
- * containerd's configuration, version 3. What depends on the single host (cgroup driver, capabilities) is added there, in
- * conf.d, by the runtime step.
- *
- * @param sandboxImage the pause image that kubelet agrees on
+ * containerd's configuration, version 3. The runtime step adds host-specific settings (cgroup driver, capabilities) in
+ * conf.d.
+ * @param sandboxImage the pause image, which must match kubelet's
  */
 export function renderContainerdConfig(sandboxImage: string): string {
     return `version = 3
@@ -23,15 +22,15 @@ imports = ["/etc/containerd/conf.d/*.toml"]
 `;
 }
 
-/** All names that programs look for a proxy under. */
+/** All spellings of the proxy variables. */
 const PROXY_VARIABLES = ["http_proxy", "https_proxy", "no_proxy", "all_proxy"].flatMap((name) => [
     name.toUpperCase(),
     name,
 ]);
 
 /**
- * A proxy of the host's own, as in systemd's DefaultEnvironment=, is emptied, and not taken away by UnsetEnvironment=: that
- * would come after the drop-in, by which the configured proxy comes.
+ * An inherited proxy, as from systemd's DefaultEnvironment=, is set to empty. UnsetEnvironment= would also remove the
+ * configured proxy, which comes from a drop-in.
  */
 export const CONTAINERD_UNIT = `[Unit]
 Description=containerd container runtime
@@ -55,7 +54,7 @@ OOMScoreAdjust=-999
 WantedBy=multi-user.target
 `;
 
-/** The kubelet dials nothing through a proxy, whatever the host has in systemd's DefaultEnvironment=. */
+/** kubelet uses no proxy, whatever the host has in systemd's DefaultEnvironment=. */
 export const KUBELET_UNIT = `[Unit]
 Description=kubelet: the Kubernetes node agent
 Documentation=https://kubernetes.io/docs/
@@ -76,7 +75,7 @@ WantedBy=multi-user.target
 /** What kubeadm writes for a kubelet when its node joins. */
 export const KUBELET_CONFIG = "--config=/var/lib/kubelet/config.yaml";
 
-/** How kubelet's unit starts it. */
+/** The command line in kubelet's unit. */
 export const KUBELET_COMMAND =
     "/usr/local/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS $KUBELET_KUBEADM_ARGS";
 

@@ -50,7 +50,9 @@ function withEntryFor(host: string, registries: readonly RegistryConfig[]): read
     return [...registries, { host, mirrors: other.mirrors }];
 }
 
-/** The step that tells a node's containerd about registries. It reads {@link registryFiles} from its standard input. */
+/**
+ * The step that configures registries for a node's containerd. It reads {@link registryFiles} from its standard input.
+ */
 export function renderRegistries({ registries = [] }: Settings): HostScript {
     return {
         step: "registries",
@@ -70,7 +72,7 @@ export function registryFiles(config: Settings, passwords: RegistryPasswords): s
         ...logins.flatMap(([host, login]) =>
             /^[ -~]{1,4000}$/.test(login) ? [[`${host}/quorate-login`, `${login}\n`] as const] : [],
         ),
-        // Before them, so that no `hosts.toml` names a file that is missing.
+        // The CA files come first, so that no `hosts.toml` names a missing file.
         ...registries.flatMap(({ host, ca }) => (ca ? [[caFile(host), certificatesIn(ca).join("")] as const] : [])),
         ...registries.map((entry) => [`${entry.host}/hosts.toml`, hostsFile(entry, registries, passwords)] as const),
     ];

@@ -26,7 +26,7 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig, pool?: Pool
     const { registries = [], kubelet, network, versions } = config;
     const proxy = proxyEnvironment(config);
     const balancers = balancerHosts(config);
-    // The step of a balancer on the same host brings the same file.
+    // A load balancer's step on the same host writes the same file.
     const rules = balancers.some((host) => host.role === role) ? balancingNodeRules : nodeRules;
     const extra = dropIns(config.containerd, pool?.containerd);
     return {
@@ -66,7 +66,7 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig, pool?: Pool
     };
 }
 
-/** The step that brings the images of this role, and those of the bundle that are named. It restarts nothing. */
+/** The step that pulls or imports this role's images, and the bundle's additional ones. It restarts nothing. */
 export function renderImages(role: NodeRole, config: ClusterConfig): HostScript {
     const { artifacts } = config;
     const own = artifacts.source === "bundle" ? artifacts.images : [];
@@ -91,12 +91,12 @@ function optionalImages(config: ClusterConfig): readonly string[] {
     );
 }
 
-/** Name, reference and, where it is pulled, digest. */
+/** An image's name, reference and, if it is pulled, digest. */
 function imageLine({ name, reference, digest }: Pick<PinnedImage, "name" | "reference" | "digest">): string {
     return [name, reference, ...(digest === undefined ? [] : [digest])].join(" ");
 }
 
-/** etcd runs from its image on control planes alone, and not where it has hosts of its own. */
+/** A node's images. Only a control plane with stacked etcd needs etcd's. */
 function ofNode(role: NodeRole, config: ClusterConfig): readonly PinnedImage[] {
     const images = pinnedImages(config, role);
     return config.etcd.topology === "external" ? images.filter(({ name }) => name !== "etcd") : images;

@@ -5,7 +5,7 @@ import { audiencesOf, issuersOf } from "../../model/cluster/serviceAccounts";
 import { type ClusterConfig, hostsWithRole } from "../../model/clusterConfig";
 import { apiServerFiles, extraFiles, hashOf, SETTINGS_DIRECTORY } from "./componentFiles";
 
-/** Where kubeadm finds what it is to change in its own manifests. */
+/** The directory of the patches for kubeadm's manifests. */
 export const PATCHES_DIRECTORY = "/etc/kubernetes/patches";
 
 export interface Argument {
@@ -77,7 +77,10 @@ function tokenFlags(config: ClusterConfig): Readonly<Record<string, string>> {
     return { "service-account-issuer": issuers[0], "api-audiences": audiences.join(",") };
 }
 
-/** Leader election is explicit on both: the lease decides how long a crashed leader is missed. */
+/**
+ * Leader election flags for the controller manager and the scheduler. The lease duration decides how long a failover
+ * takes.
+ */
 function leaderElectionFlags(config: ClusterConfig) {
     const { leaseDuration, renewDeadline, retryPeriod } = leaderTimes(config);
     return {

@@ -7,7 +7,7 @@ import { certificatesIn } from "../../model/caCertificates";
 import type { HostFile } from "../hostScript";
 import { yamlDocuments } from "../yaml";
 
-/** Folder on control planes with what the API server reads beside its certificates. */
+/** The directory on control planes with the API server's configuration files. */
 export const SETTINGS_DIRECTORY = "/etc/kubernetes/quorate";
 
 const EXTRA_DIRECTORY = `${SETTINGS_DIRECTORY}/files`;
@@ -58,7 +58,7 @@ export function hasExtraFiles(script: string): boolean {
     return new RegExp(`^put_file \\d+ '?${EXTRA_DIRECTORY}/`, "m").test(script);
 }
 
-/** Anonymous requests reach the health paths only: load balancers ask without credentials (TRAPS 19), nobody else may. */
+/** Anonymous requests may reach only the health paths, which load balancers check without credentials (TRAPS 19). */
 function authentication(issuers: readonly OidcIssuer[]): object {
     return {
         apiVersion: "apiserver.config.k8s.io/v1",
@@ -102,7 +102,7 @@ function groupsMapping({ groupsClaim: claim, groupsExpression, groupsPrefix: pre
     return { groups: { expression: `dyn(${groupsExpression}).map(group, ${JSON.stringify(prefix)} + group)` } };
 }
 
-/** Who did what: bodies only where something changes, never of secrets; the noise of watches and leases left out. */
+/** Logs bodies only for changes, and never for Secrets. Skips the noise of watches and Leases. */
 function auditPolicy(auditSecretReads: boolean): object {
     const secrets = { level: "Metadata", resources: [{ group: "", resources: ["secrets"] }] };
     return {

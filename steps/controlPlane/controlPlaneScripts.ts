@@ -13,7 +13,7 @@ import { SETTINGS_DIRECTORY } from "./componentFiles";
 import { renderFoundingConfig, renderInitialiseConfig, renderJoinConfig } from "./kubeadmConfig";
 import { settingsFiles } from "./settingsFiles";
 
-/** kubeadm's phases by what they touch: the single host, or the cluster as a whole. */
+/** kubeadm's phases, by whether they change the host or the cluster. */
 const HOST_PHASES = ["certs", "kubeconfig", "etcd", "kubelet-start"];
 const CLUSTER_PHASES = ["upload-config", "bootstrap-token", "addon"];
 /** Replaced by quorate's own: preflight, manifests, waiting, labels and taints, certificates carried as a secret. */
@@ -30,7 +30,7 @@ const UNUSED_PHASES = [
 const script = (name: string) => loadScript(__dirname, name);
 const scripts = (...names: readonly string[]) => names.map(script).join("\n");
 
-/** Hash over everything that control planes are configured with; a change is applied to one after the other. */
+/** A hash of a control plane's whole configuration. A change is applied to one control plane at a time. */
 export function configurationHash(config: ClusterConfig, host: HostConfig): string {
     const text = [...settingsFiles(config, host).map((file) => file.content), ...proxyEnvironment(config)];
     return createHash("sha256").update(text.join("\n")).digest("hex").slice(0, 16);
@@ -40,7 +40,7 @@ const peerUrl = (host: HostConfig) => `${host.name}=https://${host.address}:2380
 
 const isExternal = ({ etcd }: ClusterConfig) => etcd.topology === "external";
 
-/** Makes or finds the cluster's identity on its first control plane, and hands it out. */
+/** The step that creates or finds the cluster's PKI on its first control plane, and prints it for the other hosts. */
 export function renderPki(config: ClusterConfig, first: HostConfig): HostScript {
     const controlPlanes = hostsWithRole(config, "control-plane");
     const members = etcdHosts(config);
@@ -51,7 +51,7 @@ export function renderPki(config: ClusterConfig, first: HostConfig): HostScript 
             cluster: config.name,
             members: members.map(peerUrl).join(","),
             others: controlPlanes.filter(({ name }) => name !== first.name).map(({ address }) => address),
-            // What is handed out to a new machine depends on whether the cluster is formed by now.
+            // What a new machine receives depends on whether the cluster has been bootstrapped by now.
             machines: machines([...new Set([...controlPlanes, ...members])]),
         },
         files: [...settingsFiles(config, first), ...(external ? [etcdConfigFile(config, first)] : [])],
@@ -63,17 +63,17 @@ export function renderPki(config: ClusterConfig, first: HostConfig): HostScript 
     };
 }
 
-/** Puts the identity onto a control plane. The same text for every host and every configuration: what comes in differs. */
+/** The step that installs the PKI on a control plane. Its text is always the same; the PKI comes on standard input. */
 export function renderIdentity(): HostScript {
     return { step: "identity", body: identityScript("pki/ca.crt") };
 }
 
-/** @param authority tells whose identity a host has, below /etc/kubernetes */
+/** @param authority the CA file, below /etc/kubernetes, that shows which cluster a host belongs to */
 export function identityScript(authority: string): string {
     return scripts("secrets.sh", "identity.sh").replaceAll("@AUTHORITY@", authority);
 }
 
-/** Starts a founding control plane; all of them run at the same time. */
+/** The step that starts an initial control plane. It runs on all of them concurrently. */
 export function renderFound(config: ClusterConfig, host: HostConfig): HostScript {
     const external = isExternal(config);
     return {
@@ -102,14 +102,14 @@ export function renderFound(config: ClusterConfig, host: HostConfig): HostScript
     };
 }
 
-/** How long a member of a host that is not configured any more stays silent before it counts as gone, in seconds. */
-const PATIENCE = 15;
-/** How long members may take to be whole after the change before, in seconds. */
-const SETTLING = 60;
+/** How long the member of a removed host must be unreachable before it counts as permanently lost. */
+const LOST_AFTER_SECONDS = 15;
+/** How long members may take to become healthy after the previous change. */
+const SETTLE_SECONDS = 60;
 
 /**
- * Joins a later control plane, takes out members that are dead for good, or applies changed settings; must run on one
- * control plane at a time.
+ * The step that joins a later control plane, removes permanently lost members, or applies changed settings. It must run
+ * on one control plane at a time.
  */
 export function renderMember(config: ClusterConfig, host: HostConfig): HostScript {
     const beside = isExternal(config) ? [MAKE_ETCD_CERTIFICATES, script("beside.sh")] : [];
@@ -126,7 +126,7 @@ export function renderMember(config: ClusterConfig, host: HostConfig): HostScrip
                 .filter(({ name }) => name !== host.name)
                 .map(({ address }) => address),
             is_external: isExternal(config),
-            // A recovery has API servers leave out lost members: they ask them again when others are there in their place.
+            // A recovery removes lost members from the API servers' endpoints. This adds their replacements back.
             ...(isExternal(config) && { machines: machines(etcdHosts(config)) }),
             configuration: configurationHash(config, host),
         },
@@ -143,20 +143,21 @@ export function renderMember(config: ClusterConfig, host: HostConfig): HostScrip
     };
 }
 
-/** What `membership.sh` reads: who is configured to have a member of etcd. */
+/** The settings of `membership.sh`: the hosts that should have an etcd member. */
 export function membershipSettings(config: ClusterConfig) {
     const members = etcdHosts(config);
     return {
         control_planes: members.map(({ name }) => name),
         addresses: members.map(({ address }) => address),
-        patience: PATIENCE,
-        settling: SETTLING,
+        patience: LOST_AFTER_SECONDS,
+        settling: SETTLE_SECONDS,
     };
 }
 
 /**
- * Writes kubeadm's records and kube-proxy into the cluster, once, and prints the administrator's kubeconfig.
- * @param edition another one makes it run again, to print what the host has by then
+ * The step that writes kubeadm's objects and kube-proxy into the cluster once, and prints the administrator's
+ * kubeconfig.
+ * @param edition changing it reruns the step, to print the host's current kubeconfig
  */
 export function renderInitialise(config: ClusterConfig, first: HostConfig, edition = 0): HostScript {
     const addons = ["addon/coredns", ...(hasKubeProxy(config) ? [] : ["addon/kube-proxy"])];
@@ -179,7 +180,10 @@ export function renderInitialise(config: ClusterConfig, first: HostConfig, editi
     };
 }
 
-/** The last touch on a control plane, once the cluster is formed. @param isFirst it applies the add-ons and the nodes' labels */
+/**
+ * A control plane's last step, once the cluster is bootstrapped. @param isFirst it applies the add-ons and the nodes'
+ * labels
+ */
 export function renderFinalize(config: ClusterConfig, isFirst = true): HostScript {
     const [snapshots, has_approver] = [takesSnapshots(config), securityOf(config).verifyKubelets];
     const runs = { snapshots, approver: has_approver, addons: isFirst, nodes: isFirst };

@@ -4,15 +4,15 @@ import { API_VERSION, CRI_SOCKET, ENCRYPTION_ALGORITHM } from "./kubeadmConfig";
 import { type HostFile, loadScript } from "../hostScript";
 import { yamlDocuments } from "../yaml";
 
-/** Below /etc/kubernetes, on hosts of etcd and on control planes beside them. */
+/** The path below /etc/kubernetes, on external etcd hosts and their control planes. */
 export const ETCD_CONFIG = "quorate/etcd.yaml";
 
-/** The function that makes some of etcd's certificates by that file. */
+/** The shell function that creates etcd's certificates from that file. */
 export const MAKE_ETCD_CERTIFICATES = loadScript(__dirname, "etcdCertificates.sh");
 
 /**
- * By what kubeadm makes certificates where etcd has hosts of its own. It makes none of etcd's by a configuration that says so
- * (kubernetes/kubernetes, cmd/kubeadm/app/cmd/phases/init/certs.go), so this one does not say it.
+ * The kubeadm configuration for the certificates of external etcd. It does not declare etcd as external, because
+ * kubeadm would then create none of them (kubernetes/kubernetes, cmd/kubeadm/app/cmd/phases/init/certs.go).
  */
 export function etcdConfigFile({ versions }: Pick<ClusterConfig, "versions">, host: HostConfig): HostFile {
     const documents = [

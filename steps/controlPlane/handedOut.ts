@@ -1,4 +1,4 @@
-/** What the identity's step prints: a line for each key, with its value after a space. */
+/** Parses the output of the PKI step: a line for each key, with its value after a space. */
 
 /** A value; empty when `pulumi up --target` left the step out. */
 export function field(text: string, key: string): string {
@@ -16,8 +16,8 @@ export function onlyFields(text: string, keys: readonly string[]): string {
 }
 
 /**
- * What control planes are given, or hosts of etcd. Of a cluster whose CA an `up` has recorded nobody is a founding member any more, whatever the
- * step has printed when it ran last: a host that was installed anew would found its old member again, without its data.
+ * The PKI for control planes or etcd hosts. Once an `up` has recorded the CA, the initial members are left out,
+ * whatever the step last printed. Otherwise a reinstalled host would bootstrap its old member again, without its data.
  */
 export function identityOf(
     text: string,
@@ -33,7 +33,8 @@ export function identityOf(
 
 /**
  * The CA's hash.
- * @throws Error when it is not the recorded one: then the step's host made an identity of its own, which nobody may get
+ * @throws Error if it is not the recorded one: the step's host has then created a new PKI, which must not be
+ * distributed
  */
 export function caHashOf(text: string, recorded: string | undefined, host: string): string {
     const found = field(text, "ca-hash");

@@ -33,7 +33,7 @@ const CONTROL_PLANE_TAINT: Taint = { key: "node-role.kubernetes.io/control-plane
 
 type Taint = PoolConfig["taints"][number];
 
-/** Taints of control planes: they keep ordinary pods away unless the owner wants them there. */
+/** The control planes' taints, which keep ordinary pods away unless the configuration allows them. */
 export function controlPlaneTaints(config: ClusterConfig): readonly Taint[] {
     return config.schedulePodsOnControlPlanes ? [] : [CONTROL_PLANE_TAINT];
 }
@@ -43,14 +43,14 @@ export function taintText({ key, value, effect }: Taint): string {
     return `${key}=${value}:${effect}`;
 }
 
-/** Filled in on the host from the recorded list of founding members. */
+/** Filled in on the host from the recorded list of initial members. */
 export const INITIAL_CLUSTER = "@INITIAL_CLUSTER@";
-/** Filled in on the host from the secret that the first control plane keeps: another one for each creation (TRAPS 5). */
+/** Filled in on the host from the first control plane's secret, which is unique to each bootstrap (TRAPS 5). */
 export const ETCD_TOKEN = "@ETCD_TOKEN@";
 /** Filled in on the host at the moment of use. */
 export const BOOTSTRAP_TOKEN = "@BOOTSTRAP_TOKEN@";
 
-/** What clients may dial an API server by, besides what kubeadm adds for each host by itself (TRAPS 54). */
+/** The API servers' certificate SANs, in addition to those that kubeadm adds for each host (TRAPS 54). */
 export function certificateNames(config: ClusterConfig): readonly string[] {
     const { address, name, certificateNames: more } = config.endpoint;
     const balancers = balancerHosts(config).flatMap((host) => [host.name, host.address]);
@@ -58,8 +58,9 @@ export function certificateNames(config: ClusterConfig): readonly string[] {
 }
 
 /**
- * What kubeadm keeps in the cluster and reads again at every join and upgrade: no member list, no single host. The endpoint is
- * its address, whatever name it has: kubelet, kube-proxy and whoever joins take it from here, and must not need DNS.
+ * The ClusterConfiguration, which kubeadm stores in the cluster and reads at every join and upgrade, so it names no
+ * single host or member list. The endpoint is an IP address, because kubelet, kube-proxy and joining nodes take it from
+ * here and must not need DNS.
  */
 function clusterConfiguration(config: ClusterConfig, extraEtcdArgs: readonly Argument[]) {
     const { endpoint, network, versions } = config;
@@ -163,7 +164,7 @@ function initDocuments(config: ClusterConfig, host: HostConfig, extras: InitExtr
     ]);
 }
 
-/** For the first start of a founding control plane: etcd comes up with all founding members at once. */
+/** The configuration for an initial control plane's first start. etcd bootstraps with all initial members at once. */
 export function renderFoundingConfig(config: ClusterConfig, host: HostConfig): string {
     const founding = [
         { name: "initial-cluster", value: INITIAL_CLUSTER },
@@ -173,18 +174,24 @@ export function renderFoundingConfig(config: ClusterConfig, host: HostConfig): s
     return initDocuments(config, host, { etcdArgs: founding });
 }
 
-/** For everything after the founding: rendering manifests again. Joins and upgrades read the uploaded form of it. */
+/** The configuration for rendering manifests after the bootstrap. Joins and upgrades read its uploaded form. */
 export function renderClusterConfig(config: ClusterConfig, host: HostConfig): string {
     return initDocuments(config, host);
 }
 
-/** For the once of writing into the cluster: the same with a token that nobody uses, for kubeadm would make and print one. */
+/**
+ * The configuration for the one-time upload to the cluster. It has an unused token, because kubeadm would otherwise
+ * create and print one.
+ */
 export function renderInitialiseConfig(config: ClusterConfig, host: HostConfig): string {
     const token = { token: BOOTSTRAP_TOKEN, ttl: "1m0s", description: "founding of the cluster" };
     return initDocuments(config, host, { bootstrapTokens: [token] });
 }
 
-/** For a host that joins; finds the cluster through a kubeconfig with a short-lived token, as anonymous reads are off. */
+/**
+ * The configuration for a joining host. It discovers the cluster through a kubeconfig with a short-lived token, because
+ * anonymous reads are off.
+ */
 export function renderJoinConfig(config: ClusterConfig, host: HostConfig, taints: readonly Taint[] = []): string {
     const controlPlane = host.role === "control-plane";
     const ownTaints = controlPlane ? controlPlaneTaints(config) : taints;
@@ -202,5 +209,5 @@ export function renderJoinConfig(config: ClusterConfig, host: HostConfig, taints
     return yamlDocuments([join]);
 }
 
-/** In memory for the moment of a join (secrets.sh). */
+/** Exists only in memory, during a join (secrets.sh). */
 const DISCOVERY_FILE = "/run/quorate-private/discovery.conf";

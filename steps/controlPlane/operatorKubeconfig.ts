@@ -1,8 +1,8 @@
 import type { ClusterConfig } from "../../model/clusterConfig";
 
 /**
- * The administrator's kubeconfig as people get it: it dials the endpoint's name, where there is one. The original stays on its
- * host and dials the address.
+ * The administrator's kubeconfig for operators, which uses the endpoint's DNS name if there is one. The original on the
+ * host keeps the IP address.
  */
 export function operatorKubeconfig(original: string, { name, port }: ClusterConfig["endpoint"]): string {
     if (name === undefined) return original;

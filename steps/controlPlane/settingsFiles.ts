@@ -16,8 +16,8 @@ const STATIC_PODS: Readonly<Record<Extensible, string>> = {
 };
 
 /**
- * kubeadm asks a static pod for the first time after 10 s and then every 10 s, so one that serves after 2 s counts as ready
- * after 10 to 20 s, and a control plane that reboots is away for that long. Asked every second, it has the same four minutes.
+ * kubeadm first probes a static pod after 10 s and then every 10 s, which keeps a rebooted control plane away for 10 to
+ * 20 s although it serves after 2 s. This probes every second, with the same four-minute limit.
  */
 const STARTUP_PROBE = { initialDelaySeconds: 1, periodSeconds: 1, failureThreshold: 240 };
 
@@ -38,8 +38,8 @@ export function settingsFiles(config: ClusterConfig, host: HostConfig): readonly
 }
 
 /**
- * What kubeadm is to change in its own manifest (`kubeadm init --patches`). A running etcd gets it with its next upgrade. Kubelet
- * must not kill an API server that still serves out its shutdown delay (TRAPS 18).
+ * A patch for kubeadm's manifest (`kubeadm init --patches`). A running etcd gets it with its next upgrade. kubelet must
+ * not kill an API server during its shutdown delay (TRAPS 18).
  */
 function patchFile(config: ClusterConfig, component: Extensible): HostFile {
     const name = STATIC_PODS[component];

@@ -3,25 +3,25 @@ import { loadScript, renderSettings } from "../hostScript";
 import { CLEAN_ENVIRONMENT } from "../remoteCommand";
 
 /**
- * Shell that begins a step on a host and follows it to its end, whatever becomes of the connection. A run lies in a folder
- * of /run, so a reboot forgets it.
+ * Shell commands that start a step on a host and follow it until it exits, even if the connection breaks. A run's state
+ * is in /run, so a reboot clears it.
  */
 
 /** One run of a step. */
 export interface DetachedRun {
     /** Name of its systemd unit. */
     readonly unit: string;
-    /** Tells this run from earlier ones of the same name. */
+    /** Distinguishes this run from earlier ones of the same name. */
     readonly attempt: string;
-    /** The boot of the host in which it was ordered. */
+    /** The ID of the boot in which it was requested. */
     readonly bootId: string;
     readonly script: string;
 }
 
 export interface FollowOptions {
-    /** Whether a run that is not there may still be begun. */
+    /** Whether to start the run if it does not exist. */
     readonly mayBegin: boolean;
-    /** How long the host waits for the end. */
+    /** How long the host waits for it to finish. */
     readonly wait: Duration;
 }
 
@@ -32,8 +32,8 @@ const MAIN = load("main.sh");
 const FORGET = load("forget.sh");
 
 /**
- * Begins the run if need be and waits for its end. Safe to send any number of times, also at once: its script runs once.
- * The whole is one SSH request, which arrives complete or not at all. Exit status 1 when it cannot be begun.
+ * Starts the run if necessary, and waits for it. The script runs only once, even if this command is repeated or sent
+ * concurrently. It is a single SSH request, so it cannot arrive in part. Exits 1 if the run cannot be started.
  */
 export function followCommand(run: DetachedRun, { mayBegin, wait }: FollowOptions): string {
     const settings = {
@@ -50,7 +50,7 @@ export function followCommand(run: DetachedRun, { mayBegin, wait }: FollowOption
     return [`# unit ${run.unit}`, ...renderSettings(settings), FOLLOW].join("\n");
 }
 
-/** Removes what a run has left, once its result is known. */
+/** Removes a run's state, once its result is known. */
 export function forgetCommand({ unit, attempt }: DetachedRun): string {
     return [`# end of unit ${unit}`, ...renderSettings({ folder: FOLDER, unit, attempt }), FORGET].join("\n");
 }

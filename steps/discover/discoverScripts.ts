@@ -7,7 +7,7 @@ export function describeScript(peer = ""): string {
     return maintenanceScript("describe-host", { peer }, OWN_SERVERS, API_FLAG, loadScript(__dirname, "describe.sh"));
 }
 
-/** Prints the same from a control plane's static pod manifests. */
+/** Prints a control plane's layout, from its static pod manifests. */
 export const DESCRIBE_MANIFESTS = maintenanceScript(
     "describe-manifests",
     {},

@@ -8,15 +8,17 @@ import { MAKE_ETCD_CERTIFICATES, etcdConfigFile } from "../controlPlane/etcdCert
 import { ETCD_BEGINNING, etcdUnitFile } from "./etcdUnit";
 
 const own = (name: string) => loadScript(__dirname, name);
-/** Members are told and removed as on control planes that have one. */
+/** External etcd shares its membership scripts with stacked etcd. */
 const shared = (name: string) => loadScript(path.join(__dirname, "../controlPlane"), name);
 
-/** Puts onto a host of etcd what it gets of the cluster's identity. The same text for all of them: what comes in differs. */
+/**
+ * The step that installs an etcd host's part of the PKI. Its text is always the same; the PKI comes on standard input.
+ */
 export function renderEtcdIdentity(): HostScript {
     return { step: "etcd-identity", body: identityScript("pki/etcd/ca.crt") };
 }
 
-/** Starts a founding member; all of them run at the same time. */
+/** The step that starts an initial member. It runs on all of them concurrently. */
 export function renderEtcdFound(config: ClusterConfig, host: HostConfig): HostScript {
     const unit = etcdUnitFile(config, host);
     return {
@@ -35,7 +37,7 @@ export function renderEtcdFound(config: ClusterConfig, host: HostConfig): HostSc
     };
 }
 
-/** Joins a later member, or takes out members that are dead for good; must run on one host at a time. */
+/** The step that joins a later member, or removes permanently lost ones. It must run on one host at a time. */
 export function renderEtcdTurn(config: ClusterConfig, host: HostConfig): HostScript {
     return {
         step: "etcd-turn",

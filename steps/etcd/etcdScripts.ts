@@ -6,16 +6,16 @@ import { etcdctl, type EtcdHost, etcdMetricsCommand, findEtcdctl } from "./etcdc
 
 const DISK = loadScript(__dirname, "disk.sh");
 
-/** For one answer of a member with millions of keys. */
+/** The timeout of one query to a member with millions of keys. */
 const SECONDS = 120;
 
-/** Prints what etcd is full of. */
+/** Prints which kinds of object fill etcd. */
 export function showFillScript(host: EtcdHost): string {
     const store = `${findEtcdctl(host)}store() { timeout ${SECONDS} ${etcdctl(host, 'get "$@"', undefined, SECONDS)}; }`;
     return maintenanceScript("etcd-fill", {}, store, loadScript(__dirname, "fill.sh"));
 }
 
-/** Prints how full and how fast the disk of etcd's data is. */
+/** Prints the usage and latency of etcd's data disk. */
 export function showDiskScript(host: EtcdHost): string {
     return maintenanceScript(
         "etcd-disk",
@@ -25,5 +25,5 @@ export function showDiskScript(host: EtcdHost): string {
     );
 }
 
-/** Until that is told: one answer for all keys, and short ones for each kind. */
+/** The timeout of {@link showFillScript}: one query for all keys, and a short one for each kind. */
 export const FILL_DEADLINE = Duration.seconds(SECONDS).times(2);

@@ -5,18 +5,19 @@ import { etcdArgs } from "../controlPlane/componentArgs";
 import { extraFiles } from "../controlPlane/componentFiles";
 import type { HostFile } from "../hostScript";
 
-/** systemd's unit of a member that has a host of its own; others are static pods of their control plane. */
+/** The systemd unit of an external etcd member. Stacked members are static pods. */
 export const ETCD_UNIT = "quorate-etcd";
 
-/** While this file is there nothing starts the member, neither systemd nor a boot: its data is being exchanged. */
+/** While this file exists, the member does not start, even at boot, because its data is being swapped. */
 export const ETCD_HELD = "/etc/kubernetes/quorate/etcd-held";
 
-/** What the member reads only while it has no data: with whom it begins. */
+/** The initial cluster settings, which the member reads only while it has no data. */
 export const ETCD_BEGINNING = "/etc/kubernetes/quorate/etcd-beginning";
 
 /**
- * Starts the member with the flags that kubeadm gives a static pod (kubernetes/kubernetes, cmd/kubeadm/app/phases/etcd/local.go).
- * Without a file that tells how it begins it joins what is there or nothing, whatever has become of its data.
+ * The unit that starts the member with the flags of kubeadm's static pod (kubernetes/kubernetes,
+ * cmd/kubeadm/app/phases/etcd/local.go). Without {@link ETCD_BEGINNING} it never bootstraps a new cluster, even if its
+ * data is lost.
  */
 export function etcdUnitFile(config: ClusterConfig, host: HostConfig): HostFile {
     const flags = [...new Map(flagsOf(config, host))].map(

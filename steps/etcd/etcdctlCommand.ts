@@ -4,7 +4,7 @@ import { loadScript } from "../hostScript";
 import { OWN_SERVERS } from "../maintenanceScript";
 import { shellQuote } from "../shellQuote";
 
-/** After which etcdctl gives up, unless it is told otherwise. */
+/** etcdctl's default timeout. */
 export const COMMAND_SECONDS = 3;
 
 /** The function `find_etcd_tool`; needs `OWN_SERVERS`. */
@@ -21,7 +21,7 @@ export function findEtcdctl(host: EtcdHost): string {
     return profileOf(host).hasEtcdctl ? "" : `${OWN_SERVERS}${FIND_ETCD_TOOL}find_etcd_tool etcdctl || exit\n`;
 }
 
-/** The command line on a host that queries members, the host's own when left out, and gives up after so many seconds. */
+/** An etcdctl command line with a timeout in seconds. By default it queries the host's own member. */
 export function etcdctl(
     host: EtcdHost,
     command: string,
@@ -40,7 +40,7 @@ export function etcdctl(
     return `etcdctl ${flags.join(" ")} ${command}`;
 }
 
-/** The same as a complete script, which finds the binary first. */
+/** Like {@link etcdctl}, as a complete script that finds the binary first. */
 export function etcdctlScript(...call: Parameters<typeof etcdctl>): string {
     return findEtcdctl(call[0]) + etcdctl(...call);
 }

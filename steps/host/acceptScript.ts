@@ -15,28 +15,28 @@ import { packageSettings } from "./hostPackages";
 import { listeningPorts, peers, servedPorts } from "./hostPorts";
 import { preflightBody } from "./preflightScript";
 
-/** What the cluster's identity is to its hosts, and what is known of one from before. */
+/** What the preflight checks know about the cluster and a host's past. */
 export interface Acceptance {
-    /** The cluster's own id, made once. */
+    /** The cluster's ID, generated once. */
     readonly founding: string;
-    /** What the last `up` that finished recorded, if it has this host. */
+    /** What the last successful `up` recorded about this host, if anything. */
     readonly recorded?: RecordedHost | undefined;
 }
 
-/** Proof that a host without a mark is the cluster's own: one that a quorate without marks has made. */
+/** Evidence that a host without an ownership marker belongs to the cluster, as set up by a quorate that wrote none. */
 export interface RecordedHost {
     /** Hash of the CA that a node of the cluster has. */
     readonly caHash: string;
-    /** Servers of which a balancer of the cluster has at least one in its configuration, as `ADDRESS:PORT`. */
+    /** Backend servers, as `ADDRESS:PORT`. A load balancer of the cluster has at least one in its configuration. */
     readonly servers: readonly string[];
 }
 
-/** Below that no host has been set up with this program: its clock was never set. */
+/** An earlier year means that the host's clock was never set. */
 const EARLIEST_YEAR = 2025;
 /** Older ones ignore `known_hosts_file`, and accept any host key. */
 const OLDEST_SFTP_RCLONE = "1.54";
 
-/** Settings of a module can be made only once it is loaded: systemd-sysctl comes after systemd-modules-load at a boot. */
+/** A module's sysctls can be set only once it is loaded. At boot, systemd-sysctl runs after systemd-modules-load. */
 export const NODE_MODULES: readonly string[] = ["overlay", "br_netfilter", "nf_conntrack"];
 
 const FREE_MEBIBYTES: Readonly<Record<Role, number>> = {
@@ -46,7 +46,7 @@ const FREE_MEBIBYTES: Readonly<Record<Role, number>> = {
     worker: 4096,
 };
 
-/** Used by steps, and in no package that they install. */
+/** Commands that steps use, but do not install. */
 const PROGRAMS = [
     "awk",
     "find",
@@ -63,15 +63,15 @@ const PROGRAMS = [
     "timeout",
 ];
 
-/** By the beginning of their names: whoever runs them has containers, or a cluster, of their own. */
+/** Prefixes of process names that show another container runtime or cluster on the host. */
 const FOREIGN_PROGRAMS = [
     ...["containerd-shim", "conmon", "crio", "dockerd", "kubelet", "kube-apiserver", "kube-proxy"],
     ...["k3s", "rke2", "k0s", "kubelite"],
 ];
 
 /**
- * The step by which a host becomes the cluster's. It asks everything that speaks against the host and tells all of it at
- * once; only when nothing does, it writes the mark of ownership, and nothing else (TRAPS 71).
+ * The step that runs a host's preflight checks, and reports all failures at once. Only if they pass does it write the
+ * ownership marker, and nothing else (TRAPS 71).
  */
 export function renderAccept(host: HostConfig, config: ClusterConfig, acceptance: Acceptance): HostScript {
     const balances = balancerHosts(config).includes(host);
@@ -120,12 +120,15 @@ export function renderAccept(host: HostConfig, config: ClusterConfig, acceptance
     };
 }
 
-/** The other control planes stand for all nodes: whoever is on their link is on everybody's. So a new worker changes nothing elsewhere. */
+/**
+ * The hosts that must be on the same link. The control planes stand for all nodes, so that a new worker changes no
+ * other host's step.
+ */
 function neighbours(config: ClusterConfig, host: HostConfig): readonly string[] {
     return hostsWithRole(config, "control-plane").flatMap((other) => (other === host ? [] : [other.address]));
 }
 
-/** What was recorded about a host: by its name, at its address, in its role. */
+/** The record of a host with the same name, address and role. */
 export function recordedHost(recorded: ClusterInventory | undefined, host: HostConfig): RecordedHost | undefined {
     const before = recorded?.hosts.find(({ name }) => name === host.name);
     if (recorded === undefined || before === undefined) return undefined;

@@ -8,7 +8,7 @@ const NODE_PACKAGES = ["socat", "conntrack", "ethtool", "iptables", "nftables", 
 const BALANCER_PACKAGES = ["haproxy", "keepalived", "nftables", "socat", "curl"];
 const ETCD_PACKAGES = ["curl", "tar", "openssl"];
 
-/** Older ones have neither the exporter nor the checks as quorate writes them. */
+/** Older versions lack the exporter and the health check syntax that quorate uses. */
 const OLDEST_HAPROXY = "2.6";
 
 /** The function `missing_packages`, which the preflight checks and the installation share. */

@@ -15,7 +15,7 @@ export function listeningPorts(config: ClusterConfig, host: HostConfig): readonl
     return distinct([...programPorts(config, host), ...servedPorts(config, host)]);
 }
 
-/** What clients of the cluster dial: a balancer's frontends; on hosts with the ingress proxy, what the balancers send to. */
+/** The ports that serve client traffic: a load balancer's frontends, and an ingress host's backend ports. */
 export function servedPorts(config: ClusterConfig, host: HostConfig): readonly number[] {
     const balanced = balancerHosts(config).includes(host) ? frontends(config).map(({ port }) => port) : [];
     return distinct([...balanced, ...ingressPorts(config, host)]);
@@ -26,20 +26,20 @@ function ingressPorts(config: ClusterConfig, host: HostConfig): readonly number[
     return config.endpoint.ingress.map(({ port, targetPort }) => targetPort ?? port);
 }
 
-/** Another host, and the ports of it that a host cannot do without. */
+/** Another host, and the ports that must be reachable on it. */
 export interface Peer {
     readonly host: HostConfig;
     readonly ports: readonly number[];
 }
 
-/** A cluster may have hundreds of workers; a packet filter that is in the way is seen with a few. */
+/** A cluster may have hundreds of workers, but a few are enough to detect a firewall. */
 const WORKER_SAMPLE = 5;
 const INGRESS_SAMPLE = 10;
 
 /**
- * The hosts that one host must reach, with the ports: members of etcd each other, control planes etcd, each other's API server
- * and every kubelet, workers the API, balancers their servers. Of many alike only the first few, so that the number of dials
- * stays small.
+ * The hosts and ports that one host must reach. etcd members reach each other; control planes reach etcd, each other's
+ * API server and every kubelet; workers reach the API; load balancers reach their servers. Large groups are sampled, to
+ * limit the number of connections.
  */
 export function peers(config: ClusterConfig, host: HostConfig): readonly Peer[] {
     const controlPlanes = hostsWithRole(config, "control-plane");
@@ -74,7 +74,7 @@ function ingressPeers(config: ClusterConfig): readonly Peer[] {
     return some.map((host) => ({ host, ports: ingressPorts(config, host) }));
 }
 
-/** One entry a host. */
+/** Merges the entries of each host. */
 function joined(all: readonly Peer[]): readonly Peer[] {
     const ports = new Map<HostConfig, readonly number[]>();
     for (const peer of all) ports.set(peer.host, distinct([...(ports.get(peer.host) ?? []), ...peer.ports]));

@@ -36,12 +36,15 @@ const NODE_SYSCTLS = {
     "kernel.panic": 10,
 };
 /**
- * Not on a node: a connection that went out from the port of a program there, or from a NodePort, would keep that program from
- * listening when it starts anew.
+ * Not for nodes: there, an outgoing connection from a component's port or a NodePort would keep that component from
+ * listening when it restarts.
  */
 const BALANCER_SYSCTLS = { "net.ipv4.ip_nonlocal_bind": 1, "net.ipv4.ip_local_port_range": "1024 65000" };
 
-/** The second step of a host, once it is accepted: its ground; also brings the functions and the reset that later steps rely on. */
+/**
+ * A host's second step, after the preflight checks: sets up the operating system, and installs the shell library and
+ * the reset script.
+ */
 export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScript {
     const node = isNode(host);
     const balances = balancerHosts(config).includes(host);
@@ -79,7 +82,7 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
             sysctl_file: SYSCTL_FILE,
         },
         files: [
-            // First: nothing is put that could not be taken away.
+            // The reset script comes first, so that everything else can be removed again.
             { path: `${LIBRARY_DIRECTORY}/reset`, mode: "0755", content: RESET_SCRIPT },
             { path: `${LIBRARY_DIRECTORY}/steps.sh`, mode: "0644", content: stepLibrary() },
             {
@@ -96,7 +99,7 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
     };
 }
 
-/** Without those to which the step `kernel` gives another value. */
+/** A node's sysctls, except those that the step `kernel` overrides. */
 function nodeSysctls(config: ClusterConfig, host: HostConfig): Record<string, number> {
     const own = nodeSettingsOf(config, host).sysctls ?? {};
     return Object.fromEntries(

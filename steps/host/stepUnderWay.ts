@@ -1,5 +1,5 @@
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
 
-/** Prints the step of `pulumi up` that is at work on the host; nothing when none is. */
+/** Prints the step of `pulumi up` that is running on the host, if any. */
 export const STEP_UNDER_WAY = maintenanceScript("step-under-way", {}, loadScript(__dirname, "stepUnderWay.sh"));

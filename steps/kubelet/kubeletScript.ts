@@ -78,7 +78,8 @@ function document(fields: object): string {
 function timeFields({ nodeStatusInterval, nodeLeaseDuration }: NodeTimes): object {
     return {
         nodeStatusUpdateFrequency: nodeStatusInterval.toString(),
-        // Its own default, which is another one where the line above is written: all of the status each time (SetDefaults_KubeletConfiguration).
+        // Keep kubelet's default, which the setting above would change to a full report each time
+        // (SetDefaults_KubeletConfiguration).
         nodeStatusReportFrequency: "5m",
         nodeLeaseDurationSeconds: nodeLeaseDuration.wholeSeconds,
     };
@@ -95,8 +96,8 @@ ${times ? connectionTimes(times) : ""}`;
 }
 
 /**
- * client-go asks on a connection that is silent for two thirds of the time, and waits for the answer for the last one; these
- * variables are the only way to tell it (kubernetes#95981).
+ * client-go pings a connection that has been idle for two thirds of the time, and waits the last third for the reply.
+ * Only these variables can set that (kubernetes#95981).
  */
 function connectionTimes({ connectionTimeout }: NodeTimes): string {
     const answer = Math.floor(connectionTimeout.wholeSeconds / 3);

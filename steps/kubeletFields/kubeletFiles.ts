@@ -2,7 +2,7 @@ import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { loadScript, renderSettings } from "../hostScript";
 import { HARMLESS_FIELDS } from "./harmlessFields";
 
-/** Whatever ends in `.conf` here comes on top of what kubeadm has written when the node joined (`--config-dir`). */
+/** The `.conf` files here override the configuration that kubeadm wrote when the node joined (`--config-dir`). */
 export const KUBELET_FOLDER = `${SETTINGS_DIRECTORY}/kubelet`;
 
 /** fields.sh, with its settings. */

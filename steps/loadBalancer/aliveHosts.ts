@@ -1,9 +1,9 @@
 import type { Frontend, Server } from "./haproxyConfig";
 
 /**
- * A backend without traffic, from which endSessions.lua knows hosts that have lost their power: their kernels answer a connection in
- * a moment, however busy their programs are, and a refusal is an answer, too. One that has not answered three times in a second is
- * silent; the checks of what runs there may take their time. HAProxy breaks these connections off before a program sees them.
+ * A backend without traffic, whose TCP checks tell endSessions.lua which hosts have lost power. A live kernel accepts
+ * or refuses a connection immediately, however busy the host is, so three timeouts within a second mean that it is
+ * down. The application's own checks can then be slower. HAProxy resets these connections before any program sees them.
  */
 export function renderHosts(frontends: readonly Frontend[]): string {
     const hosts = new Map<string, Server>();

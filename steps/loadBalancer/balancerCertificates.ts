@@ -11,8 +11,9 @@ const CONTROL_PLANE = `${__dirname}/../controlPlane`;
 const SECRETS = loadScript(CONTROL_PLANE, "secrets.sh");
 
 /**
- * On the control plane with the cluster's identity: makes what load balancers need that end TLS, and prints it; a secret.
- * @param kubeconfigEdition another one has it look whether they end soon
+ * The step on the first control plane that creates and prints the certificates of load balancers that terminate TLS.
+ * Its output is secret.
+ * @param kubeconfigEdition changing it reruns the step, which checks whether they expire soon
  */
 export function renderMakeCertificates(config: ClusterConfig, kubeconfigEdition: number): HostScript {
     return {
@@ -23,7 +24,7 @@ export function renderMakeCertificates(config: ClusterConfig, kubeconfigEdition:
     };
 }
 
-/** On a load balancer: takes that from its standard input. */
+/** The step that installs those certificates on a load balancer, from its standard input. */
 export function renderTakeCertificates({ endpoint }: Pick<ClusterConfig, "endpoint">): HostScript {
     return {
         step: "balancer-certificates",

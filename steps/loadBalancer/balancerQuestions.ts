@@ -2,7 +2,7 @@ import { balancerUnits, type InventoryLoadBalancer } from "../../model/inventory
 import { KEEPALIVED_RETURN } from "../handWritten/handWrittenScripts";
 import { shellQuote } from "../shellQuote";
 
-/** Prints the states of a balancer's units, then the addresses that are listened on, one line each. */
+/** Prints the states of a load balancer's units, and then the listening addresses, one per line. */
 export function balancerStatesScript(balancer: InventoryLoadBalancer): string {
     const stoppable = "keepalivedUnit" in balancer ? balancer.keepalivedUnit : undefined;
     // A keepalived that the run has stopped counts as active: the run starts it only when the rest serves.
@@ -15,7 +15,7 @@ export function balancerStatesScript(balancer: InventoryLoadBalancer): string {
 }
 
 /**
- * Tells Pound something, then prints what it has as JSON, and its connections to these servers.
+ * Runs `poundctl` commands, then prints Pound's state as JSON, and its connections to these servers.
  * @param commands such as `disable /web/web/0`
  */
 export function poundServersScript(

@@ -2,23 +2,23 @@ import type { HealthCheck } from "../../model/clusterConfig";
 import { checkTimes } from "./checkTimes";
 import type { Backend } from "./haproxyConfig";
 
-/** Debian's user for Pound; its sockets of HAProxy are for nobody else. */
+/** Debian's user for Pound. Only it may use HAProxy's sockets. */
 export const POUND_USER = "_pound";
 
-/** Where Pound finds HAProxy. Files rather than ports: every program on the host could dial those. */
+/** The Unix sockets from Pound to HAProxy. Any process on the host could connect to a TCP port. */
 export const SOCKETS = { api: "/run/haproxy/pound-api.sock", status: "/run/haproxy/pound-status.sock" };
 
-/** Made on a control plane, brought as a secret. */
+/** The certificates are created on a control plane, and delivered as a secret. */
 export const CERTIFICATE_FOLDER = "/etc/haproxy/quorate/certificates";
 export const CERTIFICATE_FILES = {
-    /** What clients are shown, with its key. */
+    /** The serving certificate, with its key. */
     endpoint: `${CERTIFICATE_FOLDER}/endpoint.pem`,
     authority: `${CERTIFICATE_FOLDER}/ca.crt`,
-    /** Whoever has it may tell API servers who a request is from. */
+    /** API servers trust this certificate's holder to name a request's user. */
     frontProxyClient: `${CERTIFICATE_FOLDER}/front-proxy-client.pem`,
-    /** What Pound adds to each request, so that HAProxy knows which ones Pound has read. */
+    /** A secret that Pound adds to each request, so that HAProxy knows that Pound has checked it. */
     seal: `${CERTIFICATE_FOLDER}/seal`,
-    /** The same, as Pound includes it. */
+    /** The same secret, as a Pound include file. */
     sealForPound: `${CERTIFICATE_FOLDER}/seal.pound`,
 };
 
@@ -29,36 +29,38 @@ export const SEAL_HEADER = "X-Quorate-Seal";
 
 const bindFor = (socket: string) => `    bind unix@${socket} user ${POUND_USER} mode 600 proto h1`;
 
-/** To any server; anew to another one where that does no harm. */
+/** Balances over all servers, and retries on another one where that is safe. */
 const RESENDING = `    mode http
     balance leastconn
     retry-on conn-failure empty-response
     http-request disable-l7-retry unless { method GET HEAD OPTIONS }`;
 
-/** The backend beside one of the API for requests with a client certificate. */
+/** The API's companion backend for requests with a client certificate. */
 export const certifiedName = (backend: string): string => `${backend}-certified`;
 
 /** The backend with the same servers and no health checks, which gets the requests while no server passes them. */
 export const uncheckedName = (backend: string): string => `${backend}-unchecked`;
 
-/** Health and metrics, which Pound passes on: an answer says that both run. */
+/** The health and metrics endpoints. Pound forwards them, so a response shows that both proxies run. */
 export function statusBehindPound(): string {
     return bindFor(SOCKETS.status);
 }
 
 /**
- * The API behind Pound, which has ended TLS and verified clients' certificates. Pound 4.16 does not look at the certificates of
- * servers (config.c, backend_parse_https: SSL_VERIFY_NONE), cannot set a header twice, and checks no path. HAProxy can.
+ * The API behind Pound, which has terminated TLS and verified the client certificates. HAProxy does what Pound 4.16
+ * cannot: verify the servers' certificates (config.c, backend_parse_https: SSL_VERIFY_NONE), set a header twice, and
+ * check a path.
  *
- * Requests with a certificate go on with its user's name; that is believed from whoever has the front-proxy client certificate
- * (kubernetes.io, "Authenticating proxy"). All others go without that certificate: an API server would refuse anonymous ones that
- * come with one that is no user's. Nothing that a client says of itself in these headers is passed on.
+ * A request with a client certificate is forwarded with that user's name and the front-proxy client certificate
+ * (kubernetes.io, "Authenticating proxy"). Other requests are forwarded without that certificate, because an API server
+ * would reject an anonymous request that has it. A client's own values of these headers are never forwarded.
  *
- * Pound keeps a connection to HAProxy for each client. After a reload, the previous process keeps it until it can respond with
- * `Connection: close`, which Pound forwards. That is how keep-alive clients leave when the VIP moves.
+ * Pound keeps a connection to HAProxy for each client. After a reload, the previous process keeps it until it can
+ * respond with `Connection: close`, which Pound forwards. That is how keep-alive clients leave when the VIP moves.
  *
- * endSessions.lua ends the sessions of the unchecked backend for certificates when a server's host is silent, but not when only
- * the server hangs. A change of that file would reload every HAProxy, also one whose reload is deferred (loadBalancer.sh).
+ * endSessions.lua closes the sessions of the unchecked backend for certificates when a server's host is down, but not
+ * when only the server hangs. A change of that file would reload every HAProxy, also one whose reload is deferred
+ * (loadBalancer.sh).
  */
 export function apiBehindPound({ name, servers }: Backend, check: HealthCheck): readonly string[] {
     const certified = certifiedName(name);

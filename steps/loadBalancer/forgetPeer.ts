@@ -1,8 +1,8 @@
 import { type HostScript, loadScript } from "../hostScript";
 
 /**
- * The step of a load balancer that stays when another one has left. Until then it tells that one who has the virtual address.
- * @param peer address of the one that has left
+ * The step that removes a departed load balancer from a remaining one's VRRP peers.
+ * @param peer the departed host's address
  */
 export function renderForgetPeer(peer: string): HostScript {
     return { step: "forget-peer", settings: { peer }, body: loadScript(__dirname, "forgetPeer.sh") };

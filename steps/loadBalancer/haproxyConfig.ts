@@ -25,20 +25,20 @@ export interface Server {
     readonly name: string;
     readonly address: string;
     readonly port: number;
-    /** Gets connections only while no other one is up. */
+    /** Gets connections only while no other server is up. */
     readonly backup?: boolean;
 }
 
 export interface Backend {
     readonly name: string;
     readonly purpose: "api" | "ingress";
-    /** `tcp` passes bytes through; `http` reads requests and can send one anew. */
+    /** `tcp` forwards bytes; `http` parses requests, and can retry them. */
     readonly mode: "tcp" | "http";
     readonly servers: readonly Server[];
-    /** HTTP path that says 200 while the server can take requests; a TCP connection is the check without it. */
+    /** The HTTP path of the health check. Without one, the check is a TCP connection. */
     readonly checkPath?: string;
     readonly checkOverTls: boolean;
-    /** How long a server may leave a request unanswered, in `http` mode. */
+    /** The timeout for a server's response, in `http` mode. */
     readonly responseTimeout?: Duration;
     /** Whether a client's own X-Forwarded-For is deleted, in `http` mode. */
     readonly resetsForwardedFor?: boolean;
@@ -53,7 +53,7 @@ export interface Backend {
 
 export interface Frontend {
     readonly name: string;
-    /** That it listens on; all of the host when left out. */
+    /** The address to listen on; by default, all. */
     readonly address?: string;
     readonly port: number;
     readonly backend: Backend;
@@ -61,7 +61,7 @@ export interface Frontend {
 
 type BalancedConfig = Pick<ClusterConfig, "endpoint" | "hosts"> & ClusterConfig;
 
-/** What the load balancers listen on and where it goes: the API first, then each ingress port. */
+/** The load balancers' frontends and their backends: the API first, then each ingress port. */
 export function frontends(config: BalancedConfig): readonly Frontend[] {
     const { trustForwardedFor } = securityOf(config);
     const appendsForwardedFor = trustForwardedFor && config.endpoint.ingress.some((one) => one.proxyProtocol === true);
@@ -90,7 +90,7 @@ export function frontends(config: BalancedConfig): readonly Frontend[] {
     return [{ name: "k8s-api", port: config.endpoint.port, backend: apiBackend(config) }, ...ingress];
 }
 
-/** Every API server. */
+/** The backend with every API server. */
 export function apiBackend(config: ClusterConfig): Backend {
     return {
         name: "k8s-api",
@@ -106,25 +106,26 @@ function server(host: HostConfig, port: number): Server {
     return { name: host.name, address: host.address, port };
 }
 
-/** Whether Pound listens for it: it passes on HTTP only, of the API and of ingress. */
+/** Whether Pound listens for this frontend. It forwards only HTTP: the API, and HTTP ingress. */
 export function isServedByPound({ endpoint }: Pick<ClusterConfig, "endpoint">, { backend }: Frontend): boolean {
     return endpoint.kind === "pound" && (backend.purpose === "api" || backend.mode === "http");
 }
 
 /**
- * HAProxy's whole configuration, the tight profile: a hung server is out after about fall x timeout + interval.
+ * HAProxy's whole configuration. A hung server is out of rotation after about fall x timeout + interval.
  *
- * The API goes through as TCP: clients keep their certificates and HTTP/2. A server that is out has its sessions ended, because
- * client-go would hold on to them for 45 s (TRAPS 21, endSessions.lua); streams live for `streamTimeout` (TRAPS 22).
+ * The API is forwarded as TCP, so clients keep their certificates and HTTP/2. The sessions of a server that is down are
+ * closed, because client-go would keep them for 45 s (TRAPS 21, endSessions.lua). Streams last up to `streamTimeout`
+ * (TRAPS 22).
  *
- * While no server passes its checks, connections go to all of them: they are rather slow than all dead at once (Envoy calls that
- * its panic threshold), and one that is dead costs a connection no more than a look at the next.
+ * While no server passes its checks, connections go to all of them, because they are more likely slow than all dead
+ * (Envoy's panic threshold). A dead one only costs a retry on the next.
  *
- * Ingress sessions are not cut by a check that fails: a proxy that says it is leaving still answers what it has accepted. They are
- * when its whole host is silent, and in `http` mode their requests go to another server if they may be sent twice.
+ * A failed check does not close ingress sessions, because a terminating controller still finishes its requests. They
+ * are closed when its whole host is down, and in `http` mode their safe requests are retried on another server.
  *
- * Servers are addressed by number, so nothing is resolved at start (TRAPS 20). Connections are bounded by the host's own
- * limit of open files, of which HAProxy takes at most 100,000.
+ * Servers are given by IP address, so startup needs no DNS (TRAPS 20). Connections are bounded by the host's limit of
+ * open files, of which HAProxy takes at most 100,000.
  */
 export function renderHaproxyConfig(config: BalancedConfig): string {
     const behindPound = config.endpoint.kind === "pound";
@@ -150,12 +151,12 @@ ${behindPound ? statusBehindPound() : `    bind :${STATUS_PORT}`}
     ]);
 }
 
-/** A configuration of its sections, with an empty line between them. */
+/** Joins sections into a configuration, with an empty line between them. */
 export function renderSections(sections: readonly string[]): string {
     return `${sections.join("\n\n")}\n`;
 }
 
-/** @param more how much it may take of its host, and what else only one of them has */
+/** The `global` section. @param more resource limits, and other lines that differ between the kinds of load balancer */
 export function renderGlobal(adminSocket: string, more: readonly string[]): string {
     return `global
     chroot ${CHROOT}
@@ -182,7 +183,7 @@ export function renderDefaults({ connectTimeout, streamTimeout, apiCheck }: Clus
     timeout check ${apiCheck.timeout}`;
 }
 
-/** A frontend with its backend, and with the same servers once more without checks, and once more for requests that only read. */
+/** A frontend and its backend, plus two copies of the backend: one without checks, and one for read-only requests. */
 export function renderProxy(frontend: Frontend, check: HealthCheck): string {
     const { backend } = frontend;
     const servers = backend.servers.map((one) => ({ ...one, backup: false }));
@@ -197,7 +198,7 @@ export function renderProxy(frontend: Frontend, check: HealthCheck): string {
 
 const readsName = (backend: string) => `${backend}-reads`;
 
-/** Names of a backend and of those beside it with the same servers: a server's sessions are those in all of them. */
+/** The names of a backend and its copies. A server's sessions are spread over all of them. */
 export function backendNames(backend: string): readonly string[] {
     return [backend, readsName(backend), certifiedName(backend)];
 }
@@ -208,10 +209,10 @@ export function uncheckedNames(backend: string): readonly string[] {
 }
 
 /**
- * For requests that only read, and have no body. A server that acknowledges nothing for 1.5 s has lost its power, and the request
- * goes to another one. Others have no such limit, which would also end them where a server merely reads slowly; nor has a connection
- * that is quiet, which one lost keep-alive would end (tcp(7), TCP_USER_TIMEOUT). In a `default-server` line it has no effect (seen
- * with HAProxy 2.6.12).
+ * The backend for read-only requests without a body. A server that acknowledges nothing for 1.5 s has lost power, and
+ * the request is retried elsewhere. Other requests have no such limit, because it would also cut uploads to a slow
+ * server; nor do idle connections, which one lost keep-alive would close (tcp(7), TCP_USER_TIMEOUT). The option has no
+ * effect in a `default-server` line (seen with HAProxy 2.6.12).
  */
 function renderReads(backend: Backend): string {
     return [
@@ -224,8 +225,8 @@ function renderReads(backend: Backend): string {
 }
 
 /**
- * An idle connection whose peer acknowledges nothing for 4 s is dead. What is under way to such a peer is seen to by the checks
- * (endSessions.lua): `tcp-ut` would also end connections whose server only reads slowly.
+ * An idle connection whose peer acknowledges nothing for 4 s is dead. Connections with data in flight are left to the
+ * checks (endSessions.lua), because `tcp-ut` would also close those whose server only reads slowly.
  */
 const DEAD_PEER = ["srvtcpka-idle 1s", "srvtcpka-intvl 1s", "srvtcpka-cnt 3"];
 
@@ -260,7 +261,7 @@ function httpFrontend({ responseTimeout, resetsForwardedFor, appendsForwardedFor
     ];
 }
 
-/** @param check left out where no server is to be checked */
+/** @param check omitted for a backend without health checks */
 function renderBackend(backend: Backend, check?: HealthCheck): string {
     return [
         `backend ${backend.name}`,
@@ -276,8 +277,8 @@ function renderBackend(backend: Backend, check?: HealthCheck): string {
 }
 
 /**
- * Requests that RFC 9110 (9.2.1) calls safe are sent to another server when theirs closed without an answer, or answered 502: it has
- * found no pod that takes a connection. Twice at most, because the 502 may be the application's own.
+ * Safe requests (RFC 9110, 9.2.1) are retried on another server after an empty response or a 502, which means that the
+ * controller reached no pod. At most twice, because the 502 may be the application's own.
  */
 function httpBackend({ responseTimeout }: Backend): string[] {
     return [

@@ -8,18 +8,18 @@ export interface KeepalivedArgs {
     readonly endpoint: ClusterConfig["endpoint"];
 }
 
-/** Leaves room on both sides for what the preference adds and takes away. */
+/** Leaves room for the preference to raise or lower the priority. */
 const PRIORITY = 150;
 
 /**
- * keepalived's configuration: the virtual address follows a HAProxy that answers, not one API server (TRAPS 30). VRRP 3 for
- * intervals below a second; unicast, as many networks drop multicast, and believed from peers only: the packet filter does
- * not let any other come either. Two things are filled in on the host: the interface, which is the one that carries the host's
- * own address, and balancers that were configured before (loadBalancer.sh).
+ * keepalived's configuration. The VIP follows a healthy HAProxy, not one API server (TRAPS 30). It uses VRRP 3 for
+ * sub-second intervals, and unicast because many networks drop multicast. Only peers are accepted, also by the packet
+ * filter. The host fills in its interface and the previously configured peers (loadBalancer.sh).
  *
- * All balancers have the same priority, so the address stays where it is when another one returns: a backup takes it only from
- * a lower priority (RFC 9568, 6.4.2). Unlike `nopreempt`, this lets a number in {@link PREFERENCE_FILE} move it, -1 away and
- * 1 here: then the new owner announces itself while the old one still has the address (TRAPS 70). A boot clears the file.
+ * All load balancers have the same priority, so the VIP stays where it is when another one returns: a backup preempts
+ * only a lower priority (RFC 9568, 6.4.2). Unlike `nopreempt`, this lets a number in {@link PREFERENCE_FILE} move the
+ * VIP: -1 away, and 1 here. The new owner then announces it while the old one still has it (TRAPS 70). A boot clears
+ * the file.
  */
 export function renderKeepalivedConfig({ self, loadBalancers, endpoint }: KeepalivedArgs): string {
     const peers = loadBalancers.filter((host) => host.name !== self.name);
@@ -68,8 +68,8 @@ ${unicast(self, peers)}@FORMER_PEERS@
 }
 
 /**
- * A single balancer tells itself, which its packet filter drops: keepalived gives the address up for seconds when a reload
- * brings its first peer, or takes away the last.
+ * A single load balancer lists itself as its peer, and its packet filter drops those packets. keepalived would release
+ * the VIP for seconds if a reload added its first peer or removed its last.
  */
 function unicast(self: HostConfig, peers: readonly HostConfig[]): string {
     const told = peers.length === 0 ? [self] : peers;

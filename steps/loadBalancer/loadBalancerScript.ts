@@ -14,12 +14,12 @@ import { renderPoundConfig, THREADS } from "./poundConfig";
 import { ENSURE_HAPROXY } from "./reloadHaproxy";
 import { restartDropIns } from "./restartDropIns";
 
-/** Debian trixie's; it is the one that was looked into. */
+/** The version in Debian trixie, whose behaviour was verified. */
 const OLDEST_POUND = "4.16";
 
 /**
- * Two open files for each connection, and threads beyond what systemd allows a service by itself. Pound serves nothing without
- * HAProxy: who stops or restarts that one means both.
+ * Pound needs two open files per connection, and more threads than systemd allows by default. It cannot serve without
+ * HAProxy, so it stops and restarts with it.
  */
 const POUND_UNIT = `[Unit]
 After=haproxy.service
@@ -30,7 +30,7 @@ TasksMax=infinity
 Restart=always
 `;
 
-/** The step that brings both configurations, checks them and puts them into service by a reload. */
+/** The step that writes and validates the configurations, and activates them with a reload. */
 export function renderLoadBalancer(host: HostConfig, config: ClusterConfig): HostScript {
     const loadBalancers = balancerHosts(config);
     const keepalived = renderKeepalivedConfig({

@@ -4,13 +4,13 @@ import { STATUS_PORT } from "../../model/ports";
 import { CERTIFICATE_FILES, POUND_USER, SOCKETS } from "./behindPound";
 import { type Frontend, frontends, isServedByPound } from "./haproxyConfig";
 
-/** Where `poundctl` finds Pound, by Debian's own choice. */
+/** Debian's default socket for `poundctl`. */
 export const CONTROL_SOCKET = "/run/poundctl.socket";
 
 /**
- * Every connection has a thread for as long as it lives, and each watch is a connection. Pound makes a new thread only when all are
- * busy at the moment a connection comes, so some of several that come together would wait for ever; all are there from the start
- * then. A thread that waits takes 10 KB, one with a watch 110 KB.
+ * Each connection, including each watch, holds a thread. Pound adds a thread only if all are busy when a connection
+ * arrives, so some of a burst would wait forever; therefore all are started up front. An idle thread takes 10 KB, and
+ * one with a watch 110 KB.
  */
 export const THREADS = 4000;
 
@@ -18,12 +18,12 @@ export const THREADS = 4000;
 const IDLE_SECONDS = 120;
 
 /**
- * Pound's whole configuration. TLS of the API ends here; clients show a certificate of the cluster's CA, or none and a token. Whoever
- * sends a header that only Pound may set is refused: it sets them after it has chosen the service, and only for clients with a
- * certificate.
+ * Pound's whole configuration. It terminates the API's TLS; clients present a certificate of the cluster's CA, or a
+ * token. A request with a header that only Pound may set is rejected. Pound sets those after choosing the service, and
+ * only for clients with a certificate.
  *
- * A server is out when it takes no connection, and asked again every second (`Alive`). One that takes connections and answers
- * nothing stays in: Pound has no other check.
+ * A server is down when it refuses connections, and is rechecked every second (`Alive`). Pound has no other check, so a
+ * server that accepts connections but hangs stays in rotation.
  */
 export function renderPoundConfig(config: ClusterConfig): string {
     const { connectTimeout, streamTimeout } = config.endpoint;
@@ -60,10 +60,10 @@ function api({ name, port }: Frontend, streamTimeout: Duration): string {
 }
 
 /**
- * Clients are told to open a connection for each request. Pound cannot tell them later, when the virtual address moves, and one that
- * is kept would have a thread.
+ * Disables keep-alive. Pound cannot ask a client to leave later, when the VIP moves, and each open connection holds a
+ * thread.
  */
-const GOODBYE = `        Rewrite response
+const NO_KEEP_ALIVE = `        Rewrite response
             Not Header "^Upgrade:"
             SetHeader "Connection: close"
         End`;
@@ -81,7 +81,7 @@ function ingress(frontend: Frontend, streamTimeout: Duration): string {
     const wait = seconds(responseTimeout ?? streamTimeout);
     return listener({ name, port, idle: wait }, [
         ...(resetsForwardedFor ? [RESET_FORWARDED_FOR] : []),
-        GOODBYE,
+        NO_KEEP_ALIVE,
         ...servers.map((server) => backend(server.address, wait, server.port)),
     ]);
 }
@@ -89,7 +89,7 @@ function ingress(frontend: Frontend, streamTimeout: Duration): string {
 interface Listener {
     readonly name: string;
     readonly port: number;
-    /** Seconds until a client that sends nothing is left. */
+    /** The idle timeout for clients, in seconds. */
     readonly idle: number;
     readonly tls?: string;
 }
@@ -108,7 +108,7 @@ ${service.join("\n")}
 End`;
 }
 
-/** `Family unix`: Pound would ask name servers for the path of a socket first. */
+/** Without `Family unix`, Pound would first try to resolve a socket's path in DNS. */
 function backend(address: string, wait: number, port?: number): string {
     return `        Backend
             Address "${address}"

@@ -7,18 +7,17 @@ import { ADMIN_SOCKET } from "./haproxyConfig";
 type Endpoint = Pick<ClusterConfig["endpoint"], "address" | "advertInterval">;
 
 /**
- * Has systemd start HAProxy and keepalived again whenever they end by themselves, however often: Debian's unit of keepalived and
- * Red Hat's of HAProxy do not. It counts for those that run as soon as systemd has read it; neither has to be restarted.
+ * Drop-ins that make systemd always restart HAProxy and keepalived, which Debian's keepalived unit and Red Hat's
+ * HAProxy unit do not. They take effect without a restart.
  */
 export function restartDropIns(endpoint: Endpoint): readonly HostFile[] {
     return [dropIn("haproxy.service", ADMIN_FOLDER), dropIn("keepalived.service", keepalivedLines(endpoint))];
 }
 
 /**
- * keepalived that is killed leaves the address on its host. It serves there until another balancer has taken it, after less than
- * four advertisements, and goes only then. keepalived itself takes it away at its start since 2.3.2 only; before, both had it
- * until the address moved back (acassen/keepalived, vrrp_init_state in vrrp_scheduler.c). A hand-over keeps it on `lo`, with the
- * scope of the host: that one stays.
+ * A killed keepalived leaves the VIP on its host. These lines remove it once another load balancer has taken over,
+ * within four advertisements. keepalived does so at startup only since 2.3.2 (acassen/keepalived, vrrp_init_state in
+ * vrrp_scheduler.c). The host-scoped copy that a VIP move keeps on `lo` stays.
  */
 function keepalivedLines({ address, advertInterval }: Endpoint): readonly string[] {
     return [
@@ -27,7 +26,7 @@ function keepalivedLines({ address, advertInterval }: Endpoint): readonly string
     ];
 }
 
-/** Debian's package makes the folder of HAProxy's admin socket at each boot, Red Hat's does not. */
+/** Debian's package creates the directory of HAProxy's admin socket at each boot, but Red Hat's does not. */
 const ADMIN_FOLDER = [`ExecStartPre=/usr/bin/mkdir -p ${dirname(ADMIN_SOCKET)}`];
 
 function dropIn(unit: string, lines: readonly string[] = []): HostFile {

@@ -14,10 +14,13 @@ export const LOOPBACK = "127.0.0.1";
 
 export const LOCAL_END_SESSIONS = "/etc/haproxy/quorate/endLocalSessions.lua";
 
-/** A node's own programs and little more: kubelet, kube-proxy, the pod network. */
+/** It serves only the node's own components: kubelet, kube-proxy and the pod network. */
 const LIMITS = ["nbthread 1", "maxconn 1000"];
 
-/** The configuration of a node's own load balancer: the API alone, checked as the others check it, for nobody outside. */
+/**
+ * The configuration of a node-local load balancer: only the API, only on loopback, with the same checks as the main
+ * ones.
+ */
 export function renderLocalBalancerConfig(host: HostConfig, config: ClusterConfig): string {
     const { apiCheck, localBalancerPort } = config.endpoint;
     const frontend = { name: "k8s-api", address: LOOPBACK, port: localBalancerPort, backend: preferring(host, config) };
@@ -29,8 +32,8 @@ export function renderLocalBalancerConfig(host: HostConfig, config: ClusterConfi
 }
 
 /**
- * On a control plane its own API server comes first, as kubeadm wants it for kubelets there: during an upgrade that one is never
- * older than the kubelet (KEP-4471). The others are for when it is not ready.
+ * A control plane prefers its own API server, which during an upgrade is never older than its kubelet (KEP-4471). The
+ * others are backups.
  */
 function preferring(host: HostConfig, config: ClusterConfig): Backend {
     const backend = apiBackend(config);

@@ -19,18 +19,18 @@ import { localServer, podKubeconfig, type Server } from "./podKubeconfig";
 const UNIT = `${LOCAL_BALANCER_UNIT}.service`;
 const UNIT_PATH = `/etc/systemd/system/${UNIT}`;
 
-/** Where the configuration lies until HAProxy has agreed to it. */
+/** Where the configuration is staged until HAProxy has validated it. */
 const RENDERED = "/etc/haproxy/quorate/local-balancer.cfg";
 
-/** What a kubelet has dialled before. */
+/** Records the server that kubelet used before. */
 const FORMER = "/var/lib/quorate/kubelet-server";
 
-/** How kube-proxy is told of its server: the file of the last time, and by whose name the API knows the fields. */
+/** The manifest that last set kube-proxy's server, and its field manager. */
 export const PROXY_SERVER = { manifest: `${SETTINGS_DIRECTORY}/kube-proxy.yaml`, manager: "quorate-kube-proxy" };
 
 const scripts = (...names: readonly string[]) => names.map((name) => loadScript(__dirname, name)).join("\n");
 
-/** The step that puts a node's own load balancer into service, or tells it of other API servers without cutting a connection. */
+/** The step that starts a node-local load balancer, or updates its API servers without closing connections. */
 export function renderLocalBalancer(host: HostConfig, config: ClusterConfig): HostScript {
     return {
         step: "local-balancer",
@@ -53,7 +53,10 @@ export function renderLocalBalancer(host: HostConfig, config: ClusterConfig): Ho
     };
 }
 
-/** The step after which a node's kubelet dials the node's own load balancer. The node has joined, and that one serves. */
+/**
+ * The step that points kubelet at its node-local load balancer. The node must have joined, and the load balancer must
+ * be serving.
+ */
 export function renderKubeletServer(config: ClusterConfig): HostScript {
     const { server, "tls-server-name": name } = localServer(config);
     return {
@@ -63,7 +66,7 @@ export function renderKubeletServer(config: ClusterConfig): HostScript {
     };
 }
 
-/** The opposite of both. kube-proxy has been told of another server. */
+/** Undoes both steps. kube-proxy must already use another server. */
 export function renderEndLocalBalancer(config: ClusterConfig): HostScript {
     const { server } = localServer(config);
     return {
@@ -73,12 +76,12 @@ export function renderEndLocalBalancer(config: ClusterConfig): HostScript {
     };
 }
 
-/** The step after which kube-proxy dials it on every node. It serves on all of them. */
+/** The step that points kube-proxy at the node-local load balancer, which must be serving on every node. */
 export function renderProxyServer(config: ClusterConfig): HostScript {
     return proxyServer(localServer(config));
 }
 
-/** The step after which kube-proxy dials the endpoint on every node, as kubeadm has it. */
+/** The step that points kube-proxy back at the endpoint, as kubeadm configures it. */
 export function renderFormerProxyServer({ endpoint }: ClusterConfig): HostScript {
     return proxyServer({ server: `https://${endpoint.address}:${endpoint.port}` });
 }
@@ -94,7 +97,7 @@ function proxyServer(server: Server): HostScript {
     };
 }
 
-/** Those fields of kubeadm's objects that are not as kubeadm has them; another annotation makes the pods anew. */
+/** The fields that differ from kubeadm's objects. A changed annotation recreates the pods. */
 function proxyObjects(kubeconfig: string): readonly object[] {
     const metadata = { name: "kube-proxy", namespace: "kube-system" };
     const digest = createHash("sha256").update(kubeconfig).digest("hex").slice(0, 16);

@@ -1,17 +1,17 @@
-/** systemd's unit of the load balancer that a node has for itself. */
+/** The systemd unit of the node-local load balancer. */
 export const LOCAL_BALANCER_UNIT = "quorate-local-balancer";
 
-/** What it reads; none of the distribution's own files, whose haproxy.service stays as it is. */
+/** Its own configuration file. The distribution's files and haproxy.service are left alone. */
 export const LOCAL_BALANCER_CONFIG = `/etc/haproxy/${LOCAL_BALANCER_UNIT}.cfg`;
 
-/** Made by systemd when it starts. */
+/** systemd creates it when the unit starts. */
 const RUNTIME_DIRECTORY = `/run/${LOCAL_BALANCER_UNIT}`;
 
 export const LOCAL_ADMIN_SOCKET = `${RUNTIME_DIRECTORY}/admin.sock`;
 
 /**
- * Up before kubelet, which dials it, and always begun anew. A reload checks the file first; connections stay with the processes that
- * have them (HAProxy's management guide, 4).
+ * Starts before kubelet, which depends on it, and always restarts. A reload validates the file first, and existing
+ * connections stay with the old processes (HAProxy's management guide, 4).
  */
 export const LOCAL_BALANCER_UNIT_FILE = `[Unit]
 Description=quorate's load balancer for this node alone

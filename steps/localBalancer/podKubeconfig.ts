@@ -2,22 +2,25 @@ import { stringify } from "yaml";
 import type { ClusterConfig } from "../../model/clusterConfig";
 import { LOOPBACK } from "./localBalancerConfig";
 
-/** Where an API server is reached, as kubeconfigs say it. */
+/** An API server's entry in a kubeconfig. */
 export interface Server {
     readonly server: string;
-    /** A name in its certificate, where the address is in none. */
+    /** The name to verify, if the certificate does not contain the address. */
     readonly "tls-server-name"?: string;
 }
 
 /**
- * A node's own load balancer, for whoever is on that node. The name is one that kubeadm gives every API server's certificate
- * (GetAPIServerAltNames); 127.0.0.1 is in none.
+ * The node-local load balancer as a server. No certificate contains 127.0.0.1, so it uses a name that kubeadm gives
+ * every API server (GetAPIServerAltNames).
  */
 export function localServer({ endpoint }: ClusterConfig): Required<Server> {
     return { server: `https://${LOOPBACK}:${endpoint.localBalancerPort}`, "tls-server-name": "kubernetes" };
 }
 
-/** For a pod, by its service account; as kubeadm writes it for kube-proxy (phases/addons/proxy/manifests.go), but for the server. */
+/**
+ * A kubeconfig that uses a pod's service account. Except for the server, it is kubeadm's for kube-proxy
+ * (phases/addons/proxy/manifests.go).
+ */
 export function podKubeconfig(server: Server): string {
     const account = "/var/run/secrets/kubernetes.io/serviceaccount";
     const name = "default";

@@ -76,7 +76,7 @@ export function replicatedObjects(
     ];
 }
 
-/** Workers that take pods which tolerate nothing. */
+/** The number of workers that accept pods without tolerations. */
 function openWorkers(config: ClusterConfig): number {
     return hostsWithRole(config, "worker")
         .filter(isInService)

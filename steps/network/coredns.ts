@@ -4,12 +4,12 @@ import { corefile } from "./corefile";
 
 const labels = { "k8s-app": "kube-dns" };
 
-/** The address that kubelets give to pods: the tenth of the service network, as kubeadm has it. */
+/** The cluster DNS address: the tenth of the Service network, as in kubeadm. */
 export function dnsAddress(config: { readonly network: Pick<ClusterConfig["network"], "services"> }): string {
     return config.network.services.addressAt(10);
 }
 
-/** CoreDNS. A stopping replica keeps answering while the rest of the cluster forgets it. */
+/** CoreDNS. A terminating replica keeps serving while it is removed from endpoints. */
 export function corednsObjects(config: ClusterConfig): readonly object[] {
     const metadata = { name: "coredns", namespace: "kube-system", labels };
     return [

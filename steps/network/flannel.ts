@@ -8,8 +8,8 @@ const SETTINGS = "/etc/kube-flannel";
 const KUBECONFIG = "kubeconfig.conf";
 
 /**
- * flannel as a DaemonSet. It reaches the API at the endpoint itself, or by the node's own load balancer where there is one; not
- * through the service address, which kube-proxy programs later and flannel would wait for in a back-off (TRAPS 68).
+ * flannel as a DaemonSet. It reaches the API through the endpoint or the node-local load balancer. It avoids the
+ * Service address, which kube-proxy programs later, so flannel would wait in a backoff (TRAPS 68).
  */
 export function flannelObjects(config: ClusterConfig): readonly object[] {
     const { endpoint, network, versions } = config;

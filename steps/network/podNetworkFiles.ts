@@ -12,11 +12,10 @@ export const REBUILD_POD_NETWORK = loadScript(__dirname, "podNetwork.sh");
 export const POD_NETWORK_UNITS: readonly string[] = ["quorate-cni.path", "quorate-cni-changed.path"];
 
 /**
- * Files on every node that turn flannel's subnet into a CNI configuration with the standard plugins. Path units do it, as
- * soon as the file is there and whenever flannel writes it, so that no pod with write access to the host's CNI folder is
- * needed. `PathChanged` alone is not enough: systemd looks away while it reloads its units, which kubeadm lets it do at
- * the very moment flannel starts; `PathExists` is looked at again after a reload, and the service that remains active
- * keeps it from being started over and over (systemd.path(5)).
+ * The files that turn flannel's subnet into a CNI configuration for the standard plugins. Path units do this whenever
+ * flannel writes its file, so no pod needs write access to the host's CNI directory. `PathChanged` alone misses writes
+ * during a systemd reload, which kubeadm triggers just as flannel starts. `PathExists` is rechecked after a reload, and
+ * its service stays active so that it is not restarted in a loop (systemd.path(5)).
  */
 export function podNetworkFiles(): readonly HostFile[] {
     return [

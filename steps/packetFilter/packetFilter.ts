@@ -2,12 +2,15 @@ import type { HostConfig } from "../../model/clusterConfig";
 import { type HostFile, LIBRARY_DIRECTORY, loadScript } from "../hostScript";
 
 const RULES_FILE = `${LIBRARY_DIRECTORY}/firewall.nft`;
-/** Of our own, so that nobody else's rules are touched, and a reset can take it away as a whole. */
+/** A dedicated table, so that other rules are untouched, and a reset can delete it as a whole. */
 const TABLE = "inet quorate";
 /** VRRP's number among IP protocols (IANA). nft calls it by name only where /etc/protocols does. */
 const VRRP = 112;
 
-/** What a step of {@link packetFilterFiles} runs before its own work: loads the rules, now and at every boot. */
+/**
+ * The shell that loads the rules of {@link packetFilterFiles}, now and at every boot. A step runs it before its own
+ * work.
+ */
 export function packetFilterBody(): string {
     return loadScript(__dirname, "packetFilter.sh");
 }
@@ -21,12 +24,12 @@ export function packetFilterFiles(rules: string): readonly HostFile[] {
 }
 
 /**
- * On a load balancer: VRRP from the other balancers only, whoever claims whatever priority (TRAPS 75). They send with a time
- * to live of 255, which every router takes one off (RFC 9568, 5.1.1.3; RFC 5082): so a packet that a node has passed on for
- * a pod is none of theirs, even with their address in it.
+ * A load balancer's rules: accept VRRP only from the other load balancers (TRAPS 75). They send with a TTL of 255,
+ * which every router decrements (RFC 9568, 5.1.1.3; RFC 5082), so a packet that a node forwarded for a pod is dropped
+ * even with a forged source.
  *
- * A host of the same network that takes a balancer's own address is not kept away: it could take the virtual address, too,
- * with no VRRP at all. That is for the switch.
+ * This does not stop a host on the same network that takes a load balancer's address. It could take the VIP without
+ * VRRP, too; only the switch can prevent that.
  */
 export function balancerRules(peers: readonly HostConfig[]): string {
     const addresses = peers.map(({ address }) => address).join(", ");
@@ -35,9 +38,9 @@ export function balancerRules(peers: readonly HostConfig[]): string {
 }
 
 /**
- * On a node: no VRRP of a pod leaves it or reaches it. VRRP is for one network and never passed on, so nothing else is lost
- * by the first rule, whatever the pod network. A pod on the host's own network cannot write to the balancers either; other
- * VRRP of the host itself stays as it is.
+ * A node's rules: drop all VRRP from pods. VRRP is never routed, so the first rule drops nothing legitimate, whatever
+ * the pod network. Pods on the host network cannot send it to the load balancers either. The host's other VRRP is
+ * unaffected.
  */
 export function nodeRules(balancers: readonly HostConfig[]): string {
     const addresses = balancers.map(({ address }) => address).join(", ");
@@ -56,9 +59,9 @@ export function nodeRules(balancers: readonly HostConfig[]): string {
 }
 
 /**
- * On a node that is a balancer, too: both in one, the same text on each of them. A packet that a balancer has sent to itself comes
- * over the loopback interface, and the kernel lets none with the host's own address in from elsewhere. What a pod on the host's own
- * network sends cannot be told from what keepalived does: such pods may do anything to their host anyway.
+ * The combined rules for a node that is also a load balancer, identical on all of them. A packet to itself arrives over
+ * loopback, and the kernel accepts none with the host's own address from elsewhere. VRRP from a pod on the host network
+ * cannot be told from keepalived's, but such a pod controls its host anyway.
  */
 export function balancingNodeRules(balancers: readonly HostConfig[]): string {
     const addresses = balancers.map(({ address }) => address).join(", ");
@@ -80,7 +83,10 @@ interface Chain {
     readonly rules: readonly string[];
 }
 
-/** One transaction that replaces the table; before the chains of others at the same hook, which still see what passes. */
+/**
+ * Replaces the table in one transaction. Its chains run before others at the same hook, which still see accepted
+ * packets.
+ */
 function table(chains: Readonly<Record<string, Chain>>): string {
     const lines = Object.entries(chains).map(
         ([name, { hook, rules }]) => `    chain ${name} {
@@ -91,9 +97,9 @@ ${rules.map((rule) => `        ${rule}\n`).join("")}    }\n`,
 }
 
 /**
- * Early, before any service that listens. nftables.service empties the whole packet filter when it starts, stops or reloads
- * (its own nftables.conf: `flush ruleset`), so the rules are loaded after it, and again whenever it does:
- * `PartOf` passes on a stop and a restart, `WantedBy` a start.
+ * Loads the rules early, before any service listens. nftables.service flushes the whole ruleset when it starts, stops
+ * or reloads, so the rules are loaded after it and again each time: `PartOf` propagates a stop or restart, and
+ * `WantedBy` a start.
  */
 export const PACKET_FILTER_UNIT = `[Unit]
 Description=quorate's packet filter

@@ -1,10 +1,10 @@
-/** Any number does: each question has a socket of its own. */
+/** Any ID works, because each query has its own socket. */
 const ID = 0x7175;
 const RECURSION_DESIRED = 0x0100;
 const TYPE_A = 1;
 const CLASS_IN = 1;
 
-/** A DNS question for the IPv4 addresses of a name, as one UDP packet (RFC 1035, 4.1). */
+/** A DNS query for a name's IPv4 addresses, as one UDP packet (RFC 1035, 4.1). */
 export function dnsQuery(name: string): Buffer {
     const header = [ID, RECURSION_DESIRED, 1, 0, 0, 0].flatMap(bytes);
     const labels = name.split(".").flatMap((label) => [label.length, ...Buffer.from(label, "ascii")]);

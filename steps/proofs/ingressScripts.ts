@@ -2,31 +2,33 @@ import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
 import { shellQuote } from "../shellQuote";
 
-/** Good answers in a row that let a host back in; each on a new connection. */
+/** How many consecutive good responses, each on a new connection, return a host to rotation. */
 export const ANSWERS = 20;
-/** Of all targets of a script together; a request more may end after it. */
+/** The time limit for choosing the URLs of all targets. One more request may finish after it. */
 const SEARCH_SECONDS = 15;
 
 const CHOOSE = loadScript(__dirname, "chooseRoute.sh");
 const PROVE = loadScript(__dirname, "proveIngress.sh");
 
-/** Where and what is asked. */
+/** An ingress port to verify, and the URLs to try. */
 export interface IngressTarget {
-    /** `address:port` that is dialled, whatever the URL says. */
+    /** The `address:port` to connect to, whatever the URL's host is. */
     readonly through: string;
     /** Whether connections start with a PROXY header. */
     readonly proxyProtocol?: boolean;
-    /** The same ingress port of another host, which says what the answer should be; undefined: any below 400 is good. */
+    /**
+     * The same port on another host, whose response is the expected one. If undefined, any status below 400 is good.
+     */
     readonly reference: string | undefined;
-    /** Under a name that nobody has: what a proxy says without a route. */
+    /** A URL with an unknown host name, which shows the controller's response without a route. */
     readonly nobody: string;
-    /** One at least. The first is asked that the reference tells apart from `nobody`. */
+    /** At least one. The first is used for which the reference responds differently than for `nobody`. */
     readonly urls: readonly string[];
 }
 
 /**
- * Asks every target, and prints `failed` with the first response of each that is not good. Of one with good answers it
- * prints the URL after `proven`, or after `alike` when a proxy without routes may answer as well.
+ * Probes every target. Prints `failed` and the first bad response; or `proven` and the URL; or `alike` and the URL, if
+ * a controller without routes could give the same response.
  */
 export function ingressScript(targets: readonly IngressTarget[]): string {
     const asks = targets.map((target) => `${header(target)}; prove ${shellQuote(target.through)} ${choice(target)}`);
@@ -34,7 +36,7 @@ export function ingressScript(targets: readonly IngressTarget[]): string {
     return maintenanceScript("prove-ingress", settings, CHOOSE, PROVE, ...asks);
 }
 
-/** Prints `told` when a URL of some target is told apart. */
+/** Prints `told` if any target has a URL whose response differs from that without a route. */
 export function ingressChoiceScript(targets: readonly IngressTarget[]): string {
     const choices = targets.map(
         (target) => `${header(target)}; choose ${choice(target)}; [ $told = no ] || { echo told; exit 0; }`,

@@ -17,8 +17,8 @@ import {
 } from "../artifacts/catalogue";
 
 /**
- * The step that puts the programs of a node into place, each checked by sha256 before use. What a host already has is
- * left alone. On a host that is a node already, another release is only staged: `quorate upgrade` activates it.
+ * The step that installs a node's binaries, each verified by its sha256. It skips those that the host already has. On
+ * an existing node, a new release is only staged, and `quorate upgrade` activates it.
  */
 export function renderInstall(role: NodeRole, config: ClusterConfig): HostScript {
     const wanted = role === "control-plane" ? controlPlanePrograms(config) : programs();
@@ -30,7 +30,7 @@ export function renderInstall(role: NodeRole, config: ClusterConfig): HostScript
     return artifactsStep(config, ["install.sh"], installation);
 }
 
-/** The same for a host that has nothing but a member of etcd. Its unit, which has etcd's flags, is staged like a binary. */
+/** Like {@link renderInstall}, for an external etcd host. Its unit, which has etcd's flags, is staged like a binary. */
 export function renderEtcdInstall(config: ClusterConfig, host: HostConfig): HostScript {
     const wanted = etcdPrograms();
     const isWanted = ({ name }: Release): boolean => wanted.some((program) => program.name === name);

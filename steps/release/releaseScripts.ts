@@ -41,7 +41,7 @@ export function isOwnAddon({ network }: ClusterInventory, addon: string): boolea
 }
 
 const load = (name: string): string => loadScript(__dirname, name);
-/** Stands before every change that an upgrade makes to a host. */
+/** The lock that precedes every change of an upgrade on a host. */
 export const UPGRADE_LOCK = `${HOST_LOCK}${load("exclusive.sh")}`;
 const SWITCHING = [UPGRADE_LOCK, RELEASE_LIBRARY, STEP_FUNCTIONS, MANIFESTS, load("backup.sh")];
 const ENDING = [RETRY, OWN_SERVERS, END_SERVERS];

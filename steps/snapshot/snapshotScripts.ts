@@ -12,19 +12,19 @@ import { proxyEnvironment } from "../proxy";
 import { shellQuote } from "../shellQuote";
 import { renderStoresConfig } from "./storesConfig";
 
-/** The program on control planes that takes snapshots; `quorate snapshot` asks it, too. */
+/** The script on control planes that takes snapshots. `quorate snapshot` calls it, too. */
 export const SNAPSHOT_PROGRAM = `${LIBRARY_DIRECTORY}/snapshot`;
 
 const STATE_DIRECTORY = "/var/lib/quorate/snapshots";
-/** What the last look of a host has found, for `quorate status`. */
+/** The result of a host's last check, for `quorate status`. */
 export const SNAPSHOT_STATE = `${STATE_DIRECTORY}/state`;
 
-/** Seconds between two looks of a host, and until the next one takes over from a host that took none. */
-const LOOK_SECONDS = 300;
-/** Seconds in which a member may come up, as after a boot. */
-const PATIENCE = 120;
+/** The interval of a host's checks, and the delay before the next host takes over a missed snapshot. */
+const CHECK_SECONDS = 300;
+/** How long to wait for a member to come up, as after a boot. */
+const MEMBER_WAIT_SECONDS = 120;
 
-/** What the program is made of: on a host with a member of its own, and beside members that have hosts of their own. */
+/** The script's parts, for stacked or external etcd. */
 const partsOf = (hasMember: boolean) => [
     ...[
         "common",
@@ -41,15 +41,15 @@ const partsOf = (hasMember: boolean) => [
     ...[hasMember ? "prepareOwn" : "prepareOthers", "encryptionKeys", "restoreKeys", "main"],
 ];
 
-/** What the snapshots of a cluster need beside its configuration. */
+/** What a cluster's snapshots need besides its configuration. */
 export interface SnapshotSurroundings {
-    /** Becomes a part of each. */
+    /** Included in every snapshot. */
     readonly inventory: ClusterInventory;
-    /** Whether stores or a webhook have any, which another step brings. */
+    /** Whether any store or webhook has credentials, which another step installs. */
     readonly hasCredentials: boolean;
 }
 
-/** The step that has a control plane take snapshots. */
+/** The step that schedules snapshots on a control plane. */
 export function renderSnapshots(
     config: ClusterConfig,
     host: HostConfig,
@@ -122,28 +122,28 @@ export function snapshotCall(words: readonly string[], { etcd }: EtcdTopology): 
     );
 }
 
-/** The step that brings the credentials of stores and webhook, which it reads from `credentialsInput`. */
+/** The step that installs the credentials of stores and the webhook, which it reads from `credentialsInput`. */
 export function renderSnapshotCredentials(): HostScript {
     return { step: "snapshot-credentials", body: loadScript(__dirname, "credentials.sh") };
 }
 
-/** Secret. */
+/** The standard input of that step. Secret. */
 export function credentialsInput({ stores }: SnapshotsConfig, secrets: SnapshotSecrets): string {
     const webhook = secrets.webhook === undefined ? "" : `url = "${secrets.webhook}"`;
     return `${webhook}\n${renderStoresConfig(stores, secrets, `${STATE_DIRECTORY}/known_hosts`)}`;
 }
 
-/** Control planes: they have what a restore needs beside the database. */
+/** The hosts that take snapshots: control planes, which have the other files that a restore needs. */
 export function snapshotHosts(config: ClusterConfig): readonly HostConfig[] {
     return hostsWithRole(config, "control-plane");
 }
 
-/** Its turn among them. */
+/** The host's position among the snapshot hosts. */
 function placeOf(config: ClusterConfig, host: HostConfig): number {
     return snapshotHosts(config).indexOf(host);
 }
 
-/** URLs of members, for a host that has none; its own turn decides with which it begins. */
+/** The member URLs for a host without its own member, rotated by its position. */
 function otherMembers(config: ClusterConfig, host: HostConfig): readonly string[] {
     const urls = etcdHosts(config).map(({ address }) => `https://${address}:${PORTS.etcdClient}`);
     const first = placeOf(config, host) % urls.length;
@@ -157,7 +157,7 @@ function program(config: ClusterConfig, host: HostConfig, inventory: ClusterInve
     const settings = renderSettings({
         cluster: config.name,
         founding: foundingId,
-        // Of clusters with the same name, also earlier ones, each has its own.
+        // Unique among clusters with the same name, including earlier ones.
         series: `${config.name}-${foundingId.slice(0, 8)}`,
         ca_hash: caHash,
         kubernetes_version: inventory.versions.kubernetes,
@@ -169,9 +169,9 @@ function program(config: ClusterConfig, host: HostConfig, inventory: ClusterInve
         data: "/var/lib/etcd",
         interval: interval.wholeSeconds,
         place: placeOf(config, host),
-        // With disks of their own none waits for what another one brings.
-        stagger: stores.length > 0 ? LOOK_SECONDS : 0,
-        patience: PATIENCE,
+        // Without a shared store, each host takes its own snapshots, and waits for no other.
+        stagger: stores.length > 0 ? CHECK_SECONDS : 0,
+        patience: MEMBER_WAIT_SECONDS,
         recipients,
         stores: stores.map(({ name }) => name),
         folders: stores.map(folderOf),
@@ -186,7 +186,7 @@ function program(config: ClusterConfig, host: HostConfig, inventory: ClusterInve
     return ["#!/bin/bash", ...settings, ...shared, ...parts].join("\n");
 }
 
-/** Below the store's name in rclone's notation. */
+/** The store's path, after its name in rclone's notation. */
 function folderOf(store: SnapshotStore): string {
     return store.kind === "s3" ? store.bucket : store.directory;
 }
@@ -217,13 +217,13 @@ Environment=HOME=/root
 TimeoutStartSec=4h
 `;
 
-/** Control planes begin one after the other, so that the next one finds what the one before has brought to the stores. */
+/** The timers are staggered, so that each control plane sees what the previous one has uploaded. */
 const timer = (place: number) => `[Unit]
 Description=Check whether an etcd snapshot is due
 
 [Timer]
 OnActiveSec=${10 + place * 30}s
-OnUnitInactiveSec=${LOOK_SECONDS}s
+OnUnitInactiveSec=${CHECK_SECONDS}s
 AccuracySec=1s
 
 [Install]

@@ -3,7 +3,7 @@ import type { SnapshotSecrets } from "../../model/snapshotSecrets";
 
 /**
  * rclone's configuration of all stores (rclone.org/s3, rclone.org/sftp). Secret.
- * @param knownHosts path of the file with the host keys of machines reached by SFTP
+ * @param knownHosts the path of the file with the SFTP servers' host keys
  */
 export function renderStoresConfig(
     stores: readonly SnapshotStore[],
@@ -28,9 +28,9 @@ function s3({ endpoint, region, accessKeyId }: Extract<SnapshotStore, { kind: "s
         region,
         access_key_id: accessKeyId,
         secret_access_key: secret,
-        // Stores of one's own seldom have a name in DNS for each bucket.
+        // Self-hosted stores seldom have a DNS name for each bucket.
         force_path_style: true,
-        // The credentials may be for objects alone.
+        // The credentials may allow only object access.
         no_check_bucket: true,
     };
 }
@@ -50,7 +50,7 @@ function sftp(
         known_hosts_file: knownHosts,
         // Asks for the pinned one of the server's keys. Older versions of rclone ignore this; see hostKeys.sh.
         host_key_algorithms: keyType === "ssh-rsa" ? "rsa-sha2-512 rsa-sha2-256 ssh-rsa" : keyType,
-        // The machine need not let anybody run commands: all is read back anyway.
+        // The server need not allow commands, because every upload is read back anyway.
         disable_hashcheck: true,
         shell_type: "none",
         set_modtime: false,

@@ -4,12 +4,12 @@ import { maintenanceScript } from "../maintenanceScript";
 
 const load = (name: string) => loadScript(__dirname, name);
 
-/** Prints what tells whose a host is, a line each; changes nothing. */
+/** Prints the on-host state that shows which cluster a host belongs to, one item per line. Read-only. */
 export const SHOW_TRACES = maintenanceScript("traces", {}, load("leftBehind.sh"), load("traces.sh"));
 
 /**
- * Takes everything away that quorate has put onto a host, the mark last, and fails when anything is left.
- * @param cluster name and founding id, as in the mark; nothing for a host that an earlier version has set up
+ * Removes everything that quorate has put on a host, the ownership marker last, and fails if anything is left.
+ * @param cluster the name and cluster ID, as in the marker; empty for a host that an earlier version has set up
  */
 export function resetScript(cluster: readonly string[]): string {
     return maintenanceScript("reset-host", { cluster }, load("leftBehind.sh"), load("resetHost.sh"));

@@ -6,29 +6,29 @@ import { RELOAD_HAPROXY } from "../loadBalancer/reloadHaproxy";
 import { maintenanceScript, RETRY } from "../maintenanceScript";
 
 /**
- * What a move of the virtual address needs on its two balancers. keepalived moves it by priority, so the new owner announces it
- * before the old one lets go (TRAPS 70). Packets of connections that the old owner has accepted arrive at the new one from then on;
- * it would reset them. Instead it passes them on, and the old owner, which keeps the address without announcing it, answers the
- * clients directly until those connections have ended.
+ * The scripts for moving the VIP between two load balancers. keepalived moves it by priority, so the new owner
+ * announces it before the old one releases it (TRAPS 70). Packets of the old owner's connections then arrive at the new
+ * owner, which would reset them. Instead it forwards them to the old owner, which keeps the address without announcing
+ * it, and responds to the clients directly until those connections close.
  */
 
-/** What one script leaves on a host and another takes away. */
+/** The on-host state that one script creates and another removes. */
 const SERVING = { arp_file: "/run/quorate-vrrp.arp" };
 const RELEASE_UNIT = "quorate-release-vip";
-const PASSING_ON = { table: "quorate_address_move", end_unit: "quorate-address-move-end" };
-/** The new owner stops passing on by itself after so long. */
-const PASS_ON_SECONDS = 900;
+const FORWARDING = { table: "quorate_address_move", end_unit: "quorate-address-move-end" };
+/** The new owner stops forwarding by itself after this time. */
+const FORWARD_SECONDS = 900;
 
 const load = (name: string) => loadScript(__dirname, name);
 const INTERFACE = load("interface.sh");
 
-/** The address, and where its clients end by themselves. */
+/** The VIP, and the ports whose connections must be closed when it moves. */
 export interface MovingAddress {
     readonly address: string;
     readonly apiPort: number;
-    /** HAProxy's, the same on every balancer. */
+    /** HAProxy's admin socket, which has the same path on every load balancer. */
     readonly adminSocket: string;
-    /** Ports of HTTP frontends, whose connections end by themselves. */
+    /** The ports of HTTP frontends, whose clients can be asked to close. */
     readonly ingressPorts: readonly number[];
     /** Ports of ingress frontends in `tcp` mode, whose clients HAProxy cannot ask to leave. */
     readonly tcpPorts?: readonly number[];
@@ -38,33 +38,33 @@ export interface MovingAddress {
 
 type Address = Pick<MovingAddress, "address">;
 
-/** Fails, in words, when the host could not serve the address. */
+/** Fails with an explanation if the host could not serve the VIP. */
 export const CAN_TAKE_ADDRESS = maintenanceScript(
     "can-take-address",
     { preference_file: PREFERENCE_FILE },
     load("canTake.sh"),
 );
 
-/** Prints the backends for which this balancer has no server that is up, one a line. */
+/** Prints the backends in which this load balancer has no server up, one per line. */
 export function unservedScript({ adminSocket }: Pick<MovingAddress, "adminSocket">): string {
     return maintenanceScript("unserved", { admin_socket: adminSocket }, ADMIN, load("unserved.sh"));
 }
 
-/** On the new owner, before the address comes. @param self the balancer's own address */
+/** On the new owner, before the VIP arrives: starts forwarding. @param self the load balancer's own address */
 export function passOnScript({ address }: Address, self: string, oldOwner: string): string {
-    const settings = { ...PASSING_ON, address, self, old_owner: oldOwner, seconds: PASS_ON_SECONDS };
+    const settings = { ...FORWARDING, address, self, old_owner: oldOwner, seconds: FORWARD_SECONDS };
     return maintenanceScript("pass-on", settings, INTERFACE, load("passOn.sh"));
 }
 
 /** After {@link passOnScript}, on each keepalived backup except the chosen successor. Does nothing where that script has failed. */
 export function standByScript(routerId: number): string {
-    return maintenanceScript("stand-by", { table: PASSING_ON.table, router_id: routerId }, load("standBy.sh"));
+    return maintenanceScript("stand-by", { table: FORWARDING.table, router_id: routerId }, load("standBy.sh"));
 }
 
 /** Prints `missing` unless {@link passOnScript} is in effect. */
 export const CHECK_FORWARDING = maintenanceScript(
     "check-forwarding",
-    { table: PASSING_ON.table },
+    { table: FORWARDING.table },
     'timeout 10 nft list table ip "$table" >/dev/null 2>&1 || echo missing',
 );
 
@@ -75,20 +75,19 @@ export function resetConnectionsScript({ address }: Address): string {
 }
 
 /**
- * On the new owner, when it has the address: what its own programs have sent to the old one comes to itself from then on, and answers of
- * the old one are refused, as they come from an address of its own. Programs that only listen, such as kube-proxy, would notice after
- * half a minute.
+ * On the new owner, once it has the VIP: resets its own processes' connections to the old owner, which no longer work
+ * because the address is now local. A client that only listens, such as kube-proxy, would take half a minute to notice.
  */
 export function reconnectScript({ address }: Address): string {
     return maintenanceScript("reconnect", { address }, load("reconnect.sh"));
 }
 
-/** On the new owner, when the old one's connections have ended. */
-export const STOP_PASSING_ON = maintenanceScript("stop-passing-on", PASSING_ON, load("stopPassingOn.sh"));
+/** On the new owner: stops forwarding, once the old owner's connections have closed. */
+export const STOP_PASSING_ON = maintenanceScript("stop-passing-on", FORWARDING, load("stopPassingOn.sh"));
 
 /**
- * On the old owner, before the address goes.
- * @param self the balancer's own address
+ * On the old owner, before the VIP leaves: keeps serving its open connections.
+ * @param self the load balancer's own address
  * @param withTimer the host undoes this by itself when forwarding stops
  */
 export function keepServingScript({ address }: Address, self: string, withTimer = false): string {
@@ -97,13 +96,16 @@ export function keepServingScript({ address }: Address, self: string, withTimer 
         ...SERVING,
         address,
         self,
-        ...(withTimer && { release, release_unit: RELEASE_UNIT, seconds: PASS_ON_SECONDS }),
+        ...(withTimer && { release, release_unit: RELEASE_UNIT, seconds: FORWARD_SECONDS }),
     };
     const timer = withTimer ? [load("limitServing.sh")] : [];
     return maintenanceScript("keep-serving", settings, INTERFACE, ...timer, load("keepServing.sh"));
 }
 
-/** On the old owner, when it has no connection of the address any more, or gets it back. @param self the balancer's own address */
+/**
+ * Undoes {@link keepServingScript}, once the connections have closed or the VIP is back. @param self the host's own
+ * address
+ */
 export function stopServingScript({ address }: Address, self: string, withTimer = false): string {
     const timer = withTimer
         ? [`timeout 10 systemctl stop ${RELEASE_UNIT}.timer 2>/dev/null; rm -f /run/${RELEASE_UNIT}.sh`]
@@ -117,7 +119,10 @@ export function stopServingScript({ address }: Address, self: string, withTimer 
     );
 }
 
-/** On the old owner, when new connections go to the new one. Prints how many connections were cut when the time was over. */
+/**
+ * On the old owner, once new connections go to the new one: closes its connections. Prints how many were cut at the
+ * timeout.
+ */
 export function endConnectionsScript(moving: MovingAddress, apiSeconds: number, ingressSeconds: number): string {
     const { address, apiPort, adminSocket, ingressPorts, tcpPorts = [] } = moving;
     const from = (ports: readonly number[]) =>
@@ -145,9 +150,9 @@ export function endConnectionsScript(moving: MovingAddress, apiSeconds: number, 
 }
 
 /**
- * The same where another program than HAProxy has the connections, such as the API server itself.
- * @param seconds for the API's connections to be idle, and for those at other ports to end by themselves
- * @param ingressSeconds after that, for those at other ports to be idle
+ * Like {@link endConnectionsScript}, for a program other than HAProxy, such as the API server itself.
+ * @param seconds how long to wait for API connections to be idle, and for others to close by themselves
+ * @param ingressSeconds how long to wait after that for the others to be idle
  */
 export function closeSocketsScript(
     { address, port }: Address & { readonly port: number },

@@ -5,7 +5,7 @@ import { type HostScript, loadScript } from "../hostScript";
 
 const SHARED = ["secrets.sh", "joining.sh"].map((name) => loadScript(`${__dirname}/../controlPlane`, name));
 
-/** The step that joins a worker; it is told a short-lived token and the CA's certificate, no key. */
+/** The step that joins a worker. It gets a short-lived token and the CA's certificate, but no key. */
 export function renderWorkerJoin(config: ClusterConfig, host: HostConfig, pool: PoolConfig): HostScript {
     return {
         step: "join",

@@ -1,9 +1,9 @@
 import { type HostScript, loadScript } from "../hostScript";
 
-/** Marks the tokens of workers, so that nobody else's are withdrawn. */
+/** The description of the workers' tokens, so that no others are deleted. */
 const PURPOSE = "quorate: workers joining by pulumi up";
 
-/** The step that makes a token. @param run of the program; empty when there is nobody to make one for */
+/** The step that creates a join token. @param run identifies this `pulumi up`; empty if no worker needs a token */
 export function renderJoinToken(run: string): HostScript {
     return {
         step: "join-token",
@@ -13,7 +13,7 @@ export function renderJoinToken(run: string): HostScript {
     };
 }
 
-/** The step that takes tokens back. */
+/** The step that deletes the join tokens. */
 export function renderWithdrawTokens(run: string): HostScript {
     return {
         step: "withdraw-tokens",

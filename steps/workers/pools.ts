@@ -3,13 +3,13 @@ import { isInService } from "../../model/hosts";
 
 const DEFAULT_POOL: PoolConfig = { name: "default", labels: {}, taints: [] };
 
-/** The pool of a worker; one that names none belongs to `default`, which need not be declared. */
+/** A worker's pool. The default is `default`, which need not be declared. */
 export function poolOf(config: ClusterConfig, host: HostConfig): PoolConfig {
     const name = host.pool ?? DEFAULT_POOL.name;
     return config.pools.find((pool) => pool.name === name) ?? DEFAULT_POOL;
 }
 
-/** Every pool that has workers in service, with them, in the order in which the configuration first names them. */
+/** Every pool that has workers in service, with those workers, in the order of their first mention. */
 export function populatedPools(config: ClusterConfig): readonly { pool: PoolConfig; hosts: readonly HostConfig[] }[] {
     const workers = hostsWithRole(config, "worker").filter(isInService);
     const names = [...new Set(workers.map((host) => poolOf(config, host).name))];

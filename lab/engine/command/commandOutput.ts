@@ -28,7 +28,7 @@ export class OutputLines {
         this.streams = new Set(both ? ["stdout", "stderr"] : [String(logging)]);
     }
 
-    /** Takes a piece of output; whole lines are sent on. */
+    /** Buffers a chunk of output, and sends the complete lines. */
     write(stream: "stdout" | "stderr", piece: Buffer): void {
         if (!this.streams.has(stream)) return;
         const lines = (this.rest + this.decoder.write(piece)).split(/\r?\n/);
@@ -37,12 +37,12 @@ export class OutputLines {
         for (const line of lines) this.engineLog.log("status", this.urn, line);
     }
 
-    /** Sends a remark of the plugin itself about the resource. */
+    /** Sends a message of the plugin itself about the resource. */
     remark(level: "status" | "warning" | "error", message: string): void {
         this.engineLog.log(level, this.urn, message);
     }
 
-    /** @throws for a logged line with which the published plugin would never end. */
+    /** @throws for a logged line on which the published plugin would hang */
     requireShortLines(): void {
         if (this.longest < longestLoggedLine) return;
         const what = `a line of ${this.longest} bytes was printed while output is logged; limit: ${longestLoggedLine}`;
@@ -59,7 +59,7 @@ export class OutputLines {
     }
 }
 
-/** Collects what a command prints: each stream for the outputs, both together for the message of a failure. */
+/** Collects a command's output: each stream for the resource's outputs, and both interleaved for an error message. */
 export class OutputCollector {
     private readonly pieces: { stream: "stdout" | "stderr"; piece: Buffer }[] = [];
 

@@ -22,7 +22,7 @@ function inputsOf(type: string): ObjectType {
     throw new Error(`the lab's stand-in for the command plugin has no resource type ${type}; it has: ${known}`);
 }
 
-/** Runs the script of a lifecycle step with the properties beside it. */
+/** Runs the script of a lifecycle step with the resource's properties. */
 type Run = (
     operation: Operation,
     script: string,

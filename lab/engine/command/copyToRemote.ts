@@ -6,7 +6,7 @@ import { PropertyMap, equal, isArchive, isAsset, isUnknown, plain } from "../pro
 import { connectionOf } from "./connection";
 import { dial } from "./dial";
 
-/** What can be copied: a file or folder by path, or a text. */
+/** Validates the source: a path of a file or directory, or a text asset. */
 export function checkSource(source: unknown): CheckFailure[] {
     const value = plain(source);
     const ok =
@@ -83,7 +83,7 @@ async function copyText(files: RemoteFiles, text: string, destination: string): 
     await files.write(destination, Buffer.from(text));
 }
 
-/** As cp does: a folder goes into an existing or new destination folder, `folder/` stands for what is in it. */
+/** Like cp: a directory is copied into the destination, and `directory/` means its contents. */
 async function copyPath(files: RemoteFiles, source: string, destination: string): Promise<void> {
     const target = await files.stat(destination);
     if ((await stat(source)).isDirectory()) {

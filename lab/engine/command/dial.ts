@@ -5,13 +5,13 @@ import type { ConnectConfig } from "ssh2";
 import { Connection, Endpoint } from "./connection";
 import { sshConfig } from "./sshConfig";
 
-/** Where a line about a failed attempt goes. */
+/** Logs a failed connection attempt. */
 export type DialRemark = (message: string) => void;
 
 /** The pause after the first failed attempt, how it grows, and its limit, in milliseconds. */
 const backoff = { first: 100, factor: 1.5, most: 5_000 };
 
-/** Repeats an attempt until it succeeds, the endpoint's limit of failures is passed, or the signal ends it. */
+/** Retries an attempt until it succeeds, exceeds the endpoint's failure limit, or is aborted. */
 async function retried<T>(
     what: string,
     limit: number,
@@ -50,7 +50,7 @@ function connect(config: ConnectConfig, signal: AbortSignal): Promise<Client> {
             outcome();
         };
         signal.addEventListener("abort", abort);
-        // Later errors of the same connection end the command's channel, which reports them.
+        // A later error closes the command's channel, which reports it.
         client.on("error", (error) => settle(() => reject(explained(error)))());
         client.once(
             "close",
@@ -96,8 +96,8 @@ async function dialThrough(proxy: Endpoint, connection: Connection, signal: Abor
 }
 
 /**
- * Opens an SSH connection, through the proxy if there is one. Failed attempts are repeated with growing pauses, up to
- * `dialErrorLimit`. The caller ends the connection.
+ * Opens an SSH connection, through the proxy if there is one. Retries with a backoff, up to `dialErrorLimit`. The
+ * caller closes the connection.
  */
 export async function dial(connection: Connection, signal: AbortSignal, remark: DialRemark): Promise<Client> {
     if (connection.proxy === undefined) {

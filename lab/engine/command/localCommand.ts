@@ -5,15 +5,15 @@ import { PropertyMap } from "../protocol/values";
 import { CommandOutput, OutputCollector, OutputLines } from "./commandOutput";
 import { ownEnvironment, previousOutput } from "./previousOutput";
 
-/** How long a cancelled command has to end by itself, in milliseconds. */
+/** How long a cancelled command has to exit, in milliseconds. */
 const graceAfterCancel = 3_000;
 
-/** Ends the command with everything it started: it leads a process group of its own. */
+/** Signals the command's whole process group. */
 function killGroup(child: ChildProcess, signal: NodeJS.Signals): void {
     try {
         if (child.pid !== undefined) process.kill(-child.pid, signal);
     } catch {
-        // The group has ended by itself.
+        // The group has already exited.
     }
 }
 
@@ -41,8 +41,8 @@ function abortWith(child: ChildProcess): () => void {
 }
 
 /**
- * Runs a command on this machine, in the plugin's folder unless `dir` says otherwise.
- * @throws when it cannot start, exits with a code other than 0, or is cancelled: it is then ended with its children.
+ * Runs a command on this machine, in `dir` or else the plugin's directory.
+ * @throws if it cannot start, exits with a non-zero code, or is cancelled, which also kills its children
  */
 export function runLocal(
     operation: Operation,
@@ -69,7 +69,7 @@ export function runLocal(
         child.stderr?.on("data", (piece: Buffer) => collector.write("stderr", piece));
         child.on("error", (error) => done(error.message));
         child.on("close", (code, signal) => done(endReason(code, signal)));
-        // A command that does not read its input closes it early: that is its own business.
+        // A command may close its input without reading it.
         child.stdin?.on("error", () => undefined).end(properties["stdin"]);
     });
 }

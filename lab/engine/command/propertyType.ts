@@ -13,7 +13,7 @@ export type PropertyType =
     | { readonly mapOf: PropertyType }
     | { readonly object: ObjectType };
 
-/** One property: its type and what check does about it. */
+/** A property's type, and how `check` treats it. */
 export interface Property {
     readonly type: PropertyType;
     readonly required?: boolean;
@@ -21,7 +21,7 @@ export interface Property {
     readonly secret?: boolean;
     /** Filled in when it is not given. */
     readonly default?: unknown;
-    /** In the published schema, but not in this stand-in: the words that say so. */
+    /** The error message, for a property of the published schema that this stand-in does not support. */
     readonly refused?: string;
 }
 

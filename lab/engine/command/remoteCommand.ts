@@ -43,7 +43,7 @@ function exitedBySignal(signal: string): string {
     return `Process exited with status ${128 + number} from signal ${name}`;
 }
 
-/** Why a command failed, in the words of the SSH protocol's exit messages; undefined when it did not. */
+/** Why a command failed, from SSH's exit status or signal; undefined if it succeeded. */
 function endReason(code: number | null | undefined, signal: string | undefined): string | undefined {
     if (signal) return exitedBySignal(signal);
     if (code === undefined || code === null) {
@@ -63,7 +63,7 @@ function finished(channel: ClientChannel, collector: OutputCollector): Promise<s
     });
 }
 
-/** Asks the server to end the command, then drops the connection. */
+/** Signals the remote command, then closes the connection. */
 function abortOf(client: Client, channel: ClientChannel): () => void {
     return () => {
         channel.signal("TERM");

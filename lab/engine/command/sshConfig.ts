@@ -33,7 +33,7 @@ function authentication(endpoint: Endpoint): AnyAuthMethod[] {
     return methods;
 }
 
-/** Fails at once when the agent cannot be reached: no number of attempts to dial would change that. */
+/** Fails immediately if the agent is unreachable, because retries would not help. */
 async function requireAgent(path: string): Promise<void> {
     await new Promise<void>((resolve, reject) => {
         const socket = createConnection(path, () => {
@@ -46,7 +46,7 @@ async function requireAgent(path: string): Promise<void> {
 
 /**
  * The SSH library's configuration for an endpoint.
- * @throws for what cannot be cured by dialling again: an unreadable key or host key, an agent that is not there.
+ * @throws for errors that no retry can fix: an unreadable key or host key, or a missing agent
  */
 export async function sshConfig(endpoint: Endpoint): Promise<ConnectConfig> {
     if (endpoint.agentSocketPath !== undefined) await requireAgent(endpoint.agentSocketPath);

@@ -1,7 +1,9 @@
 import type { Client, ClientChannel } from "ssh2";
 import { Environment } from "./previousOutput";
 
-/** The parts of the SSH library that set a variable and wait for the server's answer, which its own exec does not. */
+/**
+ * The internals of the SSH library that set a variable and wait for the server's reply, which its `exec` does not do.
+ */
 interface Internals {
     readonly _protocol: {
         env(channel: number, key: string, value: string, wantReply: boolean): void;
@@ -15,7 +17,7 @@ interface Channel {
     readonly _callbacks: ((refused: boolean | Error) => void)[];
 }
 
-/** A variable that the server would not take. */
+/** The server rejected an environment variable. */
 export class RefusedVariable extends Error {
     constructor(readonly key: string) {
         super(`could not set environment variable ${JSON.stringify(key)}: ssh: setenv failed`);
@@ -29,7 +31,7 @@ function setVariable(internals: Internals, channel: Channel, key: string, value:
     });
 }
 
-/** Sets the variables one after the other; the first required one that is refused ends it. */
+/** Sets the variables one at a time, and stops at the first required one that is rejected. */
 async function setVariables(internals: Internals, channel: Channel, required: Environment, optional: Environment) {
     const refused: string[] = [];
     for (const [key, value] of Object.entries(required)) {
@@ -49,11 +51,13 @@ export interface SshCommand {
     /** A refusal of one of these is reported only. */
     readonly optional: Environment;
     readonly onRefused: (key: string) => void;
-    /** Listens before anything else of the server is read: a fast command's end may come in the same packet as its start. */
+    /**
+     * Called before any more server data is read, because a fast command's exit may be in the same packet as its start.
+     */
     readonly onStarted: (channel: ClientChannel) => void;
 }
 
-/** Holds the request to run back until the server has answered for every variable. */
+/** Delays the exec request until the server has replied for every variable. */
 function variablesFirst(internals: Internals, { required, optional, onRefused }: SshCommand): void {
     const protocol = internals._protocol;
     const exec = protocol.exec.bind(protocol);
@@ -92,8 +96,8 @@ export function openSession(client: Client, command: SshCommand): Promise<void> 
 }
 
 /**
- * Leaves the end of a channel to the server. By itself, ssh2 closes a channel as soon as both directions have ended (Node's
- * autoDestroy), and sshd then keeps an exit status to itself that it has not sent yet: a busy one sends it after the output.
+ * Lets the server close the channel. ssh2 would close it as soon as both directions have ended (Node's autoDestroy),
+ * and then a busy sshd, which sends the exit status after the output, would never send it.
  */
 function serverCloses(channel: ClientChannel): void {
     const { _readableState, _writableState } = channel as unknown as Record<string, { autoDestroy: boolean }>;

@@ -82,7 +82,7 @@ export function normalized(inputs: PropertyMap): PropertyMap {
     return { ...result, data: { ...(result["data"] as object | undefined), ...Object.fromEntries(encoded) } };
 }
 
-/** The live values of just what the inputs name: what others add to an object is not ours to compare. */
+/** The live values of only those fields that the inputs set. Fields that others have added are not compared. */
 export function prune(live: unknown, inputs: unknown): unknown {
     if (isObject(live) && isObject(inputs)) {
         const shared = Object.keys(inputs).filter((key) => key in live);

@@ -3,7 +3,7 @@ import { request as httpsRequest } from "node:https";
 import type { KubeConfig } from "@kubernetes/client-node";
 import { KubernetesObject } from "./kubernetesObject";
 
-/** An answer of the API server that is no success. */
+/** An error response of the API server. */
 export class ApiError extends Error {
     constructor(
         readonly status: number,
@@ -51,13 +51,13 @@ function query(parameters: Record<string, string | undefined>): string {
     return given.length === 0 ? "" : `?${new URLSearchParams(given)}`;
 }
 
-/** The API server as objects in plain JSON: nothing is dropped or converted on the way. */
+/** A Kubernetes API client for plain JSON objects, which drops and converts nothing. */
 export class ClusterApi {
     private readonly kinds = new Map<string, Promise<readonly ApiResource[]>>();
 
     constructor(private readonly kubeconfig: KubeConfig) {}
 
-    /** Fails with the reason when the API server does not answer. */
+    /** The server's version. @throws if it is unreachable */
     async version(): Promise<string> {
         return ((await this.call({ method: "GET", path: "/version" })) as { gitVersion: string }).gitVersion;
     }
@@ -67,7 +67,7 @@ export class ClusterApi {
         return (await this.resource(object)).namespaced;
     }
 
-    /** Forgets the kinds, so that new custom ones are found. */
+    /** Clears the discovery cache, so that new custom kinds are found. */
     forgetKinds(): void {
         this.kinds.clear();
     }
@@ -152,7 +152,7 @@ export class ClusterApi {
         return this.call(call) as Promise<KubernetesObject>;
     }
 
-    /** One request. @throws ApiError for an answer that is no success, Error when there is none. */
+    /** Sends one request. @throws ApiError for an error response; Error if there is none */
     private async call({ method, path, body, contentType, signal }: Call): Promise<unknown> {
         const server = this.kubeconfig.getCurrentCluster()?.server ?? "";
         const url = new URL(server.replace(/\/$/, "") + path);

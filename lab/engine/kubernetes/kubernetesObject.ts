@@ -14,7 +14,7 @@ export interface ObjectMeta extends PropertyMap {
     annotations?: Record<string, string>;
 }
 
-/** Annotations by which users steer the plugin. */
+/** The annotations that control the plugin. */
 export const annotations = {
     autonamed: "pulumi.com/autonamed",
     skipAwait: "pulumi.com/skipAwait",
@@ -32,7 +32,7 @@ export function annotation(object: PropertyMap, key: string): string | undefined
     return typeof value === "string" && !isUnknown(value) ? value : undefined;
 }
 
-/** The object with metadata that is an object of its own, so that it may be changed. */
+/** A copy of the object whose metadata may be modified. */
 export function withMetadata(object: PropertyMap): PropertyMap & { metadata: ObjectMeta } {
     const metadata = object["metadata"];
     return { ...object, metadata: isObject(metadata) ? { ...metadata } : {} };

@@ -91,7 +91,7 @@ export class KubernetesPlugin implements ResourcePlugin {
             const ready = await this.ready(operation, api, inputs, object, live, recorded);
             return { id: objectId(ready), state: checkpoint(inputs, ready, recorded) };
         } catch (error) {
-            // What a preview cannot know yet: a namespace or kind that this very update makes.
+            // A preview may lack a namespace or kind that this same update creates.
             if (preview && isPreviewGap(error)) return { id: "", state: inputs };
             throw error;
         }
@@ -178,7 +178,7 @@ export class KubernetesPlugin implements ResourcePlugin {
         return { api, signal: operation.signal, timeoutSeconds: operation.timeoutSeconds, remark };
     }
 
-    /** The object once it is ready; one that does not become ready is recorded all the same, as it exists. */
+    /** Waits until the object is ready. One that never becomes ready is still recorded, because it exists. */
     private async ready(
         operation: Operation,
         api: ClusterApi,
@@ -199,7 +199,7 @@ export class KubernetesPlugin implements ResourcePlugin {
         }
     }
 
-    /** Kinds that are not known yet are taken to live in namespaces. */
+    /** Unknown kinds are assumed to be namespaced. */
     private async isNamespaced(object: KubernetesObject): Promise<boolean> {
         if (this.api === undefined) return object.metadata.namespace !== undefined;
         return this.api.isNamespaced(object).catch((error: unknown) => {

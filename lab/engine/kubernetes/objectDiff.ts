@@ -20,7 +20,7 @@ function isEmpty(value: unknown): boolean {
     return (Array.isArray(value) && value.length === 0) || (isObject(value) && Object.keys(value).length === 0);
 }
 
-/** What an API server writes in another way is no change: quantities, and empty lists that it leaves out. */
+/** Ignores differences that come from the API server's normalization: quantities, and omitted empty lists. */
 function withoutRewritten(diffs: PropertyDiffs, before: PropertyMap, after: PropertyMap): PropertyDiffs {
     return new Map(
         [...diffs].filter(([path, kind]) => {
@@ -43,8 +43,8 @@ function comparable(properties: PropertyMap, { namespaced, settings }: DiffConte
 }
 
 /**
- * Compares new inputs with the live values, as last seen, of what the old inputs named. Values that others have added
- * to the object are left alone; values that others have changed are put right.
+ * Compares new inputs with the last seen live values of the fields that the old inputs set. Fields that others have
+ * added are ignored, and those that others have changed are corrected.
  */
 export function objectDiff(
     old: { inputs: PropertyMap; live: KubernetesObject },

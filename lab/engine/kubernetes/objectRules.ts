@@ -29,12 +29,15 @@ export function isGone(error: unknown): boolean {
     return error instanceof UnknownKindError || (error instanceof ApiError && error.status === 404);
 }
 
-/** True for what a preview cannot know: a namespace or kind that the update itself makes, or rights that it lacks. */
+/**
+ * Whether a preview must tolerate this error: a namespace or kind that the update itself creates, or missing
+ * permissions.
+ */
 export function isPreviewGap(error: unknown): boolean {
     return isGone(error) || (error instanceof ApiError && (error.status === 403 || error.reason === "AlreadyExists"));
 }
 
-/** Inputs of an object that was not ours: everything but what the API server writes. */
+/** The inputs of an imported object: everything except what the API server writes. */
 export function importedInputs(live: KubernetesObject): PropertyMap {
     const { status, ...object } = withMetadata(normalized(live));
     void status;

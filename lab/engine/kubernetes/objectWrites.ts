@@ -6,10 +6,10 @@ import { ProviderSettings } from "./providerSettings";
 /** Manager of the fields of objects that were created, not applied. */
 const createManager = "pulumi-kubernetes";
 
-/** Pauses before another try of a create, in milliseconds: what it needs may be made by others right now. */
+/** Milliseconds before each retry of a create, whose dependencies may be being created right now. */
 const pauses = [250, 500, 1_000, 2_000, 4_000];
 
-function mayCome(error: unknown): boolean {
+function isRetryable(error: unknown): boolean {
     return error instanceof UnknownKindError || (error instanceof ApiError && error.status === 404);
 }
 
@@ -38,7 +38,7 @@ export async function createObject(
             if (settings.upsertExistingObjects) return await api.apply(object, { ...options, force });
             return await api.create(object, { ...options, fieldManager: createManager });
         } catch (error) {
-            if (pause === undefined || options.dryRun || !mayCome(error)) throw existsWords(conflictWords(error));
+            if (pause === undefined || options.dryRun || !isRetryable(error)) throw existsWords(conflictWords(error));
             api.forgetKinds();
             await wait(pause, undefined, { signal: options.signal });
         }
@@ -52,7 +52,7 @@ interface ManagedFields {
     readonly subresource?: string;
 }
 
-/** Where the entry of the fields stands that our create has set; negative when they have been taken over. */
+/** The index of the managedFields entry from our create; negative if it has been taken over. */
 function createdFields(live: KubernetesObject): number {
     const entries = (live.metadata["managedFields"] ?? []) as ManagedFields[];
     return entries.findIndex(
@@ -60,7 +60,7 @@ function createdFields(live: KubernetesObject): number {
     );
 }
 
-/** Fields that a create has made ours become fields that we apply, so that a later apply may also remove them. */
+/** Transfers the fields of our create to our apply manager, so that a later apply can also remove them. */
 async function takeOverCreatedFields(api: ClusterApi, live: KubernetesObject, manager: string): Promise<void> {
     const path = `/metadata/managedFields/${createdFields(live)}`;
     await api.patch(live, [
@@ -81,7 +81,7 @@ export async function applyObject(
     const created = createdFields(live) >= 0;
     if (created && !options.dryRun) await takeOverCreatedFields(api, live, options.fieldManager);
     const asked = settings.enablePatchForce || annotation(object, annotations.patchForce) === "true";
-    // A preview takes nothing over, so the fields of our create would look like another's.
+    // A preview transfers nothing, so the fields of our create would look like a conflict.
     const force = asked || (options.dryRun && created);
     return api.apply(object, { ...options, force }).catch((error: unknown) => {
         throw conflictWords(error);

@@ -3,13 +3,13 @@ import { DiffResult } from "../protocol/resourcePlugin";
 import { PropertyMap, containsUnknown, equal, isAbsent, plain } from "../protocol/values";
 import { loadKubeconfig } from "./providerSettings";
 
-/** By these a provider finds its cluster. */
-const WAYS = ["kubeconfig", "context", "cluster"];
+/** The settings that select a provider's cluster. */
+const CLUSTER_SETTINGS = ["kubeconfig", "context", "cluster"];
 
 /**
- * What a changed configuration does to a provider: an update, or a replacement with all objects where it seems to lead to another
- * cluster. By that the published plugin means another entry in the kubeconfig, or one that is not known yet. Where a `clusterIdentifier`
- * stays, the cluster does.
+ * Whether a changed provider configuration is an update, or replaces all objects because it seems to be for another
+ * cluster. As in the published plugin, that means a different or unknown kubeconfig entry, unless `clusterIdentifier`
+ * is unchanged.
  */
 export function providerDiff(oldInputs: PropertyMap, newInputs: PropertyMap): DiffResult {
     const diffs = propertyDiffs(oldInputs, newInputs);
@@ -18,7 +18,7 @@ export function providerDiff(oldInputs: PropertyMap, newInputs: PropertyMap): Di
     if (!isAbsent(old) && !isAbsent(identifier)) {
         return { diffs, replaces: equal(old, identifier) ? [] : ["clusterIdentifier"] };
     }
-    const changed = WAYS.filter((name) => !equal(before[name], after[name]));
+    const changed = CLUSTER_SETTINGS.filter((name) => !equal(before[name], after[name]));
     const unknown = changed.filter((name) => containsUnknown(after[name]));
     if (unknown.length > 0) return { diffs, replaces: unknown };
     const clusters = [activeCluster(before), activeCluster(after)] as const;
@@ -26,7 +26,7 @@ export function providerDiff(oldInputs: PropertyMap, newInputs: PropertyMap): Di
     return { diffs, replaces: isSame ? [] : changed };
 }
 
-/** Undefined where there is none: then nobody can say that it is another one. */
+/** The kubeconfig's current cluster. Undefined if it has none, which does not count as a change. */
 function activeCluster(config: PropertyMap): unknown {
     try {
         return loadKubeconfig(config).getCurrentCluster();

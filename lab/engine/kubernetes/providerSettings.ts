@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { KubeConfig } from "@kubernetes/client-node";
 import { PropertyMap } from "../protocol/values";
 
-/** What a provider's configuration says. */
+/** A provider's settings. */
 export interface ProviderSettings {
     /** Where resources without a namespace go. */
     readonly namespace: string;
@@ -22,7 +22,7 @@ export interface ProviderSettings {
     readonly skipUpdateUnreachable: boolean;
 }
 
-/** Switches with the variables that give their defaults. */
+/** The boolean settings, and the environment variables that give their defaults. */
 const switches = {
     upsertExistingObjects: "PULUMI_K8S_UPSERT_EXISTING_OBJECTS",
     enablePatchForce: "PULUMI_K8S_ENABLE_PATCH_FORCE",
@@ -32,10 +32,10 @@ const switches = {
     skipUpdateUnreachable: "PULUMI_K8S_SKIP_UPDATE_UNREACHABLE",
 } as const;
 
-/** Settings that would change what the plugin does, and that it does not have. */
+/** The published plugin's settings that this stand-in does not support. */
 const refused = ["renderYamlToDirectory", "helmReleaseSettings", "kubeClientSettings"];
 
-/** Settings that this plugin does not have, in words; empty when it can do what is asked. */
+/** A failure for each unsupported setting in the configuration. */
 export function refusedSettings(config: PropertyMap): { property: string; reason: string }[] {
     const words = "is not supported by the lab's stand-in for the kubernetes plugin; use the real plugin for it";
     const given = refused.filter((name) => config[name] !== undefined && config[name] !== null);

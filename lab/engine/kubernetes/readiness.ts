@@ -2,15 +2,15 @@ import { PropertyMap, isObject } from "../protocol/values";
 import { ClusterApi } from "./clusterApi";
 import { KubernetesObject } from "./kubernetesObject";
 
-/** Whether an object is ready, and what was seen: the reason it is not, or that it has failed for good. */
+/** Whether an object is ready, and if not, why. */
 export interface Readiness {
     readonly ready: boolean;
     readonly observation: string;
-    /** No waiting will help. */
+    /** It has failed permanently. */
     readonly failed?: boolean;
 }
 
-/** Looks at an object once; may read others that belong to it. */
+/** Checks an object once. May read related objects. */
 export type ReadinessCheck = (object: KubernetesObject, api: ClusterApi, signal: AbortSignal) => Promise<Readiness>;
 
 const number = (value: unknown, otherwise = 0): number => (typeof value === "number" ? value : otherwise);
@@ -29,7 +29,7 @@ function condition(object: KubernetesObject, type: string): Condition | undefine
     return (Array.isArray(all) ? (all as Condition[]) : []).find((one) => one.type === type);
 }
 
-/** The controller has not yet looked at the newest specification. */
+/** Not ready if the controller has not observed the latest generation. */
 function unobserved(object: KubernetesObject): Readiness | undefined {
     const seen = number(part(object, "status")["observedGeneration"]);
     if (seen >= number(object.metadata["generation"])) return undefined;
@@ -49,7 +49,7 @@ const deployment: ReadinessCheck = async (object) => {
     const status = part(object, "status");
     const want = number(part(object, "spec")["replicas"], 1);
     const progress = condition(object, "Progressing");
-    // What stands there before the controller has seen the newest specification was said of an older one.
+    // Until then, the status describes an older generation.
     const early = unobserved(object);
     if (early !== undefined) return early;
     if (progress?.reason === "ProgressDeadlineExceeded") {
@@ -108,7 +108,7 @@ async function countEndpoints(service: string, namespace: string | undefined, ap
     const kind = { apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice" };
     const slices = await api.list(kind, namespace, `kubernetes.io/service-name=${service}`, signal);
     const endpoints = slices
-        // a slice without endpoints has null in their place
+        // A slice without endpoints has null here.
         .flatMap((slice) => (slice["endpoints"] ?? []) as { conditions?: { ready?: boolean; terminating?: boolean } }[])
         .filter(({ conditions }) => conditions?.terminating !== true);
     return { ready: endpoints.filter(({ conditions }) => conditions?.ready !== false).length, all: endpoints.length };
@@ -151,7 +151,7 @@ const ingress: ReadinessCheck = async (object, api, signal) => {
 
 const claim: ReadinessCheck = async (object) => {
     const phase = String(part(object, "status")["phase"]);
-    // A claim that is bound by its first pod waits for it; waiting here for it would never end.
+    // A PVC may stay Pending until its first pod starts, so waiting for Bound could hang.
     return { ready: phase === "Bound" || phase === "Pending", observation: `phase ${phase}` };
 };
 
@@ -179,7 +179,7 @@ const checks: Readonly<Record<string, ReadinessCheck>> = {
     "apiextensions.k8s.io/CustomResourceDefinition": definition,
 };
 
-/** How the readiness of this kind is seen; undefined when existing is enough. */
+/** The readiness check for a kind; undefined if it is ready once it exists. */
 export function readinessCheck({ apiVersion, kind }: KubernetesObject): ReadinessCheck | undefined {
     const group = apiVersion.includes("/") ? apiVersion.split("/")[0] : "";
     return checks[`${group}/${kind}`];

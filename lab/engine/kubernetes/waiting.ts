@@ -3,10 +3,10 @@ import { ApiError, ClusterApi } from "./clusterApi";
 import { KubernetesObject, annotation, annotations } from "./kubernetesObject";
 import { Readiness, readinessCheck } from "./readiness";
 
-/** How long an object may take to become ready or to go, in seconds, unless the user says otherwise. */
+/** The default timeout for an object to become ready or be deleted. */
 const defaultTimeoutSeconds = 600;
 
-/** Milliseconds between two looks. */
+/** Milliseconds between polls. */
 const interval = 500;
 
 /** Tells the user what is waited for. */
@@ -16,7 +16,7 @@ export type WaitRemark = (observation: string) => void;
 export interface Wait {
     readonly api: ClusterApi;
     readonly signal: AbortSignal;
-    /** The timeout of the operation, which goes before the object's annotation. */
+    /** The operation's timeout, which overrides the object's annotation. */
     readonly timeoutSeconds: number | undefined;
     readonly remark: WaitRemark;
 }
@@ -36,7 +36,7 @@ function timeoutOf(inputs: KubernetesObject, operation: number | undefined): num
     return operation ?? (own > 0 ? own : defaultTimeoutSeconds);
 }
 
-/** Whether asking again is no use: API servers come and go, and a connection that broke says nothing about the object. */
+/** Whether a retry is pointless. A broken connection is retried, because API servers restart. */
 function isFinal(error: unknown): boolean {
     return error instanceof ApiError && error.status < 500 && error.status !== 429;
 }

@@ -3,7 +3,7 @@ import { PropertyMap, isObject } from "../protocol/values";
 import { ClusterApi } from "./clusterApi";
 import { KubernetesObject, withMetadata } from "./kubernetesObject";
 
-/** The objects of a document; lists are taken apart. */
+/** The objects of a document, with lists flattened. */
 function objectsOf(document: unknown): PropertyMap[] {
     if (!isObject(document)) return [];
     const items = document["items"];
@@ -11,8 +11,8 @@ function objectsOf(document: unknown): PropertyMap[] {
 }
 
 /**
- * Reads manifests. Objects that live in namespaces get the default one when they name none.
- * @throws for text that is no YAML, or an object without apiVersion and kind.
+ * Parses manifests. Namespaced objects without a namespace get the default one.
+ * @throws for invalid YAML, or an object without apiVersion and kind
  */
 export async function decodeYaml(text: string, namespace: string, api: ClusterApi | undefined): Promise<PropertyMap[]> {
     const documents = parseAllDocuments(text).map((document) => {

@@ -1,6 +1,6 @@
 import { ChildProcess, SpawnOptions, spawn } from "node:child_process";
 
-/** How long an interrupted program has to end, in milliseconds. */
+/** How long an interrupted program has to exit, in milliseconds. */
 const graceAfterInterrupt = 5_000;
 
 /** The Node.js programs that the host has started; none outlives it. */

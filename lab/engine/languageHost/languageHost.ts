@@ -18,7 +18,7 @@ function unary<Request, Response>(handle: (request: Request) => Promise<Response
     };
 }
 
-/** What this host leaves to the real one, with the way to get the same done. */
+/** The unsupported calls, each with an alternative. */
 const refusals: Readonly<Record<string, string>> = {
     getRequiredPlugins: "ask for required packages instead",
     generateProgram: "programs cannot be generated or converted with the lab's language host",

@@ -1,6 +1,6 @@
 import { isObject } from "../protocol/values";
 
-/** What `runtime.options` of Pulumi.yaml or PulumiPolicy.yaml may say for Node.js. */
+/** The Node.js `runtime.options` of Pulumi.yaml or PulumiPolicy.yaml. */
 export interface ProgramOptions {
     /** Load TypeScript programs directly; on unless set to false. */
     readonly typescript: boolean;
@@ -34,7 +34,7 @@ export function programOptions(options: unknown): ProgramOptions {
     };
 }
 
-/** The variables by which the SDK's own runners are told about the options. */
+/** The environment variables that pass the options to the SDK's runners. */
 export function optionVariables(options: ProgramOptions): Record<string, string> {
     return {
         ...(options.typescript ? { PULUMI_NODEJS_TYPESCRIPT: "true" } : {}),

@@ -3,7 +3,7 @@ import { ChildPrograms } from "./childPrograms";
 import { optionVariables, programOptions } from "./programOptions";
 import { sdkModule } from "./sdkModule";
 
-/** How a program ended: `bail` means that it has already told the user why it failed. */
+/** How a program exited. `bail` means that it has already reported its error. */
 export interface ProgramEnd {
     readonly error?: string;
     readonly bail?: boolean;
@@ -34,7 +34,7 @@ function runArguments(request: RunRequest, engine: string): string[] {
     ];
 }
 
-/** The stack's configuration as the SDK reads it; it travels in variables as it may be large, never in arguments. */
+/** The stack's configuration for the SDK. It may be large, so it is passed in the environment, not in arguments. */
 function configVariables(request: RunRequest): Record<string, string> {
     const config = Object.fromEntries(request.getConfigMap().toArray());
     return {
@@ -43,7 +43,7 @@ function configVariables(request: RunRequest): Record<string, string> {
     };
 }
 
-/** Runs the user's program with the SDK's runner and tells how it ended. */
+/** Runs the user's program with the SDK's runner, and returns how it exited. */
 export function runProgram(request: RunRequest, engine: string, children: ChildPrograms): Promise<ProgramEnd> {
     const info = request.getInfo();
     const directory = info?.getProgramDirectory() ?? request.getPwd();

@@ -1,11 +1,11 @@
-/** The life of one operation: its signal, and how to say that it is over. */
+/** One operation's abort signal and its cleanup. */
 export interface Scope {
     readonly signal: AbortSignal;
     /** Must be called when the operation is over, however it ended. */
     end(): void;
 }
 
-/** Ends the operations under way when the engine cancels, and single ones when their time is over. */
+/** Aborts all operations when the engine cancels, and single ones at their timeout. */
 export class Cancellation {
     private readonly running = new Set<AbortController>();
     private reason: string | undefined;
@@ -26,7 +26,7 @@ export class Cancellation {
         };
     }
 
-    /** Aborts all operations under way and those still to come. */
+    /** Aborts all current and future operations. */
     cancel(reason: string): void {
         this.reason = reason;
         for (const controller of this.running) controller.abort(new Error(reason));

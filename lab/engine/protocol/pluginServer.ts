@@ -1,7 +1,7 @@
 import { fstatSync } from "node:fs";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 
-/** What a plugin process serves and how it ends. */
+/** A plugin's services and its shutdown hook. */
 export interface PluginServer {
     /** Adds the plugin's gRPC services. */
     readonly register: (server: Server) => void;
@@ -21,8 +21,8 @@ function onEngineGone(gone: () => void): void {
 }
 
 /**
- * Serves a plugin on a free loopback port and prints the port, as the engine expects. The process ends with SIGINT,
- * SIGTERM or the end of the engine, after `stop`.
+ * Serves a plugin on a free loopback port, and prints the port for the engine. Calls `stop` and exits on SIGINT,
+ * SIGTERM or the engine's exit.
  */
 export function servePlugin(plugin: PluginServer): void {
     const server = new Server({ "grpc.max_receive_message_length": -1, "grpc.max_send_message_length": -1 });

@@ -38,7 +38,7 @@ function addObjectDiffs(path: string, before: PropertyMap, after: PropertyMap, d
     }
 }
 
-/** Every property that differs, by the deepest path that says it; empty when nothing differs. */
+/** The deepest path of every property that differs. */
 export function propertyDiffs(before: PropertyMap, after: PropertyMap): PropertyDiffs {
     const diffs: PropertyDiffs = new Map();
     addObjectDiffs("", before, after, diffs);

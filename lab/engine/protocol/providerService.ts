@@ -15,7 +15,7 @@ function resourceRef(urn: string): ResourceRef {
     return { urn, type: (parts[2] ?? "").split("$").at(-1) ?? "", name: parts.slice(3).join("::") };
 }
 
-/** Answers a call with what the handler returns or throws. */
+/** Adapts an async handler to a unary gRPC call. */
 function unary<Request, Response>(handle: (request: Request) => Promise<Response>) {
     return (call: ServerUnaryCall<Request, Response>, callback: sendUnaryData<Response>): void => {
         handle(call.request).then(
@@ -140,7 +140,7 @@ function lifeHandlers(plugin: ResourcePlugin, run: ReturnType<typeof operations>
     };
 }
 
-/** Methods of the protocol that these plugins do without; the engine then uses its older ways. */
+/** The protocol methods that these plugins do not implement. The engine falls back to older ones. */
 const unsupported = [
     "handshake",
     "parameterize",

@@ -9,7 +9,7 @@ export interface ResourceRef {
     readonly name: string;
 }
 
-/** What every operation that may take long gets: the end of its time or of the whole update. */
+/** A long-running operation on a resource, with its timeout and cancellation. */
 export interface Operation extends ResourceRef {
     /** Aborted with the reason when the update is cancelled or the operation's own timeout is over. */
     readonly signal: AbortSignal;
@@ -30,7 +30,7 @@ export interface DiffResult {
     readonly deleteBeforeReplace?: boolean;
 }
 
-/** A request to look at a resource as it was and as it should be. */
+/** A resource's previous and desired state. */
 export interface Change {
     readonly id: string;
     /** Inputs of the last update. */
@@ -63,7 +63,7 @@ export class InitializationError extends Error {
     }
 }
 
-/** The work of a resource plugin, without the wire. Failures are thrown as errors whose message the user reads. */
+/** A resource plugin, independent of gRPC. The messages of its errors are shown to the user. */
 export interface ResourcePlugin {
     readonly name: string;
     readonly version: string;

@@ -24,7 +24,7 @@ function initializationDetails(error: InitializationError): Metadata {
     return metadata;
 }
 
-/** An error as the engine takes it; one of a resource that exists carries its state. */
+/** Converts an error for the engine. If the resource exists, the error includes its state. */
 export function rpcError(error: unknown): { code: status; details: string; metadata?: Metadata } {
     const details = error instanceof Error ? error.message : String(error);
     if (!(error instanceof InitializationError)) return { code: status.UNKNOWN, details };
