@@ -10,6 +10,7 @@ const packageOf: Readonly<Record<string, readonly string[]>> = {
     mmdebstrap: ["mmdebstrap", "debian-archive-keyring"],
     ip: ["iproute2"],
     nft: ["nftables"],
+    iptables: ["iptables"],
     ssh: ["openssh-client"],
     "ssh-keygen": ["openssh-client"],
     systemctl: ["systemd"],
@@ -59,6 +60,7 @@ export const dnfPrograms: readonly string[] = ["dnf", "rpmbuild", "createrepo_c"
 /** Asked for only when something must be built, a page looked at, a packet forged, a snapshot taken, or completions tried. */
 const onDemand = [
     "gcc",
+    "iptables",
     "chromium",
     "python3",
     "age",

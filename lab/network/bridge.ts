@@ -21,6 +21,9 @@ add chain ${TABLE} forward { type filter hook forward priority filter; }
 add rule ${TABLE} forward iifname "${labNetwork.bridge}" oifname != "${labNetwork.bridge}" drop
 `;
 
+/** With br_netfilter, packets between hosts pass iptables' FORWARD chain. An accept in another table would not override its policy. */
+const BETWEEN_HOSTS = ["FORWARD", "-i", labNetwork.bridge, "-o", labNetwork.bridge, "-j", "ACCEPT"];
+
 const ownerMark = (): string => `quorate ${stateDirectory()}`;
 
 /** Creates and isolates the hosts' bridge. Idempotent. @throws LabError when another lab owns it */
@@ -36,17 +39,27 @@ export async function ensureNetwork(): Promise<void> {
         throw new LabError(`network bridge ${bridge} ${use}; remove it (ip link del ${bridge}) or stop that lab first`);
     }
     await run("nft", [ISOLATION]);
+    await acceptBetweenHosts();
     for (const address of [gateway, managementAddress(gateway)])
         await run("ip", ["address", "replace", `${address}/${prefixLength}`, "dev", bridge]);
     await run("ip", ["link", "set", bridge, "up"]);
 }
 
-/** Removes the bridge and its firewall rule, unless the bridge is not this lab's. */
+/** Removes the bridge and its firewall rules, unless the bridge is not this lab's. */
 export async function removeNetwork(): Promise<void> {
     const owner = await bridgeOwner();
     if (owner !== undefined && owner !== ownerMark()) return;
     await finish("ip", ["link", "del", labNetwork.bridge]);
     if (isInstalled("nft")) await finish("nft", [`delete table ${TABLE}`]);
+    if (isInstalled("iptables")) await finish("iptables", ["--wait", "--delete", ...BETWEEN_HOSTS]);
+}
+
+/** Only where the policy is DROP, as Docker and ufw set it. */
+async function acceptBetweenHosts(): Promise<void> {
+    if (!isInstalled("iptables")) return;
+    const { stdout } = await finish("iptables", ["--wait", "--list-rules", "FORWARD"]);
+    if (stdout.includes("-P FORWARD DROP") && !stdout.includes(`-A ${BETWEEN_HOSTS.join(" ")}`))
+        await run("iptables", ["--wait", "--insert", ...BETWEEN_HOSTS]);
 }
 
 /** The name of a host's interface on the bridge. */

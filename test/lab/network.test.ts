@@ -34,7 +34,7 @@ describe("the lab's network", () => {
 
     before(async function () {
         skipWithoutRoot(this);
-        await ensurePrograms(["ip", "nft"], new Progress());
+        await ensurePrograms(["ip", "nft", "iptables"], new Progress());
         for (const name of NAMESPACES) {
             await run("ip", ["netns", "add", name]);
             created.push(name);
@@ -72,5 +72,15 @@ describe("the lab's network", () => {
             await call("removeNetwork");
             assert.equal(await shell(MACHINE, "nft list ruleset; ip link show type bridge"), "");
         }
+    });
+
+    it("connects hosts where Docker has set the FORWARD policy to DROP, and keeps that policy", async () => {
+        await shell(MACHINE, "iptables --policy FORWARD DROP");
+        await call("ensureNetwork");
+        await call("ensureNetwork");
+        await shell(MACHINE, "ip link set first master lab0; ip link set second master lab0");
+        assert.ok(await reaches(HOST, "10.89.0.32"));
+        await call("removeNetwork");
+        assert.equal(await shell(MACHINE, "iptables --list-rules FORWARD"), "-P FORWARD DROP\n");
     });
 });
