@@ -28,9 +28,6 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: ${{ matrix.node }}
-      - uses: actions/setup-go@v5
-        with:
-          go-version-file: lab/artifacts/modules/lab/go.mod
-          cache: false
+      - uses: ./.github/actions/lab-runner
       # The tests install packages, and the lab creates containers and networks.
       - run: sudo env "PATH=$PATH" .ci/run
