@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { link, mkdir, readFile, readdir, readlink, rename, rm, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { ensureCached } from "../cache";
+import { LabError } from "../errors";
 import type { Progress } from "../progress";
 import { formatSeconds } from "../progress";
 import { cachePath, recipeHash } from "../settings";
@@ -52,6 +53,11 @@ export async function bundleDirectory(): Promise<string | undefined> {
 }
 
 async function bundlePath(release: ReleaseName): Promise<string> {
+    const given = process.env["QUORATE_LAB_BUNDLE"];
+    if (given && release === "current") {
+        if (existsSync(path.join(given, "SHA256SUMS"))) return path.resolve(given);
+        throw new LabError(`QUORATE_LAB_BUNDLE: ${given} is not a bundle; create it with \`quorate bundle create\``);
+    }
     const entries = await Promise.all(releaseArtifacts(release).map(artifactEntry));
     return cachePath(`bundle-${recipeHash(entries, releaseImages(release), bundlePrograms)}`);
 }
