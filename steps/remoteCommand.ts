@@ -26,8 +26,8 @@ const RECEIVE = [
     "exit $status",
 ].join("; ");
 
-/** For sh. With sudo, a refusal is detected by a second call, because sudo's message is localized. */
 const AS_ROOT = `exec ${BASH}`;
+/** For sh. A second call detects that sudo wants a password, because its own message is localized. */
 const WITH_SUDO = [
     'command -v sudo >/dev/null || { echo "sudo is missing on this host; install it, or give ssh.user root" >&2; exit 127; }',
     `sudo -n ${BASH}`,

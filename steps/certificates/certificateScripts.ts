@@ -136,7 +136,7 @@ const ETCD_STOP_SECONDS = 60;
 export const RENEWAL_DEADLINE = Duration.seconds(2 * ETCD_STOP_SECONDS);
 
 /**
- * The kubeadm configurations to renew with. With external etcd, kubeadm skips etcd's certificates for the cluster's
+ * The kubeadm configuration to renew with. With external etcd, kubeadm skips etcd's certificates for the cluster's
  * configuration (kubernetes' cmd/kubeadm/app/phases/certs/renewal/manager.go).
  */
 const renewalOf = ({ etcd }: EtcdTopology) => ({
