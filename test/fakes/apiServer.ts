@@ -2,7 +2,7 @@ import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
 import type { TestAuthority } from "./testCertificates";
 
-/** Answers by path; a path that is missing hangs, as a stuck server does. */
+/** Responses by path. A request for any other path hangs, like a stuck server. */
 export type Answers = Readonly<Record<string, { readonly status?: number; readonly body: string | object }>>;
 
 /** A TLS server on loopback that answers like an API server. */
@@ -21,7 +21,7 @@ function pathOf(url: string): string {
     return new URL(url, "https://localhost").pathname.replace(/(.)\/$/, "$1");
 }
 
-/** Starts it with a certificate of the authority for 127.0.0.1. */
+/** Starts the server with a certificate for 127.0.0.1 from this CA. */
 export async function startApiServer(
     authority: TestAuthority,
     answers: Answers,

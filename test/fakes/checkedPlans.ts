@@ -19,7 +19,7 @@ export function checkedReboot(...[facts, options]: Parameters<typeof planReboot>
     return checked(planned, disruptionFindings(planned.plan, facts, options));
 }
 
-/** The same for a certificate renewal, whose planner evaluates those checks. */
+/** Like {@link checkedReboot}, for a certificate renewal, whose planner evaluates those checks itself. */
 export function checkedRenewal(...args: Parameters<typeof planCerts>) {
     return checked(planCerts(...args));
 }

@@ -9,9 +9,9 @@ import {
 import type { Clock } from "../../maintenance/base/clock";
 
 /**
- * What goes wrong with one command that the host is sent. `unreachable`: no connection. `before`: the connection breaks before
- * the command arrives. `during`: while the host waits for the step's end. `answer`: when the step has ended. `shell`: the shell
- * that waits is killed. `reboot`: the host does, while it waits. `away`: no connection for 12 s.
+ * A fault of one command. `unreachable`: no connection. `before`: the connection breaks before the command arrives.
+ * `during`: it breaks while the step runs. `answer`: it breaks after the step has finished. `shell`: the waiting shell
+ * is killed. `reboot`: the host reboots meanwhile. `away`: no connection for 12 s.
  */
 export type Fault = "unreachable" | "before" | "during" | "answer" | "shell" | "reboot" | "away";
 
@@ -19,9 +19,9 @@ export interface DetachedHostOptions {
     readonly clock: Clock;
     /** How long a step takes, in milliseconds. */
     readonly takes?: number;
-    /** For the first commands after the question for the boot id, in order. */
+    /** The faults of the first commands after the boot ID query, in order. */
     readonly faults?: readonly Fault[];
-    /** What the host says instead of following a run, for what a fault cannot make. */
+    /** Fixed output in place of following a run, for cases that no fault produces. */
     readonly says?: string;
 }
 
@@ -34,11 +34,11 @@ const instantly: Clock = { now: () => new Date(0), monotonic: () => 0, pause: ()
 const AWAY_MS = 12_000;
 
 /**
- * A host that runs detached steps as the real one does, as far as the other end of the connection can tell: their scripts go
- * to another remote as plain commands. Everything else goes there too.
+ * Simulates a host that runs detached steps. Their scripts, and all other commands, go to another remote as plain
+ * commands.
  */
 export class DetachedHost implements Remote {
-    /** Attempts whose scripts were run, in order: one that is there twice was run twice. */
+    /** The attempts whose scripts ran, in order. A duplicate means that one ran twice. */
     readonly ran: string[] = [];
     readonly units: string[] = [];
     readonly forgotten: string[] = [];

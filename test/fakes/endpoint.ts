@@ -12,7 +12,7 @@ export function openBalancerControl(remote: Remote, inventory: ClusterInventory)
     return endpointPorts({ remote, inventory, clock: systemClock }).balancers;
 }
 
-/** The same of a hook alone. */
+/** The real control of a load balancer hook. */
 export function openHookControl(...options: Parameters<typeof openHook>) {
     return controlAll([openHook(...options)]);
 }

@@ -2,7 +2,7 @@ import type { Clock } from "../../maintenance/base/clock";
 import { NOW } from "./sampleFacts";
 
 export interface FakeClock extends Clock {
-    /** Moves the time of day alone, as a correction does, or a sleep of the machine. */
+    /** Moves only the wall clock, as a clock correction or a suspend does. */
     correct(milliseconds: number): void;
 }
 

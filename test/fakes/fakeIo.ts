@@ -1,6 +1,6 @@
 import type { Io } from "../../maintenance/base/io";
 
-/** A process around a command that only remembers what is printed. */
+/** A fake process environment that records what a command prints. */
 export function fakeIo(change: Partial<Io> = {}): { io: Io; printed: () => { out: string; err: string } } {
     let out = "";
     let err = "";

@@ -7,14 +7,14 @@ import {
     type RemoteHost,
 } from "../../maintenance/adapters/ssh/remote";
 
-/** What a host answers: the first entry whose text is part of the command. */
+/** A host's responses. The first entry whose key is part of the command applies. */
 export type Script = Readonly<Record<string, Partial<ExecResult>>>;
 
-/** Hosts that answer from a script and remember what they were asked. */
+/** Hosts that respond from a script, and record their commands. */
 export class FakeRemote implements Remote {
     readonly asked: { readonly host: string; readonly command: string; readonly stdin: string | undefined }[] = [];
 
-    /** @param unreachable names of hosts that do not answer */
+    /** @param unreachable the names of unreachable hosts */
     constructor(
         private readonly script: Script,
         private readonly unreachable: readonly string[] = [],

@@ -8,12 +8,12 @@ interface Lease {
     readonly spec: { readonly holderIdentity: string; readonly leaseDurationSeconds?: number };
 }
 
-/** An API server that keeps the lock of all maintenance and nothing else. */
+/** An API server that stores only the cluster lock's Lease. */
 export interface LeaseServer {
     readonly port: number;
     /** Administrator's access to it. */
     readonly kubeconfig: string;
-    /** Everybody who has had the lock, the present holder last. */
+    /** Every holder of the lock so far, the current one last. */
     readonly holders: readonly string[];
     /** From now on the holder has renewed it between any two requests. */
     keepRenewing(): void;

@@ -9,7 +9,7 @@ import type { LeavingHost } from "../../model/leaveRequest";
 import { fakeClock } from "./fakeClock";
 import { sampleInventory } from "./sampleCluster";
 
-/** What is found on the hosts of a cluster, of which one or all go, and what is done on them. */
+/** A fake cluster for host removal and destroy: its hosts' state, and a record of the changes. */
 export class LeaveCluster {
     readonly nodes = new Set(["cp1", "cp2", "cp3", "w1", "w2", "w3"]);
     /** Nodes whose kubelet has not reported for a while. */
@@ -18,12 +18,12 @@ export class LeaveCluster {
     readonly nodeAddresses = new Map<string, string>();
     /** The names of members that another machine has started, by the host that had their address. */
     readonly memberNames = new Map<string, string>();
-    /** Hosts with a member of etcd; undefined while it has no quorum. */
+    /** The hosts with an etcd member; undefined while there is no quorum. */
     members: Set<string> | undefined = new Set(["cp1", "cp2", "cp3"]);
     readonly installed = new Set(sampleInventory().hosts.map(({ name }) => name));
-    /** What is on a host where that is not what this cluster has put there. */
+    /** Overrides a host's on-host state, for hosts that this cluster did not set up. */
     readonly otherTraces = new Map<string, Partial<HostTraces>>();
-    /** Hosts that cannot be cleaned whole. */
+    /** Hosts whose reset leaves data behind. */
     readonly keepsData = new Set<string>();
     readonly unreachable = new Set<string>();
     readonly otherKey = new Set<string>();
@@ -31,13 +31,15 @@ export class LeaveCluster {
     readonly notServing = new Set<string>();
     /** Everything that was changed, in order. */
     readonly changes: string[] = [];
-    /** Whose each host was said to be that was reset. */
+    /** The cluster marker that each reset was given. */
     readonly askedFor: (ClusterMark | undefined)[] = [];
     readonly reports: string[] = [];
     readonly warnings: string[] = [];
-    /** Makes a change fail once, to stand for an interruption. */
+    /** Makes this change fail once, to simulate an interruption. */
     failAt: string | undefined;
-    /** Through whom the cluster was reached last, and whether the host that leaves may be asked. */
+    /**
+     * The control planes that the cluster was last reached through, and whether the departing host may be contacted.
+     */
     reached: { readonly through: readonly string[]; readonly isOurs: boolean } | undefined;
 
     readonly clock = fakeClock();
@@ -71,7 +73,7 @@ export class LeaveCluster {
         },
     };
 
-    /** No more than is asked before a departure begins. */
+    /** Only the ports that are queried before a removal starts. */
     private readonly ports = {
         nodes: {
             node: async (name: string) =>

@@ -4,9 +4,8 @@ import type { Successor } from "../../model/leaveRequest";
 import { LeaveCluster } from "./leaveCluster";
 
 /**
- * Looks at a host that is to leave, for a request as the stack writes it, or as an earlier version wrote it, which did not tell whose
- * the host is.
- * @returns the phases of its departure; none when nothing is left to do
+ * Plans a host's removal, from a current request or from one of an earlier version, which named no cluster.
+ * @returns the phases of the removal; none if there is nothing left to do
  */
 export async function leaving(
     cluster: LeaveCluster,

@@ -1,6 +1,6 @@
 import type { ExecResult, Remote } from "../../maintenance/adapters/ssh/remote";
 
-/** Hosts as a driver reaches them that is killed at some command. */
+/** A remote that simulates the quorate process being killed at some command. */
 export class MortalRemote implements Remote {
     /** Commands so far. */
     sent = 0;

@@ -38,7 +38,7 @@ const inventory = sampleInventory();
 const spans = turns();
 const reboots = spans.filter(({ phase }) => phase === "reboot");
 
-/** Every host in its turn. Times in seconds since the start. */
+/** The phases of every host, one host at a time, in seconds since the start. */
 function turns(): Span[] {
     const result: Span[] = [];
     let now = 2;
@@ -63,7 +63,7 @@ function between(time: number, host: string, from: string, to: string): boolean 
     return time >= (of(from)?.start ?? Infinity) && time < (of(to)?.end ?? -Infinity);
 }
 
-/** What could be seen of the cluster at a time. */
+/** The cluster's observable state at a time. */
 function sourcesAt(time: number): LaneSources {
     const isAway = (host: string) => between(time, host, "reboot", "reboot");
     const apiIsDown = (host: string) => between(time - 4, host, "stop-api-server", "reboot") || isAway(host);
@@ -99,7 +99,7 @@ function sourcesAt(time: number): LaneSources {
     };
 }
 
-/** What the observer would have told, asking every second. */
+/** The events that the observer would have emitted, polling every second. */
 async function laneEvents(): Promise<LaneEvent[]> {
     const events: LaneEvent[] = [];
     const known = new Map<string, Map<string, string>>();
@@ -156,7 +156,7 @@ function samplesOf({ name, kind, connection, rate }: Target, fails: (time: numbe
     });
 }
 
-/** Failures of a run that went wrong: while the address moves, and after an API server was stopped. */
+/** The failures of a bad run: while the VIP moves, and after an API server was stopped. */
 function someFail(time: number): boolean {
     const within = (host: string, phase: string) =>
         spans.some(
@@ -165,7 +165,7 @@ function someFail(time: number): boolean {
     return within("lb1", "hand-over-address") || (within("cp3", "stop-api-server") && Math.round(time * 25) % 4 === 0);
 }
 
-/** All eight hosts of the sample cluster rebooted in 240 s under load, with everything that the program writes down of it. */
+/** The recorded data of a reboot of the sample cluster's eight hosts, in 240 s under load. */
 export async function rebootedRun({ failing }: { readonly failing: boolean }): Promise<Measurement> {
     const phases = spans.flatMap(({ host, phase, purpose, start, end }): PhaseEvent[] => [
         { time: START + start * 1000, host, phase, purpose, state: "started" },

@@ -1,4 +1,4 @@
-/** What a host says around an answer when it is sent `remoteCommand`, with a line of its login shell before. */
+/** A host's output for `remoteCommand`: a line from its login shell, then the framed output. */
 export function framed(answer: string, noise = "Welcome\n"): string {
     return `${noise}\nquorate:answer\n${answer}\nquorate:end\n`;
 }

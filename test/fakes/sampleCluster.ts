@@ -78,7 +78,7 @@ export function inventoryWithPound(): ClusterInventory {
     };
 }
 
-/** The same cluster with etcd on three hosts of its own, and two control planes. */
+/** The sample cluster with three external etcd hosts and two control planes. */
 export function inventoryWithExternalEtcd(): ClusterInventory {
     const inventory = sampleInventory();
     const etcdHosts = [15, 16, 17].map((byte, index) => ({ ...host("etcd")(`e${index + 1}`, byte), ingress: false }));
@@ -92,7 +92,7 @@ export function inventoryWithExternalEtcd(): ClusterInventory {
     });
 }
 
-/** The same cluster behind a balancer of the user's own. @param program its hook */
+/** The sample cluster behind an external load balancer. @param program its hook */
 export function inventoryWithHook(program: string): ClusterInventory {
     const { loadBalancers, hosts, endpoint, ...inventory } = sampleInventory();
     return {

@@ -35,7 +35,7 @@ export function sampleMember(host: string, change: Partial<EtcdMember> = {}): Et
     };
 }
 
-/** What a member of the sample cluster says of itself; `a1` leads. */
+/** The status of a member of the sample cluster; `a1` is the leader. */
 export function sampleStatus(host: string, change: Partial<EtcdStatus> = {}): EtcdStatus {
     return {
         id: MEMBER_IDS[host] ?? "ff",
@@ -76,7 +76,7 @@ export function sampleServer(backend: string, name: string, change: Partial<Bala
     };
 }
 
-/** What a control plane of the sample cluster knows of snapshots. */
+/** A control plane's last snapshot check. */
 export function sampleLook(change: Partial<SnapshotCheck> = {}): SnapshotCheck {
     const minutesAgo = (count: number) => new Date(NOW.getTime() - count * 60_000);
     return { lookedAt: minutesAgo(4), newest: { offsite: minutesAgo(59) }, failure: "", ...change };
@@ -112,7 +112,7 @@ export function sampleLease(change: Partial<LeaseRecord> = {}): LeaseRecord {
 
 const podSubnet = (index: number): string => `10.${244 + Math.floor(index / 256)}.${index % 256}`;
 
-/** What the sample cluster answers while all is well. */
+/** The facts of the healthy sample cluster. */
 export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
     const each = <T>(role: string | undefined, value: (name: string) => T): Record<string, QueryResult<T>> =>
         Object.fromEntries(
@@ -223,7 +223,7 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
     };
 }
 
-/** The sample cluster while all is well, with what a test changes. */
+/** An observation of the healthy sample cluster, with a test's changes. */
 export function observation(
     change: (facts: ClusterFacts) => Partial<ClusterFacts> = () => ({}),
     inventory = sampleInventory(),

@@ -5,9 +5,7 @@ import type { RemoteHost } from "../../maintenance/adapters/ssh/remote";
 import { readInput } from "../../steps/remoteCommand";
 import { framed } from "./remoteHost";
 
-/**
- * What the server does with a command and what that reads: writes, then an exit status; nothing at all for commands that hang.
- */
+/** Handles a command and its input: writes output, then an exit status. To simulate a hang, it does nothing. */
 export type CommandHandler = (command: string, channel: ServerChannel, stdin: string) => Promise<void>;
 
 /** A real SSH server on loopback, for tests of the SSH port. */
@@ -16,9 +14,9 @@ export interface TestSshServer {
     readonly hostKey: string;
     /** Logins so far. */
     connections(): number;
-    /** Channels open at once, at the most. */
+    /** The highest number of channels that were open at once. */
     mostChannels(): number;
-    /** Once a bastion was asked for a host. */
+    /** Resolves when the bastion gets its first forwarding request. */
     readonly asked: Promise<void>;
     /** Streams forwarded so far, when the server is a bastion. */
     forwarded(): number;
@@ -36,7 +34,7 @@ export interface TestKey {
     readonly publicLine: string;
 }
 
-/** ssh2 makes OpenSSH keys, but one in a few hundred is such that it cannot read it itself; RSA would cost seconds. */
+/** Generates a key. One in a few hundred of ssh2's keys is unreadable to ssh2 itself, and RSA would take seconds. */
 export function testKey(): TestKey {
     const keys = utils.generateKeyPairSync("ed25519");
     if (utils.parseKey(keys.private) instanceof Error) return testKey();
@@ -57,9 +55,9 @@ export async function startSshServer(options: {
     readonly clientKey: TestKey;
     readonly hostKey?: TestKey;
     readonly onCommand?: CommandHandler;
-    /** In place of `onCommand`, what a login shell does with what it is sent and with its input. */
+    /** Replaces `onCommand`: handles the raw command and its input, as a login shell does. */
     readonly onLogin?: (sent: string, channel: ServerChannel) => void;
-    /** As a bastion: `silent target` waits for a host that is off; `stuck` accepts logins and answers nothing after. */
+    /** As a bastion: `silent target` waits for a host that is off; `stuck` accepts logins and then hangs. */
     readonly trouble?: "silent target" | "stuck";
     /** Any free port when left out. */
     readonly port?: number;
@@ -137,7 +135,7 @@ export async function startSshServer(options: {
     };
 }
 
-/** A port that accepts connections and never says a word. */
+/** A port that accepts connections and never sends anything. */
 export async function startSilentServer(): Promise<{ readonly port: number; close(): void }> {
     const sockets = new Set<{ destroy(): void }>();
     const server: TcpServer = createServer((socket) => sockets.add(socket));
@@ -151,7 +149,7 @@ export async function startSilentServer(): Promise<{ readonly port: number; clos
     };
 }
 
-/** Ends a command: output, errors, exit status, below a login shell that greets on both outputs. */
+/** Finishes a command with its output and exit status, after a login shell's greeting on both streams. */
 export function finish(channel: ServerChannel, result: { stdout?: string; stderr?: string; code?: number }): void {
     channel.stderr.write(`locale: cannot set\n\nquorate:answer\n${result.stderr ?? ""}`);
     channel.write(framed(result.stdout ?? ""));
@@ -159,7 +157,7 @@ export function finish(channel: ServerChannel, result: { stdout?: string; stderr
     channel.end();
 }
 
-/** By events: an iterator would destroy the channel before the command has answered. */
+/** Uses events, because an iterator would destroy the channel before the command has responded. */
 function readAll(channel: ServerChannel): Promise<string> {
     return new Promise((resolve) => {
         const chunks: Buffer[] = [];

@@ -14,7 +14,7 @@ export interface TestAuthority {
 
 const CURVE = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"];
 
-/** Makes a new authority with the openssl program; two of them do not trust each other. */
+/** Creates a new CA with openssl. */
 export function testAuthority(): TestAuthority {
     const make = [
         ...CURVE,

@@ -46,7 +46,7 @@ function counts(config: ClusterConfig): Record<string, number> {
 describe("examples", () => {
     const clusters = ["Pulumi.compact.yaml", "Pulumi.site.yaml", "Pulumi.small.yaml"];
 
-    it("are three machines, a small and a bigger site, and what stands on them", () => {
+    it("cover three machines, a small site, a bigger site and workloads", () => {
         assert.deepEqual(files.sort(), [...clusters, "Pulumi.workloads.yaml", "alerts.yaml"]);
     });
 
@@ -97,7 +97,7 @@ describe("examples", () => {
         );
     });
 
-    it("the one of workloads says so and shows every key", () => {
+    it("the workloads example names its layer and shows every key", () => {
         assert.equal(stackConfig("Pulumi.workloads.yaml")["quorate:layer"], "workloads");
         const { ingress, applications } = workloadsExample();
         assert.equal(ingress.controller, "skipper");
@@ -110,7 +110,7 @@ describe("examples", () => {
         assert.equal(parseWorkloadsConfig(shown).backups?.store, "offsite");
     });
 
-    it("the one of workloads has applications that HaWorkload accepts", () => {
+    it("the workloads example has applications that HaWorkload accepts", () => {
         const { applications, ingressClass } = workloadsExample();
         for (const application of applications) {
             const workload = applicationArgs(application, ingressClass);
@@ -118,7 +118,7 @@ describe("examples", () => {
         }
     });
 
-    it("the one of workloads stands on the small one: behind every port is a proxy, and its check", () => {
+    it("the workloads example fits the small site: every port has an ingress controller and a health check", () => {
         const cluster = clusterInventory(example("Pulumi.small.yaml"), "");
         assert.deepEqual(proxyWarnings(workloadsExample(), cluster), []);
         const [, line] = /#\s+- (\{ name: ingress-http.*\})/.exec(text("Pulumi.workloads.yaml")) ?? [];
@@ -126,7 +126,7 @@ describe("examples", () => {
         assert.deepEqual(small.endpoint.ingress, [parse(line ?? "")]);
     });
 
-    it("the bigger one has proxies of one's own: the one of workloads is told so when it brings another", () => {
+    it("the bigger site has its own ingress controllers, so the workloads example gets a warning there", () => {
         assert.match(text("Pulumi.site.yaml"), /`ingress: \{ controller: none \}`/);
         const cluster = clusterInventory(example("Pulumi.site.yaml"), "");
         assert.throws(

@@ -21,7 +21,7 @@ function importsOf(file: string): string[] {
         .map(({ fileName }) => path.join(path.dirname(file), fileName));
 }
 
-/** Every folder with those that its files import, where neither stands in the other. */
+/** The imports between directories of which neither contains the other. */
 function arrowsOf(files: readonly string[]): Arrows {
     const arrows = new Map<string, Set<string>>();
     for (const file of files) {
@@ -36,7 +36,7 @@ function arrowsOf(files: readonly string[]): Arrows {
 
 const isWithin = (one: string, other: string): boolean => `${one}/`.startsWith(`${other}/`);
 
-/** The way from a folder back to itself; undefined when there is none. */
+/** An import cycle from a directory back to itself; undefined if there is none. */
 function circle(arrows: Arrows, start: string): readonly string[] | undefined {
     const ways = [[start]];
     const seen = new Set<string>();
@@ -51,8 +51,8 @@ function circle(arrows: Arrows, start: string): readonly string[] | undefined {
     return undefined;
 }
 
-describe("folders", () => {
-    it("beside each other import each other in one direction, so each can be read after those below it", () => {
+describe("directories", () => {
+    it("import their siblings in one direction only", () => {
         const arrows = arrowsOf(PRODUCT.flatMap(filesIn));
         assert.ok(arrows.size > 50, `${arrows.size} folders`);
         const circles = [...arrows.keys()].flatMap((folder) => circle(arrows, folder)?.join(" -> ") ?? []);
@@ -69,7 +69,7 @@ describe("folders", () => {
         );
     });
 
-    it("in a circle are found", () => {
+    it("with an import cycle are detected", () => {
         const arrows = new Map([
             ["a", new Set(["b"])],
             ["b", new Set(["c"])],

@@ -11,7 +11,7 @@ const step = (name: string, start: number, end: number, component = "ControlPlan
 });
 
 describe("bench phases of quorate", () => {
-    it("span from the first step's begin to the last one's end, between the engine's start and end", () => {
+    it("span from the first step's start to the last one's end, within the engine's run", () => {
         const stack = { name: "quorate-lab", types: ["pulumi:pulumi:Stack"], operation: "same", start: 2, end: 11 };
         const founded = [step("cp1-found", 7, 9), step("cp2-found", 7.5, 10)];
         assert.deepEqual(quoratePhases([step("lab-control-plane-pki", 6, 7), ...founded, stack], 12), [
@@ -23,7 +23,7 @@ describe("bench phases of quorate", () => {
         ]);
     });
 
-    it("come in the order in which they begin, and may overlap", () => {
+    it("are sorted by start, and may overlap", () => {
         const steps = [step("lab-network-addons", 30, 40, "Network"), step("w1-joined", 29, 38, "WorkerPool")];
         const names = quoratePhases(steps, 41).map(({ name }) => name);
         assert.deepEqual(names, ["engine start", "program start", "workers", "network and DNS", "engine end"]);
@@ -44,7 +44,7 @@ describe("bench phases of quorate", () => {
         assert.deepEqual(phase, { name: "lab-something", start: 4, end: 5 });
     });
 
-    it("refuse a run that did the preparation's work inside the clock", () => {
+    it("refuse a run that did its preparation within the measured time", () => {
         const steps = [step("w1-runtime", 4, 9, "Host"), step("lab-control-plane-pki", 9, 10)];
         assert.throws(() => quoratePhases(steps, 12), /inside the clock ran w1-runtime;/);
     });

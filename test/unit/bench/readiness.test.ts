@@ -20,7 +20,7 @@ const coredns = (status: object) => ({
 const available = coredns({ observedGeneration: 2, availableReplicas: 2 });
 const list = (...items: object[]): string => JSON.stringify({ kind: "List", items });
 
-describe("bench end of the clock", () => {
+describe("the end of a benchmark's measured time", () => {
     it("comes when all nodes are Ready and CoreDNS is available", () => {
         assert.deepEqual(lacking(list(node("cp1", "True"), node("w1", "True"), available), ["cp1", "w1"]), []);
     });

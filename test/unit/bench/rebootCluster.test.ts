@@ -9,12 +9,12 @@ import { fakeClock } from "../../fakes/fakeClock";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { HandHosts } from "./rebootHosts";
 
-describe("the census of pods", () => {
+describe("the count of pods", () => {
     const clock = () => new HandHosts({ bootSeconds: 0, readySeconds: 0 }).clock;
     const pods = (...uids: string[]): SeenPod[] =>
         uids.map((uid) => ({ uid, node: uid.startsWith("x") ? "w2" : "w1" }));
 
-    it("counts pods that came after its start, also those that went again, and nodes as they were", async () => {
+    it("counts pods created after its start, including deleted ones, and records the initial nodes", async () => {
         const seen = [pods("a", "b", "x"), pods("a", "c"), pods("a", "d")];
         const list = () => Promise.resolve(seen.length > 1 ? seen.shift()! : seen[0]!);
         const watch = clock();
@@ -23,7 +23,7 @@ describe("the census of pods", () => {
         assert.deepEqual(await census.stop(), { created: 2, byNode: [2, 1, 0] });
     });
 
-    it("goes on when the API does not answer for a while", async () => {
+    it("continues when the API is unreachable for a while", async () => {
         let asked = 0;
         const list = () => {
             asked += 1;
@@ -52,7 +52,7 @@ describe("quorate in the reboot bench", () => {
         return { asked, copied, reboot: () => quorateReboot({ run, log, stop, detail: () => undefined }) };
     };
 
-    it("reboots without a prober of its own and hands on its events", async () => {
+    it("reboots without its own prober, and forwards its events", async () => {
         const { asked, copied, reboot } = scripted({ reboot: 0 });
         await reboot();
         assert.equal(asked.length, 1);
@@ -60,7 +60,7 @@ describe("quorate in the reboot bench", () => {
         assert.deepEqual(copied, ["an event"]);
     });
 
-    it("is aborted when it leaves something half done", async () => {
+    it("is aborted when it leaves a host unfinished", async () => {
         const { asked, reboot } = scripted({ reboot: 1, abort: 0 });
         await assert.rejects(reboot(), /status 1; expected 0:\nthe end of it\nit was aborted/);
         assert.deepEqual(asked[1], ["abort", "--no-probe"]);
@@ -92,7 +92,7 @@ describe("a program that the bench runs", () => {
         assert.deepEqual(lines, ["one"]);
     });
 
-    it("is asked to end when the bench is interrupted, and may put things back first", async () => {
+    it("gets a signal when the bench is interrupted, and may roll back first", async () => {
         const stop = new AbortController();
         const script =
             "process.on('SIGINT', () => { console.log('put back'); process.exit(130); }); setInterval(() => {}, 1000); console.log('ready')";
@@ -104,12 +104,12 @@ describe("a program that the bench runs", () => {
         await assert.rejects(node("", { stop: AbortSignal.abort() }), /interrupted/);
     });
 
-    it("that cannot be started is named", async () => {
+    it("is named if it cannot be started", async () => {
         await assert.rejects(runProgram("/no/such/program", []), /cannot start \/no\/such\/program/);
     });
 });
 
-describe("a whole cluster", () => {
+describe("a healthy cluster", () => {
     const resources = { cpu: 0, memory: 0 };
     const node = {
         name: "w1",
@@ -123,7 +123,7 @@ describe("a whole cluster", () => {
     };
     const view = { ...node, bootId: "", allocatable: resources, requested: resources, podRoom: 0 };
 
-    it("has nodes that are Ready and open", () => {
+    it("has nodes that are Ready and uncordoned", () => {
         assert.deepEqual(missingOfNode(view), []);
         assert.deepEqual(missingOfNode({ ...view, ready: false, notReadyReason: "no kubelet", cordoned: true }), [
             "w1 is not Ready: no kubelet",
@@ -142,8 +142,8 @@ describe("a whole cluster", () => {
     });
 });
 
-describe("putting everything back", () => {
-    it("goes on until balancers and API take it, and every node is Ready and open", async () => {
+describe("restoring the cluster after a round", () => {
+    it("retries until load balancers and API accept it, and every node is Ready and uncordoned", async () => {
         const hosts = new HandHosts({ bootSeconds: 0, readySeconds: 0, kubectlFailures: 1 });
         let balancerFailures = 1;
         let lists = 0;

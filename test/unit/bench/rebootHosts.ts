@@ -4,7 +4,7 @@ import type { PhaseEvent } from "../../../maintenance/probe/maintenanceEvents";
 import type { Clock } from "../../../maintenance/base/clock";
 
 interface Behaviour {
-    /** From the order to reboot until the host answers again. */
+    /** From the reboot command until the host is reachable again. */
     readonly bootSeconds: number;
     /** From then until its node is Ready. */
     readonly readySeconds: number;
@@ -12,7 +12,7 @@ interface Behaviour {
     readonly kubectlFailures?: number;
 }
 
-/** A clock on which whoever pauses the least goes on first, so that work side by side is in the right order. */
+/** A clock that wakes the shortest pause first, so that concurrent work runs in the right order. */
 class SharedClock implements Clock {
     private time = Date.parse("2026-11-21T22:00:00Z");
     private readonly sleeping: { readonly until: number; readonly wake: () => void }[] = [];

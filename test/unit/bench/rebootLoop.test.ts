@@ -23,7 +23,7 @@ const lengths = (events: readonly PhaseEvent[], phase: string): number[] =>
         .filter((span) => span.phase === phase)
         .map(({ start, end }) => end - start);
 
-describe("a loop by hand", () => {
+describe("a manual reboot loop", () => {
     it("drains, reboots, waits 30 s whatever the host does, uncordons and pauses", async () => {
         const hosts = new HandHosts({ bootSeconds: 5, readySeconds: 3 });
         const log = recordingLog(hosts.clock);
@@ -49,7 +49,7 @@ describe("a loop by hand", () => {
         assert.deepEqual(lengths(log.events, "node-back"), [3000]);
     });
 
-    it("goes on after 30 s when the host is not back, and waits for it after the end", async () => {
+    it("continues after 30 s if the host is not back, and waits for it at the end", async () => {
         const hosts = new HandHosts({ bootSeconds: 40, readySeconds: 5 });
         const log = recordingLog(hosts.clock);
         const { start, end } = await handLoop(loop("a", ["w1"]), hosts, log);
@@ -58,7 +58,7 @@ describe("a loop by hand", () => {
         assert.deepEqual(lengths(log.events, "node-back"), [5000]);
     });
 
-    it("with balancer control takes the host out of ingress first and puts it back last", async () => {
+    it("with load balancer control takes the host out of rotation first and returns it last", async () => {
         const hosts = new HandHosts({ bootSeconds: 5, readySeconds: 3 });
         await handLoop(loop("b", ["cp1"]), hosts, recordingLog(hosts.clock));
         assert.equal(hosts.done[0], "ingress cp1 maint");
@@ -71,7 +71,7 @@ describe("a loop by hand", () => {
         assert.equal(end - start, 16_000);
     });
 
-    it("gives a kubectl command that fails again", async () => {
+    it("retries a failed kubectl command", async () => {
         const hosts = new HandHosts({ bootSeconds: 5, readySeconds: 3, kubectlFailures: 2 });
         await handLoop(loop("c", ["w1"]), hosts, recordingLog(hosts.clock));
         assert.equal(hosts.done.filter((line) => line.startsWith("kubectl drain")).length, 3);
@@ -95,7 +95,7 @@ describe("a loop by hand", () => {
         );
     });
 
-    it("ends in the middle of a wait when it is interrupted, and the host is back when it has ended", async () => {
+    it("stops during a wait when it is interrupted, once the host is back", async () => {
         const stop = new AbortController();
         const hosts = new HandHosts({ bootSeconds: 5, readySeconds: 3 });
         const ports: HandPorts = {
@@ -116,7 +116,7 @@ describe("a loop by hand", () => {
     });
 });
 
-describe("the events of a loop by hand", () => {
+describe("the events of a manual reboot loop", () => {
     it("are what the prober reads", () => {
         const folder = mkdtempSync(path.join(tmpdir(), "quorate-bench-"));
         try {

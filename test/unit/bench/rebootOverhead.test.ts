@@ -13,7 +13,7 @@ const span = (host: string, phase: string, start: number, end: number): PhaseSpa
 });
 
 describe("the overhead ratio", () => {
-    it("is wall time over the time of what cannot be left out", () => {
+    it("is wall time divided by the unavoidable time", () => {
         const spans = [
             span("w1", "gate", 0, 500),
             span("w1", "evict-rest", 500, 8500),
@@ -32,12 +32,12 @@ describe("the overhead ratio", () => {
         ]);
     });
 
-    it("counts hosts that go together once", () => {
+    it("counts a batch of hosts once", () => {
         const spans = [span("w1", "reboot", 0, 4000), span("w2", "reboot", 1000, 5000)];
         assert.equal(overhead(spans, { start: 0, end: 5000 }).needed, 5000);
     });
 
-    it("counts of a fixed wait only what the host did not need", () => {
+    it("counts only the part of a fixed wait that the host did not need", () => {
         const spans = [
             span("w1", "reboot", 0, 4000),
             span("w1", "node-back", 4000, 6000),
@@ -111,11 +111,11 @@ describe("pods moved twice", () => {
         assert.equal(movedTwice(5, [5]), 0);
     });
 
-    it("are never fewer than none, when a pod was not created in time to be seen", () => {
+    it("are never negative, even if a pod was created too late to be seen", () => {
         assert.equal(movedTwice(0, [2, 2, 1]), 0);
     });
 
-    it("have a least that some order of the nodes reaches", () => {
+    it("have a minimum that some order of the nodes reaches", () => {
         fc.assert(
             fc.property(fc.array(fc.nat(5), { minLength: 2, maxLength: 5 }), (byNode) => {
                 const order = byNode.map((_, node) => node).sort((left, right) => byNode[left]! - byNode[right]!);

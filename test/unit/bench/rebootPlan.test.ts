@@ -3,8 +3,8 @@ import { WAYS, handHosts, handPlan, orderIn } from "../../../bench/reboot/ways";
 import { ORDINARY, ordinaryObjects } from "../../../lab/cluster/ordinaryApplication";
 import { sampleInventory } from "../../fakes/sampleCluster";
 
-describe("the ways of the reboot bench", () => {
-    it("by hand take workers, then control planes, and no balancer", () => {
+describe("the methods of the reboot bench", () => {
+    it("reboot workers, then control planes, and no load balancer when manual", () => {
         assert.deepEqual(handHosts(sampleInventory()), ["w1", "w2", "w3", "cp1", "cp2", "cp3"]);
     });
 
@@ -20,7 +20,7 @@ describe("the ways of the reboot bench", () => {
         ]);
     });
 
-    it("differ in what they are meant to differ", () => {
+    it("differ only as intended", () => {
         const [a, b, c] = (["a", "b", "c"] as const).map((way) => WAYS[way].steps ?? []);
         assert.deepEqual(
             b!.filter((step) => !a!.includes(step)),
@@ -40,7 +40,7 @@ describe("the ordinary application", () => {
         metadata: { name: string; namespace?: string };
     }[];
 
-    it("has neither a budget nor a preStop hook", () => {
+    it("has neither a PDB nor a preStop hook", () => {
         assert.deepEqual(
             objects.map(({ kind }) => kind),
             ["Namespace", "Deployment", "Service", "Ingress"],

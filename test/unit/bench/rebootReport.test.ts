@@ -31,7 +31,7 @@ function measured(failing: readonly number[], extra: Partial<Measured> = {}): Me
     };
 }
 
-describe("the figures of a way", () => {
+describe("the figures of a method", () => {
     it("count failed requests of both loops, the longest outage and the time", () => {
         const found = figures(measured([3000, 3100, 7000]));
         assert.deepEqual(found.ingress, { failed: 3, sent: 100 });
@@ -48,7 +48,7 @@ describe("the figures of a way", () => {
         assert.deepEqual([found.ingress.failed, found.ordinary.failed, found.longestOutage], [1, 3, 0.3]);
     });
 
-    it("leave out targets that only inform", () => {
+    it("leave out uncounted targets", () => {
         const run = measurement(
             every(100, () => ({ ok: false, target: BACKEND.name })),
             { targets: [INGRESS, BACKEND] },
@@ -58,7 +58,7 @@ describe("the figures of a way", () => {
         assert.equal(found.withoutBalancers?.ingressFailed, 0);
     });
 
-    it("without the balancers' turns end where the first of them begins", () => {
+    it("without the load balancers stop where the first of their reboots starts", () => {
         const { withoutBalancers } = figures(measured([3000, 7000]));
         assert.equal(withoutBalancers?.ingressFailed, 1);
         assert.deepEqual([withoutBalancers.time.wall, withoutBalancers.time.needed], [6, 4]);
@@ -99,7 +99,7 @@ describe("the report of the reboot bench", () => {
     const row = (text: string, title: string): string[] =>
         (text.split("\n").find((line) => line.startsWith(`│ ${title}`)) ?? "").split("│").map((cell) => cell.trim());
 
-    it("has a column for each way that was measured", () => {
+    it("has a column for each measured method", () => {
         const text = renderReport([{ a: byHand, d: { ...base, ingress: { failed: 0, sent: 50 } } }], { pause });
         assert.deepEqual(row(text, "requests to web failed").slice(1, -1), ["requests to web failed", "1", "0"]);
         assert.match(text, /\(a\) the article's loop/);
@@ -111,14 +111,14 @@ describe("the report of the reboot bench", () => {
         assert.equal(row(renderReport(runs, { pause }), "requests to web failed")[2], "2 (1 to 9)");
     });
 
-    it("says what the ways do not have in common", () => {
+    it("says how the methods differ", () => {
         const text = renderReport([{ a: byHand, d: base }], { pause });
         assert.match(text, /reboot the 6 Kubernetes nodes.*\(d\) reboots all 8 hosts/);
         assert.match(text, /10s of pause between hosts, the article's is 300s/);
         assert.match(text, /\(d\) without the load balancers' turns/);
     });
 
-    it("judges quorate's ratio and says where the rest goes", () => {
+    it("evaluates quorate's ratio and explains the overhead", () => {
         const text = renderReport([{ d: base }], { pause });
         assert.match(text, /overhead ratio 1\.67, target at most 1\.15: missed/);
         assert.deepEqual(row(text, "gate").slice(1, -1), ["gate", "1.0"]);
@@ -126,7 +126,7 @@ describe("the report of the reboot bench", () => {
         assert.match(renderReport([{ d: met }], { pause }), /overhead ratio 1\.10, target at most 1\.15: met/);
     });
 
-    it("tells which runs prove nothing", () => {
+    it("names the inconclusive runs", () => {
         const text = renderReport([{ a: byHand }, { a: { ...byHand, invalid: ["the prober stood still"] } }], {
             pause,
         });

@@ -24,7 +24,7 @@ const round = (byHand: number, ours: number): Round => ({
 const three = [round(70, 40), round(74, 36), round(80, 60)];
 
 describe("bench results", () => {
-    it("compare the medians of both ways", () => {
+    it("compare the medians of both methods", () => {
         const { ratio, targetRatio, rounds, kubeadm, quorate } = evaluate(three);
         assert.equal(rounds, 3);
         assert.deepEqual([kubeadm.median, kubeadm.min, kubeadm.max], [74, 70, 80]);

@@ -3,7 +3,7 @@ import { percentile } from "../../../bench/snapshot/latency";
 import { renderReport } from "../../../bench/snapshot/report";
 
 describe("the report on snapshots", () => {
-    it("compares the medians of both ways", () => {
+    it("compares the medians of both methods", () => {
         const latencies = { reads: [1, 2, 3], writes: [4] };
         const text = renderReport([
             {

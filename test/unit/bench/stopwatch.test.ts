@@ -13,7 +13,7 @@ describe("bench stopwatch", () => {
         return milliseconds;
     };
 
-    it("notes when each phase began and ended, in seconds since it was made", async () => {
+    it("records the start and end of each phase, in seconds since its creation", async () => {
         assert.equal(await watch.phase("init", takes(11_000)), 11_000);
         clock += 500;
         await watch.phase("network", takes(1_500));
@@ -26,7 +26,7 @@ describe("bench stopwatch", () => {
         });
     });
 
-    it("passes a phase's error on", async () => {
+    it("rethrows a phase's error", async () => {
         await assert.rejects(
             watch.phase("init", () => Promise.reject(new Error("no"))),
             /no/,

@@ -254,7 +254,7 @@ describe("the version of a stored format", () => {
             );
         });
 
-        it("is not asked of other JSON files in a store", async () => {
+        it("is not required of other JSON files in a store", async () => {
             assert.equal(
                 await listSnapshots(storing(manifest(1), '{"name":"notes"}').cluster, options, fakeIo().io),
                 0,

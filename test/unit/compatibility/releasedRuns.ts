@@ -112,7 +112,7 @@ export function storedRuns() {
         return readFileSync(file, "utf8").split(/(?<=\n)/);
     }
 
-    /** The same, for a run that leaves every host in service. */
+    /** Like {@link continueRun}, for a run that leaves every host in service. */
     async function finish(world: World, lines: readonly string[], work: typeof executePlan): Promise<string[]> {
         const journal = await continueRun(world, lines, work);
         assertNothingLeft(world);

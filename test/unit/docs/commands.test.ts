@@ -35,7 +35,7 @@ describe("the manual on commands", () => {
 describe("troubleshooting", () => {
     const said = sources("maintenance", "components", "stacks", "model", "steps");
 
-    it("quotes only what the programs say", () => {
+    it("quotes only messages that exist in the code", () => {
         const quoted = codeRows("docs/operations/troubleshooting.md").flatMap(({ codes }) => codes);
         assert.ok(quoted.length > 10);
         assert.deepEqual(

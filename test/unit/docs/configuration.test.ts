@@ -9,7 +9,7 @@ import { configWith } from "../model/sampleConfig";
 import { fenced } from "./manualText";
 
 describe("the guide to one's own hosts", () => {
-    it("shows what a wrong configuration really gets", () => {
+    it("shows the real error for an invalid configuration", () => {
         const page = "docs/reference/hosts.md";
         assert.throws(
             () => parseClusterConfig(parse(fenced(page, "wrong"))),

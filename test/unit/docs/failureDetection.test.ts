@@ -24,7 +24,7 @@ describe("the page on how soon a failure is noticed", () => {
         );
     });
 
-    it("shows what is said when kubelets would be slowed too soon", () => {
+    it("shows the warning for kubelets that would be slowed too soon", () => {
         const fast = configWith((input) => (input.failureDetection = { preset: "fast" }));
         const usual = configWith((input) => (input.failureDetection = { preset: "default" }));
         assert.throws(() => refuseUnsafeChanges(usual, clusterInventory(fast, "sha256:00")), {
@@ -34,7 +34,7 @@ describe("the page on how soon a failure is noticed", () => {
 });
 
 describe("the page on control planes that are gone", () => {
-    it("has the times of Kubernetes, and those of a cluster that is told to be fast", () => {
+    it("has the times of Kubernetes' defaults and of the fast preset", () => {
         const page = read("docs/reference/failover.md");
         const { leader, node } = PRESETS.default;
         assert.ok(page.includes(`expires, after ${leader.leaseDuration.wholeSeconds} s.`));

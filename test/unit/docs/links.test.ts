@@ -16,7 +16,7 @@ const SOURCE_DIRECTORIES = [
     "test",
 ];
 
-/** Text without blocks of code, in which nothing is a link or a heading. */
+/** The text without code blocks, which contain no links or headings. */
 function prose(document: string): string {
     return read(document).replace(/^```[^]*?^```$/gm, "");
 }

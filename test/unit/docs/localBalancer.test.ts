@@ -7,7 +7,7 @@ import { fenced } from "./manualText";
 const PAGE = "docs/reference/settings.md";
 
 describe("the page on load balancers on every node", () => {
-    it("shows what is said when nodes join while they are taken away", () => {
+    it("shows the message for nodes that join while the load balancers are being removed", () => {
         const local = configWith((input) => (input.endpoint.localBalancer = true));
         const grown = configWith((input) => input.hosts.push(hostInput("worker", "w4", 34)));
         assert.throws(() => refuseUnsafeChanges(grown, clusterInventory(local, "sha256:00")), {

@@ -37,7 +37,7 @@ describe("the reference", () => {
         }
     });
 
-    it("has no page that nobody writes any more", () => {
+    it("has no page that is no longer generated", () => {
         const isGenerated = (name) => !read(`${REFERENCE}/${name}`).startsWith("# ");
         assert.deepEqual(
             readdirSync(path.join(root, REFERENCE)).filter(isGenerated).sort(),
@@ -107,7 +107,7 @@ describe("the reference of the configuration", () => {
         );
     });
 
-    it("calls those keys refused that `pulumi up` refuses to change", () => {
+    it("marks as refused the keys that `pulumi up` refuses to change", () => {
         const changed = configWith((input) => {
             input.name = "other";
             input.versions = { ...input.versions, kubernetes: "v1.36.4", etcd: "3.6.9", containerd: "2.3.3" };

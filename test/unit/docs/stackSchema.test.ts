@@ -9,7 +9,7 @@ import { read, root } from "./manualText";
 const EXAMPLES = ["Pulumi.compact.yaml", "Pulumi.site.yaml", "Pulumi.small.yaml", "Pulumi.workloads.yaml"];
 const validate = new Ajv({ allErrors: true }).compile(JSON.parse(read("docs/reference/stack.schema.json")) as object);
 
-/** Where a stack's file is wrong, by its schema. */
+/** The schema violations of a stack file. */
 function wrong(file: unknown): string[] {
     validate(file);
     const found = validate.errors ?? [];
@@ -24,7 +24,7 @@ function example(name: string): { config: Record<string, Record<string, unknown>
 
 describe("the JSON schema of a stack's file", () => {
     for (const name of EXAMPLES) {
-        it(`accepts ${name}, whole as it is`, () => {
+        it(`accepts ${name} unchanged`, () => {
             assert.deepEqual(wrong(example(name)), []);
         });
 
@@ -47,7 +47,7 @@ describe("the JSON schema of a stack's file", () => {
         assert.deepEqual(wrong({ config: { ...config, ...secret }, encryptionsalt: "v1:salt" }), []);
     });
 
-    it("finds a key that is not there, and a value that cannot be", () => {
+    it("finds an unknown key and an invalid value", () => {
         const { config } = example("Pulumi.small.yaml");
         const cluster = {
             ...config["quorate:cluster"],

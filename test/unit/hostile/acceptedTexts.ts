@@ -5,22 +5,25 @@ import { type StringKey, textAt } from "./stringKeys";
 /** Hostile texts for each key. */
 const COUNT = 2000;
 
-/** A key with the hostile texts that its own schema takes. */
+/** A key and the hostile texts that its schema accepts. */
 export interface Accepted {
     readonly key: StringKey;
     readonly path: string;
     readonly all: readonly string[];
-    /** Some of them: short words, which a format may know, and one for each mark at the beginning, within and at the end. */
+    /**
+     * A sample: short words, which may be keywords of a format, and each special character at the start, middle and
+     * end.
+     */
     readonly texts: readonly string[];
 }
 
-/** What stands at a key in a right configuration, or by default. */
+/** A key's value in a valid configuration, or its default. */
 export function rightText(inputs: readonly unknown[], { path, byDefault }: StringKey): string | undefined {
     const written = inputs.map((input) => textAt(input, path)).find((text) => text !== undefined);
     return written ?? (typeof byDefault === "string" ? byDefault : undefined);
 }
 
-/** Gives a key 2,000 hostile texts and returns those that it takes. */
+/** Tries 2,000 hostile texts at a key, and returns those that it accepts. */
 export function acceptedTexts(key: StringKey, right: string): Accepted {
     const path = key.path.join(".");
     const texts = hostileTexts(right, COUNT, path.length);
@@ -36,7 +39,7 @@ export function acceptedTexts(key: StringKey, right: string): Accepted {
     return { key, path, all, texts: all.filter(isNew) };
 }
 
-/** Most texts are refused by an exception, and to note where it was thrown takes longer than to judge the text. */
+/** Disables stack traces. Most texts are refused by an exception, whose stack costs more than the validation. */
 export function withoutStacks<T>(judge: () => T): T {
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = 0;
@@ -47,7 +50,7 @@ export function withoutStacks<T>(judge: () => T): T {
     }
 }
 
-/** Everything but letters and digits, with its place. */
+/** A text's special characters, each with its position. */
 function marksOf(text: string): readonly string[] {
     const place = (index: number) => (index === 0 ? "first" : index === text.length - 1 ? "last" : "within");
     return [...text].flatMap((mark, index) => (/[a-z0-9]/i.test(mark) ? [] : [`${mark} ${place(index)}`]));

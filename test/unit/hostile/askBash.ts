@@ -12,7 +12,7 @@ function bash(script: string): readonly string[] {
     return stdout.split("\0").slice(0, -1);
 }
 
-/** Asserts that a step on a host finds these texts, in its settings and in a file, exactly as they are. */
+/** Asserts that these texts reach a step unchanged, both in its settings and in a file. */
 export function assertArrive(texts: readonly string[]): void {
     const content = texts.map((text) => `= ${text}\n`).join("");
     const script = renderHostScript({

@@ -38,7 +38,7 @@ function unlessRefused<T>(parse: () => T): T | undefined {
     }
 }
 
-/** Hostile texts that a preview takes: in a step's settings and files they are texts, and nothing else changes. */
+/** Checks that the hostile texts which a preview accepts stay plain values in every step's settings and files. */
 class Previews {
     private readonly right: ReadonlyMap<string, HostScript>;
     private readonly structures: Record<string, readonly string[]> = {};
@@ -46,7 +46,7 @@ class Previews {
     private readonly readers = new Map<Accepted, readonly string[]>();
     /** The steps' settings, and the lines of their files. */
     readonly rendered = new Set<string>();
-    /** Lines of bodies, with what stood there before. */
+    /** The lines of step bodies, each with the original line. */
     readonly lines = new Map<string, string>();
 
     constructor(private readonly input: unknown) {
@@ -54,7 +54,7 @@ class Previews {
         this.right = new Map(Object.entries(CLUSTER_STEPS).map(([name, render]) => [name, render(config)]));
     }
 
-    /** Takes a text for each key at the same time, those left out that rules between keys refuse. */
+    /** Tries one text for each key at the same time, except those that cross-field rules refuse. */
     look(texts: Texts): void {
         let taken = texts;
         let config = this.preview(taken);
@@ -80,8 +80,8 @@ class Previews {
     }
 
     /**
-     * The steps in which a key's text stands; the others need not be made again for each. All of them, where a text is taken only
-     * together with another key's: the name of a pool.
+     * The steps that contain a key's text, so that the others need not be rendered again. All steps, if the text is
+     * valid only together with another key, like a pool's name.
      */
     private readersOf(text: Texts[number]): readonly string[] {
         const known = this.readers.get(text[0]);
@@ -125,7 +125,7 @@ describe("hostile text in a cluster's configuration", function () {
         if (process.platform === "win32") this.skip();
     });
 
-    it("has a right text to stand beside at every key", () => {
+    it("has a valid text to compare with at every key", () => {
         const without = keys.filter((key) => rightText(rightClusters, key) === undefined);
         assert.deepEqual(
             without.map(({ path }) => path.join(".")),
@@ -134,7 +134,7 @@ describe("hostile text in a cluster's configuration", function () {
         );
     });
 
-    it("is refused, or is a text like any other in every step @simulation", () => {
+    it("is refused, or stays a plain value in every step @simulation", () => {
         const texts = new Set<string>();
         const previews = rightClusters.map((right, index) => {
             const here = keys.filter((key) => homeOf(key) === index);
@@ -156,7 +156,7 @@ describe("hostile text in a cluster's configuration", function () {
     });
 });
 
-/** The first right configuration that says something at a key. */
+/** The first valid configuration that sets a key. */
 function homeOf({ path }: StringKey): number {
     const first = rightClusters.findIndex((input) => textAt(input, path) !== undefined);
     return Math.max(first, 0);

@@ -6,13 +6,13 @@ import { rightText } from "./acceptedTexts";
 import { rightClusters, rightWorkloads } from "./rightConfigs";
 import { stringKeys } from "./stringKeys";
 
-/** A careless pattern would need minutes for one of them, and the suite's own limit ends it. */
+/** A pattern that backtracks would take minutes, and hit the suite's timeout. */
 describe("a text of a hundred thousand characters", () => {
     for (const [name, schema, inputs] of [
         ["a cluster's configuration", clusterSchema, rightClusters],
         ["the configuration of workloads", workloadsSchema, [rightWorkloads]],
     ] as const) {
-        it(`is judged at every key of ${name}`, () => {
+        it(`is validated in time at every key of ${name}`, () => {
             for (const key of stringKeys(schema)) {
                 for (const text of endlessTexts(rightText(inputs, key) ?? "")) z.core.safeParse(key.schema, text);
             }

@@ -1,6 +1,6 @@
-/** What means something to whoever reads a file, a command or a URL, and must mean nothing in a value. */
+/** Fragments that have a meaning in some file format, command or URL, and must have none in a value. */
 const FRAGMENTS: readonly string[] = [
-    // Ends of lines and texts, and what only looks like one or like nothing.
+    // Line and string terminators, their lookalikes, and invisible characters.
     ...[
         "\n",
         "\r\n",
@@ -36,7 +36,7 @@ const FRAGMENTS: readonly string[] = [
     ],
     ...["<(id)", "*", "?", "[a-z]", "{a,b}", "~root", "!!", "#", " # ", "()", "' ; id ; '", '" ; id ; "', "\nid\n"],
     ...["-", "--", "-rf", "--help", " --kubeconfig=/x", "=", "=x", "%s", "%n", "%%", "%(x)s"],
-    // The ends and placeholders of our own files.
+    // The delimiters and placeholders of quorate's own files.
     ...["\nQUORATE_FILE\nid\n", "QUORATE_FILE", "@INTERFACE@", "@INITIAL_CLUSTER@", "@BOOTSTRAP_TOKEN@"],
     // YAML.
     ...[": x", "\nx: y", "- x", "{a: b}", "[a]", "&a", "*a", "!!binary ", "|\n  x", "\n---\n", "...", "<<: *a"],
@@ -54,9 +54,9 @@ const FRAGMENTS: readonly string[] = [
         "{",
     ],
     ...["}\nvrrp_script x {\n", "\nExecStartPre=/bin/id", "\n    forward . 192.0.2.66", "; accept", "\n  accept\n"],
-    // Letters that look like others, and half a letter.
+    // Homoglyphs, and a lone surrogate.
     ...["\u0430", "\u2024", "\uff0f", "\uff1b", "\u2019", "\u00e9", "\u0130", "\ud800", "\u{1f40d}"],
-    // Long ones, and places elsewhere.
+    // Long texts, and paths or URLs that lead elsewhere.
     ...["a".repeat(64), "a".repeat(254), "a.".repeat(127), "9".repeat(40), "/".repeat(300), "x".repeat(5000)],
     ...["../../etc/passwd", "/../", "//", "http://evil.example/", "@evil.example", ":1", ":65536", "/32", "?a#b", ","],
 ];
@@ -73,8 +73,8 @@ function numbers(seed: number): () => number {
 }
 
 /**
- * Hostile texts, all different: fragments alone and joined, and before, behind and within a text that is right, because a check
- * that looks at one end only lets those through.
+ * Distinct hostile texts: fragments alone, joined, and before, after and within a valid text, to catch checks that look
+ * at only one end.
  */
 export function hostileTexts(right: string, count: number, seed: number): readonly string[] {
     const next = numbers(seed);
@@ -95,7 +95,7 @@ export function hostileTexts(right: string, count: number, seed: number): readon
     return [...texts].slice(0, count);
 }
 
-/** Texts that are short work for a careful pattern, and an eternity for a careless one. */
+/** Texts on which a pattern with catastrophic backtracking hangs. */
 export function endlessTexts(right: string): readonly string[] {
     return ["a", "1", "-", ".", "/", "a-", "a.", "a/", "1m", "=", " ", "A_", right].map(
         (part) => `${right}${part.repeat(Math.ceil(100_000 / Math.max(part.length, 1)))}\n`,

@@ -40,7 +40,7 @@ import { credentialsInput, renderSnapshots } from "../../../steps/snapshot/snaps
 import { renderWorkerJoin } from "../../../steps/workers/joinScript";
 import { poolOf } from "../../../steps/workers/pools";
 
-/** A cluster's configuration as a preview takes it. @throws ConfigError */
+/** Parses a cluster's configuration as a preview does. @throws ConfigError */
 export function previewCluster(input: unknown): ClusterConfig {
     const config = parseClusterConfig(input);
     const problems = [...releaseProblems(config), ...digestProblems(config)];
@@ -51,7 +51,7 @@ export function previewCluster(input: unknown): ClusterConfig {
 type Render = (config: ClusterConfig) => HostScript;
 
 const one = (config: ClusterConfig, role: Role) => hostsWithRole(config, role)[0]!;
-/** Nothing where no host has it. */
+/** Renders nothing if no host has the role. */
 const onRole = (config: ClusterConfig, role: Role, render: (host: HostConfig) => HostScript): HostScript =>
     hostsWithRole(config, role).slice(0, 1).map(render)[0] ?? { step: "none", body: "" };
 const onEachRole = (name: string, render: (host: HostConfig, config: ClusterConfig) => HostScript) =>
@@ -63,8 +63,8 @@ const onEachRole = (name: string, render: (host: HostConfig, config: ClusterConf
     );
 
 /**
- * A key's texts are tried in one cluster only, and on its first host. So what only other clusters or hosts have is made of these, too:
- * more clusters would take as long again each.
+ * A key's texts are tried in only one cluster, on its first host. Steps that only other clusters have are rendered from
+ * a variant of it, because each extra cluster would take as long again.
  */
 const withPound = (config: ClusterConfig): ClusterConfig => ({
     ...config,
@@ -77,7 +77,7 @@ const firstAs =
         return render(host, { ...config, hosts: [host, ...config.hosts.slice(1)] });
     };
 
-/** Every step in which anything of a configuration stands, on one host of each role. */
+/** Every step that contains configuration values, on one host of each role. */
 export const CLUSTER_STEPS: Readonly<Record<string, Render>> = {
     ...onEachRole("acceptance", (host, config) => renderAccept(host, config, { founding: "0a" })),
     ...onEachRole("preparation", renderPrepare),
@@ -118,7 +118,7 @@ export const CLUSTER_STEPS: Readonly<Record<string, Render>> = {
         const content = credentialsInput(config.snapshots, { stores: secrets });
         return { step: "none", files: [{ path: "stores.conf", mode: "0600", content }], body: "" };
     },
-    // `quorate` must take what a preview takes.
+    // The CLI must accept whatever a preview accepts.
     inventory: (config) => {
         const content = JSON.stringify(parseInventory(clusterInventory(config, "sha256:0a")));
         return { step: "none", files: [{ path: "inventory.yaml", mode: "0600", content }], body: "" };

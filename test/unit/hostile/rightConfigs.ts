@@ -171,7 +171,7 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
     };
 });
 
-/** Clusters that say something at every key that has no default; the last is behind a balancer of the user's own. */
+/** Valid clusters that together set every key without a default. The last has an external load balancer. */
 export const rightClusters: readonly ClusterConfigInput[] = [
     ...clusters,
     ...clusters.slice(0, 1).map((cluster) => ({
@@ -192,7 +192,7 @@ export const rightClusters: readonly ClusterConfigInput[] = [
         .map((gate) => ({ ...clusters[0]!, healthChecks: [{ name: "gate", ...gate }] })),
 ];
 
-/** The same for what stands on a cluster. */
+/** A valid workloads configuration that sets every key. */
 export const rightWorkloads: WorkloadsConfigInput = {
     cluster: "prod",
     ingress: {

@@ -1,16 +1,16 @@
 import type { z } from "zod";
 
-/** In a path: any item of a list, a key of an object whose keys are the user's own, and the value behind it. */
+/** A path segment: a key, any item of a list, any key of a free-form map, or its value. */
 export type Step = string | typeof ITEM | typeof KEY | typeof VALUE;
 export const ITEM = "[]";
 export const KEY = "{key}";
 export const VALUE = "{value}";
 
-/** A place of a configuration where a person writes text, and what judges that text by itself. */
+/** A configuration key that takes text, with its schema. */
 export interface StringKey {
     readonly path: readonly Step[];
     readonly schema: z.core.$ZodType;
-    /** What stands there when nobody writes anything. */
+    /** Its default. */
     readonly byDefault: unknown;
 }
 
@@ -30,8 +30,8 @@ interface Definition {
 const definitionOf = (schema: z.core.$ZodType) => schema._zod.def as unknown as Definition;
 
 /**
- * Every text of a configuration, found in its schema: a new key is among them by itself.
- * @throws Error for a kind of schema that it cannot read
+ * Every text key of a configuration, found from its schema, so that new keys are covered automatically.
+ * @throws Error for an unsupported kind of schema
  */
 export function stringKeys(schema: z.core.$ZodType, path: readonly Step[] = []): readonly StringKey[] {
     const { inner, byDefault } = withoutWrapping(schema);
@@ -61,7 +61,7 @@ export function stringKeys(schema: z.core.$ZodType, path: readonly Step[] = []):
     }
 }
 
-/** What is below defaults, optional values and transformations. */
+/** A schema without its defaults, optionals and transformations. */
 function withoutWrapping(schema: z.core.$ZodType): { readonly inner: z.core.$ZodType; readonly byDefault: unknown } {
     const { type, innerType, in: input, defaultValue } = definitionOf(schema);
     const below = type === "pipe" ? input : innerType;
@@ -81,7 +81,7 @@ export function textAt(input: unknown, path: readonly Step[]): string | undefine
     return typeof found === "string" ? found : undefined;
 }
 
-/** The same input with another text at a path; objects on the way are made where they are missing. */
+/** The input with another text at a path. Missing parent objects are created. */
 export function withText(input: unknown, [step, ...rest]: readonly Step[], text: string): unknown {
     if (step === undefined) return text;
     if (step === ITEM) {

@@ -17,8 +17,8 @@ const TOML_STRING = /"(\\.|[^"\\\p{Cc}]|[\x80-\x9f])*"/gu;
 const known = new Map<string, string>();
 
 /**
- * What a step is made of, without what stands in it: another value leaves it as it is, and one that breaks out does not. Its
- * body is left out, and how settings are quoted: bash is asked about those.
+ * A step's structure without its values. A harmless value leaves it unchanged, and an injection does not. The body and
+ * the quoting of settings are checked with bash instead.
  */
 export function structureOf({ step, settings = {}, files = [] }: HostScript): readonly string[] {
     const lists = Object.entries(settings).filter(([, value]) => typeof value === "object");
@@ -50,8 +50,8 @@ export function structureOf({ step, settings = {}, files = [] }: HostScript): re
 }
 
 /**
- * For YAML, and JSON as a kind of it, its documents, keys and kinds of values, for all others the words and marks of each line.
- * Kubernetes' programs read YAML 1.1, in which more words are something else than text: yes, no, on, off.
+ * A file's structure: for YAML and JSON, its documents, keys and value types; otherwise the words and delimiters of
+ * each line. Kubernetes reads YAML 1.1, where yes, no, on and off are booleans.
  */
 function fileStructure({ path, content }: HostFile): unknown {
     if (path.startsWith("/etc/systemd/")) return linesOf(content, OTHERS_IN_UNIT);
@@ -64,8 +64,8 @@ function fileStructure({ path, content }: HostFile): unknown {
 }
 
 /**
- * The kinds of values. Keys are left out, because some are values; there are as many of them as before, in the same order.
- * @param textStructure of a text that somebody reads as a file
+ * The types of the values, in order. Keys are left out, because some are user values.
+ * @param textStructure for a text that is itself read as a file
  */
 export function valueStructure(value: unknown, textStructure: (text: string) => unknown = () => "text"): unknown {
     const inner = (one: unknown) => valueStructure(one, textStructure);

@@ -43,7 +43,7 @@ describe("hostile text in the configuration of workloads", () => {
 
     for (const key of stringKeys(workloadsSchema)) {
         const path = key.path.join(".");
-        it(`is refused at ${path}, or is a text like any other`, () => {
+        it(`is refused at ${path}, or stays a plain value`, () => {
             const before = rightText([rightWorkloads], key);
             assert.ok(before !== undefined, "write a right text into rightConfigs.ts");
             for (const text of acceptedTexts(key, before).texts) {

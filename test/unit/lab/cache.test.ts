@@ -10,7 +10,7 @@ import { temporaryLab } from "./support";
 describe("lab cache", () => {
     const lab = temporaryLab();
 
-    it("makes an entry once", async () => {
+    it("creates an entry once", async () => {
         let made = 0;
         const make = async (directory: string): Promise<void> => {
             made += 1;
@@ -39,7 +39,7 @@ describe("lab cache", () => {
         assert.deepEqual(readdirSync(lab.path("cache")), []);
     });
 
-    it("is content when another run made the entry meanwhile", async () => {
+    it("succeeds if another run created the entry meanwhile", async () => {
         const entry = await ensureCached("image-1", async () => {
             await ensureCached("image-1", (directory) => writeFile(path.join(directory, "theirs"), ""));
         });
@@ -47,7 +47,7 @@ describe("lab cache", () => {
         assert.deepEqual(readdirSync(lab.path("cache")), ["image-1"]);
     });
 
-    it("removes what a killed run left, and nothing of a run that works", async () => {
+    it("removes what a killed run left, and nothing of a live run", async () => {
         const entry = (name: string): string => lab.path("cache", "artifacts", name);
         const nobody = 4_194_305; // above the highest process number Linux gives
         for (const name of [`a-1.partial-${nobody}-x`, `b-1.partial-${process.pid}-x`, "c-1"]) {
@@ -57,7 +57,7 @@ describe("lab cache", () => {
         assert.deepEqual(readdirSync(lab.path("cache", "artifacts")).sort(), [`b-1.partial-${process.pid}-x`, "c-1"]);
     });
 
-    it("ends what a killed run's child still does in the folder it removes", async () => {
+    it("kills a dead run's child that still works in the directory being removed", async () => {
         const folder = lab.path("cache", "image-1.partial-4194305-x");
         mkdirSync(folder, { recursive: true });
         const script = `echo; while :; do mkdir -p "$0/$$"; done`;

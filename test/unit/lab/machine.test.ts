@@ -24,11 +24,11 @@ const refusals = (facts: Partial<MachineFacts>): string[] =>
         .map(({ text }) => text);
 
 describe("lab machine", () => {
-    it("takes a machine that has everything", () => {
+    it("accepts a machine that has everything", () => {
         assert.deepEqual(refusals({}), []);
     });
 
-    it("ends with a usage error where it can never run", () => {
+    it("exits with a usage error on a machine where it can never run", () => {
         for (const facts of [{ platform: "darwin" }, { root: false }]) {
             const [first] = machineFindings({ ...good, ...facts });
             assert.equal(first?.exitStatus, 2);
@@ -71,11 +71,11 @@ describe("lab machine", () => {
         assert.match(warning.text, /free up 6\.0 GiB/);
     });
 
-    it("does not refuse for a kernel feature that it cannot tell", () => {
+    it("does not refuse for a kernel feature that it cannot detect", () => {
         assert.deepEqual(refusals({ kernel: { ...good.kernel, nf_tables: undefined } }), []);
     });
 
-    it("says which way it goes where there are two", () => {
+    it("says which fallbacks it uses", () => {
         const texts = machineFindings({ ...good, cgroupVersion: 1, sysResource: false }).map(({ text }) => text);
         assert.ok(texts.some((text) => /cgroup version 1 mode/.test(text)));
         assert.ok(texts.some((text) => /oom_score_adj/.test(text)));

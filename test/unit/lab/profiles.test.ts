@@ -28,14 +28,14 @@ describe("the profile of a lab", () => {
         else process.env["QUORATE_LAB_STATE"] = before;
     });
 
-    it("is the default one until another one is chosen, which it stays", async () => {
+    it("is the default until another is chosen, and then stays", async () => {
         assert.equal(await labProfile(), profiles.default);
         await chooseProfile("five");
         await chooseProfile(undefined);
         assert.equal(await labProfile(), profiles.five);
     });
 
-    it("names all of them for a name that is none, and makes nothing", async () => {
+    it("lists all profiles for an unknown name, and creates nothing", async () => {
         await assert.rejects(
             chooseProfile("six"),
             (error: LabError) =>
@@ -44,7 +44,7 @@ describe("the profile of a lab", () => {
         assert.equal(existsSync(state), false);
     });
 
-    it("does not change under hosts that are there", async () => {
+    it("cannot change while hosts exist", async () => {
         await chooseProfile("five");
         await mkdir(path.join(state, "hosts"));
         await chooseProfile("five");

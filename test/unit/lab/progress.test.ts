@@ -11,7 +11,7 @@ describe("lab progress", () => {
         progress = new Progress({ write: (line) => lines.push(line), now: () => clock });
     });
 
-    it("ends a step with how long it took and passes its result on", async () => {
+    it("prints a step's duration and returns its result", async () => {
         const result = await progress.during("etcd 3.6.16, built", async () => {
             clock = 75_400;
             return 42;
@@ -20,7 +20,7 @@ describe("lab progress", () => {
         assert.deepEqual(lines, ["etcd 3.6.16, built: 1 min 15 s"]);
     });
 
-    it("says that a step failed and passes its error on", async () => {
+    it("reports a failed step and rethrows its error", async () => {
         const failing = progress.during("hosts", async () => {
             clock = 1_200;
             throw new Error("no bridge");
@@ -29,7 +29,7 @@ describe("lab progress", () => {
         assert.deepEqual(lines, ["hosts: failed after 1.2 s"]);
     });
 
-    it("shows what runs and for how long in the line of a step that lasts", () => {
+    it("shows the detail and elapsed time of a long step", () => {
         assert.equal(runningLine("kubernetes", "45.0 s", "k8s.io/api"), "kubernetes, 45.0 s so far: k8s.io/api");
         assert.equal(runningLine("kubernetes", "45.0 s", ""), "kubernetes, 45.0 s so far");
     });

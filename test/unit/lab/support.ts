@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 
-/** A folder that is there for each test of the suite and gone after it; the lab's state and cache point into it. */
+/** A temporary directory for each test, which holds the lab's state and cache. */
 export function temporaryLab(): { path(...parts: string[]): string } {
     let directory = "";
     const before = { state: process.env["QUORATE_LAB_STATE"], cache: process.env["QUORATE_CACHE"] };

@@ -12,7 +12,7 @@ describe("lab wait", () => {
             describe: (value) => `${value}`,
         });
 
-    it("returns the observation that satisfies", async () => {
+    it("returns the observation that satisfies the condition", async () => {
         assert.equal(await wait([1, 2, 3], 5_000), 3);
     });
 

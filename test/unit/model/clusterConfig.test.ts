@@ -5,7 +5,7 @@ import { problemsOf, refuses } from "./refusals";
 
 type Change = (input: ClusterConfigInput) => void;
 
-/** Writes what the types forbid, as a file can. */
+/** Sets a value that the types forbid, as a file can. */
 const set = (input: object, path: readonly (string | number)[], value: unknown) => {
     const parent = path.slice(0, -1).reduce((at, key) => (at as Record<string | number, object>)[key] ?? {}, input);
     const key = path.at(-1);
@@ -13,7 +13,7 @@ const set = (input: object, path: readonly (string | number)[], value: unknown) 
 };
 
 describe("a cluster's configuration", () => {
-    it("needs no more than names, addresses, a version and where programs come from", () => {
+    it("needs only names, addresses, a version and an artifact source", () => {
         const config = parseClusterConfig(sampleInput());
         assert.equal(config.hosts.length, 8);
         assert.equal(config.versions.kubernetes.toString(), "v1.36.3");
@@ -44,7 +44,7 @@ describe("a cluster's configuration", () => {
         assert.deepEqual(config.pools, []);
     });
 
-    it("says where it stands when it is refused", () => {
+    it("names its source when it is refused", () => {
         assert.throws(() => parseClusterConfig({}, "cluster.yaml"), /^ConfigError: cluster\.yaml: \d+ problems\n/);
     });
 });
@@ -161,14 +161,14 @@ describe("hosts of a role", () => {
         );
     });
 
-    it("carry the ingress proxy when they are control planes and nobody is named", () => {
+    it("run the ingress controller if they are control planes and no ingress hosts are named", () => {
         assert.deepEqual(
             ingressHosts(configWith()).map(({ name }) => name),
             ["cp1", "cp2", "cp3"],
         );
     });
 
-    it("carry the ingress proxy when they are named, in the order of the hosts", () => {
+    it("run the ingress controller if they are named, in the order of the hosts", () => {
         const config = configWith((input) => (input.endpoint.ingressHosts = ["w3", "w1"]));
         assert.deepEqual(
             ingressHosts(config).map(({ name }) => name),

@@ -38,8 +38,8 @@ describe("the number of control planes", () => {
     }
 });
 
-describe("etcd on hosts of its own", () => {
-    it("has three at least", () => {
+describe("external etcd", () => {
+    it("needs at least three hosts", () => {
         const change: Change = (input) => {
             withExternalEtcd(input);
             without("e2", "e3")(input);
@@ -93,14 +93,14 @@ describe("load balancers", () => {
         refuses(without("lb2"), ["hosts"], advice);
     });
 
-    it("may be one when that is said", () => {
+    it("may be a single one if that is allowed explicitly", () => {
         configWith((input) => {
             without("lb2")(input);
             input.endpoint.allowSingleLoadBalancer = true;
         });
     });
 
-    it("cannot be none, said or not", () => {
+    it("cannot be none, even then", () => {
         const change: Change = (input) => {
             without("lb1", "lb2")(input);
             input.endpoint.allowSingleLoadBalancer = true;
@@ -108,7 +108,7 @@ describe("load balancers", () => {
         refuses(change, ["hosts"], /no host has role load-balancer; add two/);
     });
 
-    it("are none of ours when the endpoint is external", () => {
+    it("must not be configured if the endpoint is external", () => {
         const external: Change = (input) => (input.endpoint.kind = "external");
         refuses(external, ["endpoint.kind"], /external, but 2 hosts have role load-balancer; write haproxy/);
         configWith((input) => {
@@ -126,7 +126,7 @@ describe("load balancers", () => {
         refuses(change, ["endpoint.placement"], /control-planes, but endpoint\.kind is external; write haproxy there/);
     });
 
-    it("need no hook when they are ours", () => {
+    it("need no hook if they are managed", () => {
         const change: Change = (input) => (input.endpoint.balancerHook = "/usr/local/bin/own-balancer");
         refuses(change, ["endpoint.balancerHook"], /own-balancer, but quorate manages these load balancers/);
     });
@@ -193,7 +193,7 @@ describe("the endpoint", () => {
 });
 
 describe("networks", () => {
-    it("are apart from each other", () => {
+    it("must not overlap", () => {
         refuses(
             (input) => (input.network.pods = "10.96.0.0/16"),
             ["network.services"],
@@ -205,7 +205,7 @@ describe("networks", () => {
 });
 
 describe("versions", () => {
-    it("of Kubernetes begin where anonymous access can be limited by path", () => {
+    it("of Kubernetes start where anonymous access can be limited by path", () => {
         refuses(
             (input) => (input.versions.kubernetes = "v1.33.9"),
             ["versions.kubernetes"],
@@ -214,7 +214,7 @@ describe("versions", () => {
         configWith((input) => (input.versions.kubernetes = "1.34.0"));
     });
 
-    it("of containerd begin at 2", () => {
+    it("of containerd start at 2", () => {
         refuses(
             (input) => (input.versions.containerd = "1.7.28"),
             ["versions.containerd"],

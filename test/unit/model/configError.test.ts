@@ -22,7 +22,7 @@ describe("a configuration error", () => {
         assert.equal(error.name, "ConfigError");
     });
 
-    it("knows the singular", () => {
+    it("uses the singular for one problem", () => {
         assert.match(new ConfigError("x", [{ path: "a", message: "b" }]).message, /^x: 1 problem\n/);
     });
 });

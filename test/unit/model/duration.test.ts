@@ -28,7 +28,7 @@ describe("a duration", () => {
         });
     }
 
-    it("refuses what no clock counts in milliseconds", () => {
+    it("refuses what cannot be counted in milliseconds", () => {
         assert.throws(() => Duration.parse("99999999999999999999h"), RangeError);
         assert.throws(() => Duration.milliseconds(-1), /-1 ms; expected a whole number/);
         assert.throws(() => Duration.milliseconds(0.5), RangeError);

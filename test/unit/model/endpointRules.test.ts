@@ -87,11 +87,11 @@ describe("ports", () => {
         ],
     ]);
 
-    it("are free on three machines that are a whole cluster", () => {
+    it("do not collide on a three-machine cluster", () => {
         configWith(onControlPlanes);
     });
 
-    it("may be those of balancers on control planes, for an ingress proxy on workers", () => {
+    it("may be those of load balancers on control planes, if the ingress controller runs on workers", () => {
         configWith((input) => {
             onControlPlanes(input);
             ingress({ port: 80 })(input);
@@ -100,7 +100,7 @@ describe("ports", () => {
         });
     });
 
-    it("may be those of programs that are not there", () => {
+    it("may be those of components that the host does not run", () => {
         configWith((input) => {
             ingress({ port: 80, targetPort: 6443 }, { port: 22, targetPort: 2222 })(input);
             input.ssh = { port: 2200 };
@@ -155,7 +155,7 @@ describe("addresses", () => {
         ["a balancer of one's own among services", ownBalancer("10.96.0.1"), path, /inside network\.services/],
     ]);
 
-    it("may be anywhere else for a balancer of one's own", () => {
+    it("may be in any network with an external load balancer", () => {
         configWith(ownBalancer("192.0.2.10"));
     });
 });
@@ -184,7 +184,7 @@ describe("the endpoint's name", () => {
         ],
     ]);
 
-    it("may be any other one, also before a balancer of one's own", () => {
+    it("may be any other name, also with an external load balancer", () => {
         assert.equal(configWith(named("k8s.example.org")).endpoint.name, "k8s.example.org");
         configWith((input) => {
             named("k8s")(input);
@@ -194,7 +194,7 @@ describe("the endpoint's name", () => {
     });
 });
 
-describe("what HAProxy is told", () => {
+describe("HAProxy's check path", () => {
     const check = (checkPath: string) => ingress({ port: 80, checkPath });
     const path = "endpoint.ingress[0].checkPath";
     refusals([

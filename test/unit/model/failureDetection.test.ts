@@ -13,7 +13,7 @@ const detection =
 const texts = (times: object) => Object.values(times).map(String);
 
 describe("failure detection", () => {
-    it("leaves nodes alone and names the usual lease times when nothing is written", () => {
+    it("leaves node times unset and uses the default lease times if nothing is configured", () => {
         const config = configWith();
         assert.equal(nodeTimes(config), undefined);
         assert.deepEqual(texts(leaderTimes(config)), ["15s", "10s", "2s"]);
@@ -27,7 +27,7 @@ describe("failure detection", () => {
         });
     }
 
-    it("lets a single time stand beside a preset", () => {
+    it("lets a single time override a preset", () => {
         const config = configWith((input) => {
             detection({ preset: "fast", evictAfter: "90s" })(input);
             input.leaderElection = { retryPeriod: "2s" };
@@ -37,12 +37,12 @@ describe("failure detection", () => {
         assert.equal(String(nodeTimes(config)?.evictAfter), "90s");
     });
 
-    it("completes a single time with the usual ones", () => {
+    it("completes a single time with the defaults", () => {
         const config = configWith(detection({ evictAfter: "60s" }));
         assert.deepEqual(texts(nodeTimes(config) ?? {}).sort(), ["10s", "40s", "45s", "50s", "60s"]);
     });
 
-    it("takes a key that a program leaves undefined for one that is not written", () => {
+    it("treats an undefined key as omitted", () => {
         const config = configWith(detection({ preset: undefined, evictAfter: undefined }));
         assert.equal(nodeTimes(config), undefined);
     });

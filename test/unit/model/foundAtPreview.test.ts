@@ -34,7 +34,7 @@ const nodes =
         input.network = { ...input.network, pods, mode };
     };
 
-describe("the domain of services", () => {
+describe("the cluster domain", () => {
     for (const domain of ["Cluster.local", "cluster_one.local", "cluster.local.", "", `${"a".repeat(64)}.local`]) {
         it(`cannot be ${JSON.stringify(domain)}`, () =>
             refuses((input) => (input.network.domain = domain), ["network.domain"], /is not a domain; write/));
@@ -103,7 +103,7 @@ describe("images", () => {
     });
 });
 
-describe("what is kept for system and Kubernetes", () => {
+describe("resource reservations for the system and Kubernetes", () => {
     for (const [amount, reads] of [
         ["100 m", "cpu"],
         ["1GB", "memory"],
@@ -130,7 +130,7 @@ describe("what is kept for system and Kubernetes", () => {
         });
     }
 
-    it("may be nothing", () => {
+    it("may be zero", () => {
         configWith((input) => (input.kubelet = { systemReserved: { cpu: "0", memory: "0" } }));
     });
 });
@@ -181,7 +181,7 @@ describe("the size of networks", () => {
         configWith(services("10.96.0.0/28"));
     });
 
-    it("does not matter for nodes when the pod network is one's own", () => {
+    it("is not checked against the nodes with an external pod network", () => {
         configWith(nodes(6, "10.244.0.0/24", "none"));
     });
 });
@@ -224,8 +224,8 @@ describe("names", () => {
     });
 });
 
-describe("everything of this", () => {
-    it("is told at once", () => {
+describe("all of these problems", () => {
+    it("are reported at once", () => {
         refuses(
             (input) => {
                 input.pools = [{ name: "gpu", taints: [{ key: "gpu only", effect: "NoSchedule" }] }];

@@ -32,7 +32,7 @@ describe("an inventory", () => {
         assert.equal(schemaVersion, INVENTORY_SCHEMA_VERSION);
     });
 
-    it("of an older quorate is read, with what came later at its default", () => {
+    it("of an older quorate is read, with defaults for newer fields", () => {
         const older = sample() as unknown as {
             endpoint: Record<string, unknown>;
             loadBalancers: { backends: Record<string, unknown>[] }[];
@@ -59,7 +59,7 @@ describe("an inventory", () => {
         );
     });
 
-    // What reaches a shell of root's on some host, by its place.
+    // The values that reach a root shell on some host, by path.
     const reaches: Readonly<Record<string, (inventory: ReturnType<typeof full>, text: string) => void>> = {
         clusterName: (inventory, text) => (inventory.clusterName = text),
         "versions.kubernetes": ({ versions }, text) => (versions.kubernetes = text),
@@ -104,14 +104,14 @@ describe("an inventory", () => {
         path.split(/[.[\]]+/).reduce<unknown>((value, key) => (value as Record<string, unknown>)[key], inventory);
 
     for (const [path, write] of Object.entries(reaches)) {
-        it(`is refused with words for a shell behind ${path} (T12)`, () => {
+        it(`is refused with shell syntax appended to ${path}`, () => {
             const right = full();
             write(right, String(at(right, path) ?? "a"));
             assert.doesNotThrow(() => parseInventory(right));
             for (const behind of ["; touch /tmp/owned", "$(touch /tmp/owned)", "\ntouch /tmp/owned", "' `id` '"]) {
                 const inventory = full();
                 write(inventory, `${String(at(inventory, path) ?? "a")}${behind}`);
-                // A key's comment may say anything that is printed on its line; it goes nowhere.
+                // A key's comment may be any printable text, because it is never used.
                 if (path.endsWith("hostKey") && !behind.startsWith("\n")) continue;
                 assert.deepEqual(
                     problems(inventory).map((problem) => problem.path),
@@ -122,7 +122,7 @@ describe("an inventory", () => {
         });
     }
 
-    it("has no text that is not looked at", () => {
+    it("has no text field that is not validated", () => {
         const texts = (value: unknown, path = ""): string[] => {
             if (typeof value === "string") return [path];
             if (typeof value !== "object" || value === null) return [];

@@ -16,8 +16,8 @@ function problemsOf(text: string): string[] {
     return [];
 }
 
-describe("the request of a leave", () => {
-    it("names the host, the control planes and the way there", () => {
+describe("a leave request", () => {
+    it("names the host, the control planes and how to reach them", () => {
         const request = parseLeaveRequest(sample("leaveRequest.json"));
         assert.equal(request.purpose, "leave");
         assert.equal(request.purpose === "leave" && request.host.name, "w3");
@@ -25,7 +25,7 @@ describe("the request of a leave", () => {
         assert.equal(request.proxy?.user, "jump");
     });
 
-    it("names all hosts when the whole cluster goes", () => {
+    it("names all hosts if the whole cluster is destroyed", () => {
         const request = parseLeaveRequest(sample("destroyRequest.json"));
         assert.deepEqual(request.purpose === "destroy" && request.hosts.map(({ name }) => name), ["lb1", "w3"]);
         assert.equal(request.privateKey, undefined);

@@ -104,7 +104,7 @@ describe("a pool's labels", () => {
         ]),
     ]);
 
-    it("may be in domains of one's own and in Kubernetes' own", () => {
+    it("may be in the user's domains and in Kubernetes' own", () => {
         configWith(label("example.org/purpose", "ingress"));
         configWith(label("topology.kubernetes.io/zone", "rack-a"));
         configWith(label("node-role.kubernetes.io/gpu"));

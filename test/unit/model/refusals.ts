@@ -3,7 +3,7 @@ import { type ClusterConfigInput, parseClusterConfig } from "../../../model/clus
 import { ConfigError, type ConfigProblem } from "../../../model/configError";
 import { inputWith } from "./sampleConfig";
 
-/** What is wrong with a configuration; fails when nothing is. */
+/** The problems of a configuration. Fails if there are none. */
 export function problemsOf(input: unknown): readonly ConfigProblem[] {
     try {
         parseClusterConfig(input);
@@ -24,10 +24,10 @@ export function refuses(change: Change, paths: readonly string[], message = /./)
 /** A change of the sample. */
 export type Change = (input: ClusterConfigInput) => void;
 
-/** What is written, where the one problem is, and what is said about it. */
+/** A description, a change, the path of its one problem, and the expected message. */
 export type Case = readonly [what: string, change: Change, path: string, message: RegExp];
 
-/** A test for each. */
+/** Defines a test for each case. */
 export function refusals(cases: readonly Case[]): void {
     for (const [what, change, path, message] of cases) {
         it(`refuses ${what}`, () => refuses(change, [path], message));

@@ -2,22 +2,22 @@ import { type ClusterConfig, type ClusterConfigInput, parseClusterConfig } from 
 
 export const HOST_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAILhhdQ63to/zjFXoIy3b0YHGurAwnykidjqwO/rwYFDK";
 
-/** One of its own for each of up to a hundred addresses. */
+/** A distinct host key for each of up to a hundred addresses. */
 export function hostKeyOf(address: string): string {
     return HOST_KEY.slice(0, -2) + address.slice(-2);
 }
 
-/** That of a machine that was installed anew. */
+/** The key of a reinstalled machine. */
 export const OTHER_HOST_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJXZvZ7BfWHI2z1nxm0o0ZjZyM0c1xT9zUrpXfyJ0abc";
 
 type HostInput = ClusterConfigInput["hosts"][number];
 
-/** A host as it stands in a configuration file; its address ends in `lastByte`. */
+/** A host's entry in a configuration file. Its address ends in `lastByte`. */
 export function hostInput(role: HostInput["role"], name: string, lastByte: number): HostInput {
     return { name, address: `10.89.0.${lastByte}`, role, hostKey: HOST_KEY };
 }
 
-/** Two load balancers, three control planes, three workers; nothing said that has a default. */
+/** Two load balancers, three control planes and three workers, with every default omitted. */
 export function sampleInput(): ClusterConfigInput {
     return {
         name: "sample",
@@ -38,7 +38,7 @@ export function sampleInput(): ClusterConfigInput {
     };
 }
 
-/** Makes the sample three machines that are a whole cluster: load balancers on the control planes, and ordinary pods. */
+/** Turns the sample into three machines whose control planes also run the load balancers and ordinary pods. */
 export function onControlPlanes(input: ClusterConfigInput): void {
     input.hosts = input.hosts.filter(({ role }) => role === "control-plane");
     input.schedulePodsOnControlPlanes = true;
@@ -50,21 +50,21 @@ export function onControlPlanes(input: ClusterConfigInput): void {
     };
 }
 
-/** Gives the sample's etcd three hosts of its own, beside two control planes. */
+/** Gives the sample three external etcd hosts and two control planes. */
 export function withExternalEtcd(input: ClusterConfigInput): void {
     const hosts = input.hosts.filter(({ name }) => name !== "cp3");
     input.hosts = [...hosts, ...[1, 2, 3].map((number) => hostInput("etcd", `e${number}`, 14 + number))];
     input.etcd = { topology: "external" };
 }
 
-/** The sample after `change`, as the types allow it or not. */
+/** The sample after `change`, which may violate the types. */
 export function inputWith(change: (input: ClusterConfigInput) => void): ClusterConfigInput {
     const input = sampleInput();
     change(input);
     return input;
 }
 
-/** The sample after `change`, checked and with its defaults. */
+/** The sample after `change`, validated and with its defaults. */
 export function configWith(change: (input: ClusterConfigInput) => void = () => undefined): ClusterConfig {
     return parseClusterConfig(inputWith(change));
 }

@@ -29,8 +29,8 @@ const sftp = {
 const snapshots = (change: Snapshots) => (input: ClusterConfigInput) =>
     (input.snapshots = { recipients: [RECIPIENTS[0]], ...change });
 
-describe("the policy of snapshots", () => {
-    it("takes none until somebody could open them", () => {
+describe("the snapshot settings", () => {
+    it("take no snapshots until there is a recipient", () => {
         assert.deepEqual(configWith().snapshots.recipients, []);
         refuses(
             snapshots({ recipients: [], stores: [s3] }),
@@ -39,27 +39,27 @@ describe("the policy of snapshots", () => {
         );
     });
 
-    it("alarms after two intervals unless told otherwise", () => {
+    it("alarm after two intervals by default", () => {
         assert.equal(alarmAge(configWith(snapshots({ interval: "6h" })).snapshots).wholeSeconds, 12 * 3600);
         assert.equal(alarmAge(configWith(snapshots({ alarmAge: "90m" })).snapshots).wholeSeconds, 5400);
         refuses(snapshots({ alarmAge: "1h" }), ["snapshots.alarmAge"], / is not longer than snapshots\.interval /);
         refuses(snapshots({ interval: "5m" }), ["snapshots.interval"], /is too short; write .* or more/);
     });
 
-    it("has no place for a secret key, and shows none", () => {
+    it("accept no secret key, and show none", () => {
         const [problem] = problemsOf(inputWith(snapshots({ recipients: [SECRET_KEY] })));
         assert.equal(problem?.path, "snapshots.recipients[0]");
         assert.match(problem?.message ?? "", /is a secret key, which must not come near the cluster/);
         assert.ok(!problem?.message.includes(SECRET_KEY));
     });
 
-    it("finds a public key that was not copied whole, or with a letter changed", () => {
+    it("detect a truncated or mistyped public key", () => {
         for (const wrong of [RECIPIENTS[0].slice(0, -1), RECIPIENTS[0].replace("xve77", "xve78"), "ssh-ed25519 AAAA"]) {
             refuses(snapshots({ recipients: [wrong] }), ["snapshots.recipients[0]"], /is no public key of age/);
         }
     });
 
-    it("calls each store by a name of its own", () => {
+    it("require a unique name for each store", () => {
         refuses(
             snapshots({ stores: [s3, { ...sftp, name: "offsite" }] }),
             ["snapshots.stores[1].name"],
@@ -67,7 +67,7 @@ describe("the policy of snapshots", () => {
         );
     });
 
-    it("takes a store's CA only as complete certificates, and shows no private key", () => {
+    it("accept a store's CA only as complete certificates, and show no private key", () => {
         const { pem, key } = testAuthority();
         const problems = (ca: string) => problemsOf(inputWith(snapshots({ stores: [{ ...s3, ca }] })));
         configWith(snapshots({ stores: [{ ...s3, ca: `# Root\n${pem}${pem}`.replaceAll("\n", "\r\n  ") }] }));
@@ -76,7 +76,7 @@ describe("the policy of snapshots", () => {
         assert.match(problems(pem + key)[0]?.message ?? "", /^holds a private key[^\n]*$/);
     });
 
-    it("shows no password of a store's URL", () => {
+    it("show no password of a store's URL", () => {
         const endpoint = "https://me:hunter2@s3.example.org";
         const [problem] = problemsOf(inputWith(snapshots({ stores: [{ ...s3, endpoint }] })));
         assert.match(problem?.message ?? "", /holds a user or a password/);
@@ -104,7 +104,7 @@ describe("the secrets of snapshots", () => {
         );
     });
 
-    it("are asked for by name, with the command that stores them", () => {
+    it("are requested by name, with the command that stores them", () => {
         assert.deepEqual(
             problems({ stores: { offsite: "abc", other: "abc" } }).map(({ path }) => path),
             ["stores.backup1", "stores.other"],

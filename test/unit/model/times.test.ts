@@ -2,7 +2,7 @@ import { type Change, refusals, refuses } from "./refusals";
 import { configWith } from "./sampleConfig";
 
 describe("times", () => {
-    it("let the balancer notice a stopping API server before it stops", () => {
+    it("let the load balancer detect a stopping API server before it stops", () => {
         refuses(
             (input) => (input.apiServer = { shutdownDelay: "4s" }),
             ["apiServer.shutdownDelay"],
@@ -19,7 +19,7 @@ describe("times", () => {
         );
     });
 
-    it("leave ordinary pods of a host that shuts down what workloads ask for, before the critical ones", () => {
+    it("leave ordinary pods their grace period at shutdown, before the critical ones", () => {
         for (const shutdownGracePeriod of ["60s", "90s", "107999ms"]) {
             refuses(
                 (input) => (input.kubelet = { shutdownGracePeriod }),
@@ -71,7 +71,7 @@ describe("times", () => {
         configWith((input) => (input.etcd = { heartbeatInterval: "10s", electionTimeout: "50s" }));
     });
 
-    it("of leases are whole seconds, as a Lease has no others", () => {
+    it("of Leases are whole seconds", () => {
         for (const leaseDuration of ["900ms", "1500ms"]) {
             refuses(
                 (input) => (input.leaderElection = { leaseDuration, renewDeadline: "500ms", retryPeriod: "200ms" }),
@@ -110,7 +110,7 @@ describe("times of the load balancers", () => {
         ],
     ]);
 
-    it("may be the shortest and the longest that the programs take", () => {
+    it("may be the shortest and the longest that HAProxy and keepalived accept", () => {
         for (const text of ["10ms", "290ms", "10s"]) configWith(advertInterval(text));
         configWith((input) => (input.endpoint.apiCheck = { interval: "10ms" }));
     });

@@ -9,7 +9,7 @@ const withAnother = (change: Partial<Application>) =>
     parseWorkloadsConfig({ ...rightWorkloads, applications: [web, { ...web, ...change }] });
 
 describe("applications", () => {
-    it("have a name of their own in a namespace", () => {
+    it("have unique names within a namespace", () => {
         assert.throws(
             () => withAnother({ host: "shop.example.org" }),
             /applications\[1\]\.name: default\/web is already applications\[0\]; each needs its own/,
@@ -17,7 +17,7 @@ describe("applications", () => {
         withAnother({ host: "shop.example.org", namespace: "shop" });
     });
 
-    it("are asked for by a name of their own: requests would reach either", () => {
+    it("have unique host names, because requests could reach either", () => {
         assert.throws(
             () => withAnother({ name: "shop" }),
             /applications\[1\]\.host: web\.example\.org is already applications\[0\]; each needs its own/,

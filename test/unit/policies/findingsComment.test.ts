@@ -37,12 +37,12 @@ describe("comment on a pull request", () => {
         );
     });
 
-    it("formats nothing, links nothing and calls nobody by what a finding quotes", () => {
+    it("lets no finding add formatting, links or mentions", () => {
         const comment = findingsComment(event("image-tag", "mandatory", "x\n[a](b) <b> *c* web@sha256 |"), RULES);
         assert.ok(comment.includes("- \\[a\\](b) \\<b\\> \\*c\\* web@<!-- -->sha256 \\| ("), comment);
     });
 
-    it("is made by an example workflow whose programs are there", () => {
+    it("is made by an example workflow whose scripts exist", () => {
         const text = readFileSync(path.join(root, "examples/policies/pull-request.yml"), "utf8");
         const { jobs } = parse(text) as { jobs: { policies: { steps: readonly { run?: string }[] } } };
         const scripts = jobs.policies.steps.map(({ run }) => run ?? "").join("\n");

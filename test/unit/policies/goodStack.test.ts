@@ -43,7 +43,7 @@ function stacksWithUnknownParts(stack = goodStack()): readonly (readonly GraphRe
 
 describe("rules on a stack that does everything right", () => {
     for (const rule of RULES) {
-        it(`${rule.name} finds nothing, and has something to look at`, () => {
+        it(`${rule.name} finds nothing, and has something to check`, () => {
             assert.deepEqual(findingsOf(rule, goodStack()), []);
             assert.ok(goodStack().some((resource) => rule.concerns(resource)));
         });

@@ -10,7 +10,7 @@ const UNKNOWN_LIST = "6a19a0b0-7e62-4c92-b797-7f8e31da9cc2";
 
 const plain = (properties: object) => plainProperties(unknownCheckingProxy(properties));
 
-describe("properties as the policy SDK hands them out", () => {
+describe("properties from the policy SDK", () => {
     it("are the same as plain data", async () => {
         const properties = { text: "a", list: [1, { deep: [true, null] }], nothing: null, empty: {} };
         assert.deepEqual(await plain(properties), properties);

@@ -8,7 +8,7 @@ const read = (file: string): string => readFileSync(path.join(root, file), "utf8
 const version = (file: string) => /"?version"?:\s*"?([\d.]+)/.exec(read(file))?.[1];
 
 describe("the rules of the pack", () => {
-    it("have names of their own, in words with hyphens", () => {
+    it("have unique, hyphenated names", () => {
         const names = RULES.map(({ name }) => name);
         assert.equal(new Set(names).size, names.length);
         // "all" sets every rule at once in a policy configuration.
@@ -16,7 +16,7 @@ describe("the rules of the pack", () => {
     });
 
     for (const rule of RULES) {
-        it(`${rule.name} says what it wants, why, where that is written, and what to do`, () => {
+        it(`${rule.name} has a requirement, a reason, a source and advice`, () => {
             for (const sentence of [rule.wants, rule.why, rule.advice]) assert.match(sentence, /^\S.*[.)]$/);
             assert.match(rule.source.url, /^https:\/\/[^\s]+$/);
             assert.notEqual(rule.source.title, "");
@@ -27,7 +27,7 @@ describe("the rules of the pack", () => {
         });
     }
 
-    it("are configured by names, levels and thresholds that there are, in the example", () => {
+    it("are configured in the example with valid names, levels and thresholds", () => {
         const example = JSON.parse(read("examples/policies/policies.json")) as Record<string, string | object>;
         for (const [name, value] of Object.entries(example)) {
             const rule = RULES.find((candidate) => candidate.name === name);

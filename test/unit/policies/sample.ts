@@ -136,7 +136,7 @@ function withSidecar(): Value {
     return podSpec({}, { initContainers: [{ ...container, name: "proxy", restartPolicy: "Always" }] });
 }
 
-/** A stack with something for every rule to look at and nothing to find. */
+/** A stack that every rule applies to, and that passes them all. */
 export function goodStack(): readonly GraphResource[] {
     return [
         file("lb1", haproxy()),
@@ -165,7 +165,7 @@ export function goodStack(): readonly GraphResource[] {
     ];
 }
 
-/** Asserts what a rule says of a stack, in order: each finding names its object first and holds the words. */
+/** Asserts a rule's findings in order: each names its object first, and contains the expected text. */
 export function assertFindings(
     rule: Rule,
     resources: readonly GraphResource[],

@@ -11,7 +11,7 @@ import { HOST_KEY, configWith } from "../model/sampleConfig";
 const SECRET = "wJalrXUtnFEMI/K7MDENG";
 const S3 = { endpoint: "https://s3.example.org", bucket: "etcd", accessKeyId: "AK1" };
 
-/** What the cluster's stack hands on. */
+/** The outputs of the cluster's stack. */
 function handedOn(proxy: { https?: string } = {}, more = {}) {
     const config = configWith((input) => {
         input.proxy = proxy;
@@ -46,18 +46,18 @@ describe("backups in the stack of workloads", () => {
         assert.equal(Buffer.from(location.spec.objectStorage.caCert ?? "", "base64").toString(), pem);
     });
 
-    it("may name Velero in a registry of one's own", () => {
+    it("may take Velero from a private registry", () => {
         const image = "registry.example.org/velero:v1.18.4";
         assert.equal(args("offsite", handedOn(), { image }).image, image);
     });
 
-    it("take the way through the site's proxy, as snapshots do", () => {
+    it("use the site's proxy, as snapshots do", () => {
         const { env } = args("offsite", handedOn({ https: "http://proxy.example:3128" }));
         assert.equal(env?.["https_proxy"], "http://proxy.example:3128");
         assert.match(String(env?.["no_proxy"]), /^localhost,.*10\.89\.0\.10$/);
     });
 
-    it("are refused without an S3 store of that name, which says what there is", () => {
+    it("are refused without an S3 store of that name, and list the existing ones", () => {
         for (const [stores, known] of [
             [handedOn(), "offsite"],
             [undefined, "none"],

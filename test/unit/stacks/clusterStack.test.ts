@@ -23,7 +23,7 @@ const STDOUT: Readonly<Record<string, string>> = {
     "sample-control-plane-initialise": Buffer.from("kubeconfig").toString("base64"),
 };
 
-/** What the step was given that prints the kubeconfig. */
+/** The input of the step that prints the kubeconfig. */
 let initialised = "";
 
 /** Runs the program as `pulumi up` does, for a stack whose last `up` left `recorded`. */
@@ -74,7 +74,7 @@ describe("the cluster stack", () => {
         else process.env["SSH_AUTH_SOCK"] = agent;
     });
 
-    it("refuses to begin a cluster while nothing can log in to its hosts, with what to do", async () => {
+    it("refuses a new cluster without an SSH login, with advice", async () => {
         delete process.env["SSH_AUTH_SOCK"];
         await assert.rejects(
             up(cluster(sampleInput())),
@@ -82,7 +82,7 @@ describe("the cluster stack", () => {
         );
     });
 
-    it("refuses an SSH key that cannot log in before any host is dialled with it, and does not show it", async () => {
+    it("refuses an unusable SSH key before it connects to any host, and does not show it", async () => {
         const { publicLine } = testKey();
         await assert.rejects(up({ ...cluster(sampleInput()), "quorate:sshPrivateKey": publicLine }), (error: Error) => {
             assert.match(error.message, /quorate:sshPrivateKey: is a public key; store .* without passphrase, or/);
@@ -149,7 +149,7 @@ describe("the cluster stack", () => {
         assert.equal(await pulumi.isSecret(kubeconfig), true);
     });
 
-    it("exports what opens its snapshots' S3 stores as a secret", async () => {
+    it("exports the credentials of its S3 snapshot stores as a secret", async () => {
         const withStore = changed((input) => {
             const store = { kind: "s3", name: "offsite", endpoint: "https://s3.example.org" } as const;
             const stores = [{ ...store, bucket: "etcd", accessKeyId: "AK1" }];
@@ -165,7 +165,7 @@ describe("the cluster stack", () => {
         assert.equal(await pulumi.isSecret(snapshotStores), true);
     });
 
-    it("keeps the versions that the cluster was made with where the configuration names none", async () => {
+    it("keeps the cluster's recorded versions if the configuration names none", async () => {
         const before = configWith((input) => (input.versions.etcd = "3.6.8"));
         const recorded = clusterInventory(before, "sha256:0a");
         const unnamed = changed((input) => delete (input.versions as { etcd?: string }).etcd);
@@ -180,7 +180,7 @@ describe("the cluster stack", () => {
         assert.equal(parseInventory(await known(inventory)).caHash, "sha256:0a");
     });
 
-    it("reads the administrator's kubeconfig anew when its certificate is about to end, and then no more", async () => {
+    it("reads the admin kubeconfig again once when its certificate is about to expire", async () => {
         const recorded = clusterInventory(configWith(), "sha256:0a");
         const kubeconfig = (days: number) => {
             const { cert } = testAuthority().issue("127.0.0.1", new Date(Date.now() + days * 86_400_000));

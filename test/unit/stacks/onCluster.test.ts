@@ -9,16 +9,16 @@ import { configWith } from "../model/sampleConfig";
 const here = { organization: "acme", project: "quorate" };
 
 describe("the stack of the cluster", () => {
-    it("is one of this project by its name alone", () => {
+    it("is in this project if given by name alone", () => {
         assert.equal(referenceTo("prod", here), "acme/quorate/prod");
     });
 
-    it("is any other by its whole name, which gets nothing before it", () => {
+    it("is used unchanged if given by its full name", () => {
         assert.equal(referenceTo("organization/contract/prod", here), "organization/contract/prod");
     });
 });
 
-describe("Skipper behind the balancers", () => {
+describe("Skipper behind the load balancers", () => {
     type Ingress = ClusterConfigInput["endpoint"]["ingress"];
     const warnings = (ingress: Ingress, port = 80, kind: "haproxy" | "external" = "haproxy", preset = "none") => {
         const config = configWith((input) => {
@@ -31,12 +31,12 @@ describe("Skipper behind the balancers", () => {
         return proxyWarnings(workloads, clusterInventory(config, ""));
     };
 
-    it("is fine where they lead to it and nowhere else", () => {
+    it("is accepted if they lead only to it", () => {
         assert.deepEqual(warnings([{ name: "web", port: 80 }]), []);
         assert.deepEqual(warnings([{ name: "web", port: 80, targetPort: 8080 }], 8080), []);
     });
 
-    it("leaves the default's port 443 without a proxy, and says what that means", () => {
+    it("warns that the default port 443 has no ingress controller", () => {
         const [warning, ...others] = warnings(undefined);
         assert.deepEqual(others, []);
         assert.match(
@@ -117,7 +117,7 @@ describe("Skipper behind the balancers", () => {
         });
     });
 
-    it("is nobody's business where there are no frontends, or balancers are the user's own", () => {
+    it("is not checked without frontends, or with external load balancers", () => {
         assert.deepEqual(warnings([]), []);
         assert.deepEqual(warnings(undefined, 80, "external"), []);
     });

@@ -4,7 +4,9 @@ import * as sdkErrors from "@pulumi/pulumi/cmd/run/error";
 import { ConfigError } from "../../../model/configError";
 import { programError } from "../../../components/programError";
 
-/** What the SDK makes of every error that ends a program, also of those it shows without their stack. Not in its types. */
+/**
+ * The SDK's formatter for every error that ends a program, even those shown without a stack. It is not in its types.
+ */
 const { defaultErrorMessage } = sdkErrors as unknown as { defaultErrorMessage(error: unknown): string };
 
 const SDK_FRAME = "    at async Stack.initializeAndRegisterOutputs (/site/node_modules/@pulumi/resource.ts:1598:22)";
@@ -21,7 +23,7 @@ describe("an error that ends the program", () => {
         assert.equal(defaultErrorMessage(programError(new pulumi.RunError("no such layer"))), "no such layer");
     });
 
-    it("keeps where it came from, without the frames that Node cannot colour", () => {
+    it("keeps its stack, without the frames that Node cannot colour", () => {
         const error = new Error("unforeseen");
         const own = "    at program (/site/stacks/index.ts:20:46)";
         const deep = "    at async Object.runProgram (/site/node_modules/@pulumi/cmd/run/run.ts:579:20)";

@@ -146,7 +146,7 @@ describe("a changed configuration", () => {
         });
     }
 
-    it("is refused when etcd or load balancers move to hosts of another kind, and names a way that there is", () => {
+    it("is refused if etcd or load balancers move to another kind of host, and names an alternative", () => {
         const [external, ...others] = refused(withExternalEtcd);
         assert.deepEqual([external?.path, others], ["etcd.topology", []]);
         assert.match(external?.message ?? "", /revert to stacked\. .*`quorate import` there$/);
@@ -188,7 +188,7 @@ describe("a changed configuration", () => {
         );
     });
 
-    it("may have failures noticed sooner, and as ever again by leaving that out", () => {
+    it("may speed up failure detection, and revert that by omitting the keys", () => {
         const fast = (input: ClusterConfigInput) => (input.failureDetection = { preset: "fast" });
         assert.deepEqual(refused(fast), []);
         const before = clusterInventory(configWith(fast), "sha256:00");
@@ -209,7 +209,7 @@ describe("a changed configuration", () => {
         assert.match(found[0]?.message ?? "", /w2 is in the cluster with worker; give the host a new name/);
     });
 
-    it("is refused when it takes the ingress proxy from all hosts that have it", () => {
+    it("is refused if it removes the ingress controller from all its current hosts", () => {
         const on = (...names: readonly string[]) =>
             refused((input) => Object.assign(input.endpoint, { ingressHosts: names }));
         const [problem, ...others] = on("w1", "w2");
@@ -238,7 +238,7 @@ describe("a changed configuration", () => {
         );
     });
 
-    it("is free for a cluster that is not there yet", () => {
+    it("is unrestricted for a cluster that does not exist yet", () => {
         assert.deepEqual(
             problems(() => refuseUnsafeChanges(configWith(), undefined)),
             [],
@@ -266,7 +266,7 @@ describe("the holder of the cluster's identity", () => {
         assert.equal(identityHolder(config, recorded()).name, "cp2");
     });
 
-    it("is never a host that was no member: it would make another identity", () => {
+    it("is never a host that was no member, which would create a new identity", () => {
         const config = configWith((input) => {
             without("cp1", "cp2", "cp3")(input);
             for (const byte of [24, 25, 26]) input.hosts.push(hostInput("control-plane", `cp${byte}`, byte));
@@ -284,20 +284,20 @@ describe("the holder of the cluster's identity", () => {
     });
 });
 
-/** The sample whose hosts with these names were installed anew. */
+/** The sample with these hosts reinstalled. */
 const anew =
     (...names: readonly string[]) =>
     (input: ClusterConfigInput) => {
         for (const host of input.hosts) if (names.includes(host.name)) host.hostKey = OTHER_HOST_KEY;
     };
 
-describe("a control plane that was installed anew", () => {
+describe("a reinstalled control plane", () => {
     it("does not hold the identity, another member does", () => {
         assert.equal(identityHolder(configWith(anew("cp1")), recorded()).name, "cp2");
         assert.equal(identityHolder(configWith(anew("cp1", "cp2")), recorded()).name, "cp3");
     });
 
-    it("holds it when all have other keys: then the keys were changed, not the hosts", () => {
+    it("holds it if all have new keys, which means that the keys were rotated", () => {
         assert.equal(identityHolder(configWith(anew("cp1", "cp2", "cp3")), recorded()).name, "cp1");
     });
 });
@@ -316,7 +316,7 @@ describe("the hosts that have still to join", () => {
         assert.deepEqual([...joiningHosts(configWith(), recorded())], []);
     });
 
-    it("are those that are new, and those with another key, whatever comment stands behind it", () => {
+    it("are the new ones, and those with another key, ignoring its comment", () => {
         const config = configWith((input) => {
             anew("w1", "cp2")(input);
             input.hosts.push(hostInput("worker", "w4", 34));
@@ -326,7 +326,7 @@ describe("the hosts that have still to join", () => {
     });
 });
 
-describe("the holder of the identity of a cluster that is not there yet", () => {
+describe("the holder of the identity of a cluster that does not exist yet", () => {
     it("is any control plane, though an up --target has recorded others", () => {
         const none = clusterInventory(configWith(without("cp1", "cp3")), "");
         const config = configWith(without("cp2", "cp3"));

@@ -16,7 +16,7 @@ function args(more = {}) {
     return skipperArgs(ingress, ingressClass, inventory, undefined);
 }
 
-/** RE2 writes the flag into the pattern, JavaScript beside it. */
+/** RE2 has the flag inside the pattern, and JavaScript outside. */
 const accepted = new RegExp(filtersPattern().replace("(?s)", ""), "s");
 
 describe("Skipper", () => {
@@ -50,7 +50,7 @@ describe("Skipper", () => {
             assert.ok(HARMLESS_FILTERS.includes(name) && !DISABLED_FILTERS.includes(name), name);
     });
 
-    it("has one judgement for each filter", () => {
+    it("classifies each filter exactly once", () => {
         const judged = [...HARMLESS_FILTERS, ...DISABLED_FILTERS];
         assert.deepEqual(
             judged.filter((name, index) => judged.indexOf(name) !== index),
@@ -58,16 +58,16 @@ describe("Skipper", () => {
         );
     });
 
-    it("takes names outside of the cluster for no backend", () => {
+    it("accepts no ExternalName Service as a backend", () => {
         assert.ok(args().args?.includes("-enable-kubernetes-external-names=false"));
         assert.ok(args().args?.includes("-kubernetes-only-allowed-external-names"));
     });
 
-    it("gives up a pod that takes no connection while the balancers' and most users' patience lasts", () => {
+    it("gives up on an unreachable pod before load balancers and most users time out", () => {
         assert.ok(args().args?.includes("-timeout-backend=1500ms"));
     });
 
-    it("may list what it makes routes of, and nothing else", () => {
+    it("may list the resources that it routes by, and nothing else", () => {
         assert.deepEqual(
             args().rules.flatMap(({ resources, verbs }) =>
                 resources.flatMap((name) => verbs.map((verb) => `${verb} ${name}`)),
@@ -88,7 +88,7 @@ describe("the filters of an Ingress", () => {
         'rateBreaker(30, 300, "1m", 0.5)',
         "compress ( )",
     ];
-    for (const text of taken) it(`are taken: ${JSON.stringify(text)}`, () => assert.match(text, accepted));
+    for (const text of taken) it(`are accepted: ${JSON.stringify(text)}`, () => assert.match(text, accepted));
 
     const refused = [
         'static("/", "/etc")',
@@ -101,7 +101,7 @@ describe("the filters of an Ingress", () => {
         'ratelimit(50, "1m")',
         'Static("/", "/etc")',
         'madeLater("x")',
-        // What stands after the end of a text, by Skipper's own rules for ends.
+        // Filters that follow the end of a string, by Skipper's own lexing rules.
         'comment("a\\\\") -> static("/", "/etc") -> comment("b")',
         'comment(`a\\\\`) -> static("/", "/etc") -> comment(`b`)',
         'modPath(/a[]]/, "/") -> static("/", "/etc")',
@@ -115,7 +115,7 @@ describe("the filters of an Ingress", () => {
 });
 
 describe("Skipper's rules for Ingresses", () => {
-    it("are about each annotation that names filters or routes", () => {
+    it("cover each annotation that names filters or routes", () => {
         for (const annotation of ["skipper-routes", "skipper-filter", "ratelimit"]) {
             const rule = SKIPPER_ADMISSION.find(({ expression }) => expression.includes(`'zalando.org/${annotation}'`));
             assert.match(
@@ -125,14 +125,14 @@ describe("Skipper's rules for Ingresses", () => {
         }
     });
 
-    it("say their pattern as CEL reads it", () => {
+    it("escape their pattern for CEL", () => {
         const { expression } = SKIPPER_ADMISSION[1]!;
         const text = /\.matches\('(.*)'\)$/.exec(expression)?.[1] ?? "";
         assert.doesNotMatch(text, /(?<!\\)(\\\\)*'/, "a quote ends the text");
         assert.equal(text.replaceAll("\\\\", "\\"), filtersPattern());
     });
 
-    it("hold for what it serves", () => {
+    it("apply to the Ingresses that it serves", () => {
         const { admission } = ingressObjects(parseIngressProxy("skipper", args()));
         assert.deepEqual(
             admission?.policy.spec.validations.map(({ expression }) => expression),

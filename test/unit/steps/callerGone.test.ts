@@ -7,7 +7,7 @@ import { remoteInput } from "../../../steps/remoteCommand";
 import { needs } from "../../runner/requirements";
 import { LOGIN_SHELLS, LoginHost } from "./shells";
 
-/** Stays as a process above what it runs, as the real one does. */
+/** Stays as the parent of the command that it runs, like the real sudo. */
 const STAYING_SUDO = `#!/bin/sh
 [ "$1" = -n ] || exit 99
 shift
@@ -32,12 +32,12 @@ describe("a step that waits when its SSH session ends", () => {
 
     for (const user of ["root", "deploy"]) {
         for (const shell of LOGIN_SHELLS.slice(0, 2)) {
-            it(`gives up, begun by ${user} in ${shell}`, async function () {
+            it(`gives up, started by ${user} in ${shell}`, async function () {
                 needs(this, shell);
                 const [input, output] = ["input", "output"].map((name) => path.join(host.home, name));
                 assert.ok(input && output);
                 writeFileSync(input, remoteInput(WAITS));
-                // In the place of sshd, whose session process ends with the connection.
+                // Stands in for sshd, whose session process exits with the connection.
                 const session = spawn("/bin/bash", [
                     "--norc",
                     "-c",

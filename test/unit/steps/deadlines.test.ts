@@ -5,20 +5,20 @@ import { bashHost } from "./bashHost";
 describe("limited", () => {
     const host = bashHost();
 
-    it("lets a program end by itself, with its input, output and exit code", () => {
+    it("lets a command exit by itself, with its input, output and exit code", () => {
         const body =
             'said=$(echo hello | limited 20 cat); changed "$said"; limited 20 bash -c "exit 7" || changed "code $?"';
         assert.deepEqual(host().changes({ body }), ["hello", "code 7"]);
     });
 
-    it("ends one that takes too long, and the step with it, which names both", () => {
+    it("kills a command that takes too long, and fails the step with both names", () => {
         const { code, stderr } = host().step({ body: "limited 1 sleep 30 || true; changed never" });
         assert.equal(code, 1);
         assert.match(stderr, /^\S+: this did not end within 1 s: sleep 30; run it on the host to see why, then \S+/);
         assert.equal(stderr.trimEnd().split("\n").length, 1);
     });
 
-    it("says the same in a subshell, and no log", () => {
+    it("reports the same in a subshell, without a log", () => {
         const { stderr } = host().step({ body: 'said=$(limited 1 sleep 30) || refuse "sleep is wrong: $said"' });
         assert.match(stderr, /this did not end within 1 s: sleep 30/);
         assert.equal(stderr.trimEnd().split("\n").length, 1);
@@ -28,7 +28,7 @@ describe("limited", () => {
 describe("wait_for @slow", () => {
     const host = bashHost();
 
-    it("goes on as soon as the condition holds", () => {
+    it("continues as soon as the condition holds", () => {
         const body =
             "tries=0\nthird() { tries=$((tries + 1)); echo x >>/run/tries; [ $(wc -l </run/tries) -ge 3 ]; }\nwait_for 20 it third";
         assert.deepEqual(host().changes({ body }), []);
@@ -42,7 +42,7 @@ describe("wait_for @slow", () => {
         assert.equal(stderr, `${hostname()}: timed out waiting for the moon; last seen: cloudy\n`);
     });
 
-    it("refuses at the deadline, too, when what it looks at hangs", () => {
+    it("also refuses at the deadline if the check hangs", () => {
         for (const look of ["sleep 30", "hangs"]) {
             const started = Date.now();
             const body = `hangs() { echo asked; sleep 30 | cat; }\nwait_for 1 "the moon" ${look}`;
@@ -54,20 +54,20 @@ describe("wait_for @slow", () => {
         }
     });
 
-    it("keeps the last answer in the refusal when the deadline cuts the look after it off", () => {
+    it("keeps the last observation in the refusal if the deadline cuts off the next check", () => {
         const look = "slows() { [ ! -e /run/asked ] || sleep 30; touch /run/asked; echo cloudy; false; }";
         const { stderr } = host().step({ body: `${look}\nwait_for 5 "the moon" slows` });
         assert.match(stderr, /last seen: cloudy; slows gave no answer within \d s\n$/);
     });
 
-    it("prefers what the look that was cut off has said to an older answer", () => {
+    it("prefers the partial output of an interrupted check to an older observation", () => {
         const look =
             "slows() { [ ! -e /run/asked ] || { echo clear; sleep 30; }; touch /run/asked; echo cloudy; false; }";
         const { stderr } = host().step({ body: `${look}\nwait_for 5 "the moon" slows` });
         assert.match(stderr, /last seen: clear; slows gave no answer/);
     });
 
-    it("lets what it looks at read and hands over what it said", () => {
+    it("passes input to the check, and returns its output", () => {
         const body = 'reads() { read -r word; echo "it said $word"; false; }\nwait_for 1 "the moon" reads <<<hello';
         assert.match(host().step({ body }).stderr, /last seen: it said/);
     });

@@ -17,7 +17,7 @@ export interface FakeNode {
     readonly ready?: boolean;
 }
 
-/** What the host under test can see of the cluster. */
+/** The cluster as the host under test sees it. */
 export interface FakeCluster {
     readonly members?: readonly FakeMember[];
     readonly nodes?: readonly FakeNode[];
@@ -28,9 +28,8 @@ const NODES = "/cluster/nodes";
 const TOKENS = "/cluster/tokens";
 
 /**
- * etcdctl, kubeadm, kubectl and curl of a cluster with memory. It keeps members, nodes and tokens below /cluster, changes
- * them as the real programs do, and refuses what etcd refuses: to list or change members without quorum, to add one while a
- * voter is silent or another learner is there.
+ * Stateful fakes of etcdctl, kubeadm, kubectl and curl. They keep members, nodes and tokens in /cluster. Like etcd,
+ * they refuse to list or change members without quorum, and to add one while a voter is down or another learner exists.
  */
 export function fakeCluster(host: BashHost, { members = [], nodes = [] }: FakeCluster): void {
     host.write(MEMBERS, members.map(memberLine).join(""));

@@ -7,10 +7,9 @@ export type FakeServices = Readonly<Record<string, readonly string[]>>;
 const UNITS = "/etc/systemd/system";
 
 /**
- * A systemctl with memory. It keeps below /services what each unit has: `UNIT.enabled` with what wants it, `UNIT.active`, and
- * in `UNIT.loaded` the configuration that it runs with, so that equal files there mean services that run with what is in
- * place. `units` holds the unit files as the last daemon-reload found them; a service starts with what is known of its unit
- * then.
+ * A stateful fake of systemctl. For each unit it keeps `UNIT.enabled`, `UNIT.active` and, in `UNIT.loaded`, the
+ * configuration that it runs with, all in /services. `units` has the unit files as of the last daemon-reload, which a
+ * service starts with.
  */
 export function fakeSystemd(host: BashHost, services: FakeServices): void {
     const configured = Object.entries(services).map(
@@ -43,7 +42,7 @@ export function fakeSystemd(host: BashHost, services: FakeServices): void {
     );
 }
 
-/** What a service runs with, as it was when it read it last. */
+/** The configuration that a service last loaded. */
 export function loaded(host: BashHost, unit: string): string {
     return host.read(`/services/${unit}.loaded`);
 }

@@ -46,7 +46,10 @@ function dns(config: ClusterConfig): Replicas {
     return { ...deployment, maxUnavailable: budget.maxUnavailable };
 }
 
-/** Drains and brings back every node that others can stand in for, and asserts that all replicas always find a place. */
+/**
+ * Drains and uncordons every node that is not the only one of its kind, and asserts that all replicas are always
+ * scheduled.
+ */
 function assertNodesCanGo(config: ClusterConfig, workload: Replicas): SmallScheduler {
     const scheduler = new SmallScheduler(nodesOf(config), workload);
     assert.equal(scheduler.places.length, workload.replicas, "not all replicas run in the new cluster");
@@ -63,7 +66,7 @@ describe("cluster DNS", () => {
     for (const workers of [0, 1, 2, 3]) {
         for (const controlPlanes of [1, 3]) {
             const title = `${workers} workers and ${controlPlanes} control plane${controlPlanes === 1 ? "" : "s"}`;
-            it(`finds its places in a cluster of ${title}, whichever node is drained`, () => {
+            it(`is schedulable in a cluster of ${title}, whichever node is drained`, () => {
                 const config = cluster(workers, controlPlanes);
                 assertNodesCanGo(config, dns(config));
             });
@@ -100,7 +103,7 @@ describe("cluster DNS", () => {
         assertNodesCanGo(reserved, dns(reserved));
     });
 
-    it("would rather be on workers", () => {
+    it("prefers workers", () => {
         const { spec } = dns(cluster(2)).template as { spec: { affinity?: { nodeAffinity?: object } } };
         assert.match(JSON.stringify(spec.affinity?.nodeAffinity), /preferred.*control-plane","operator":"DoesNotExist/);
     });

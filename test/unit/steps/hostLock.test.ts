@@ -34,13 +34,13 @@ describe("the lock of a host", function () {
         });
     }
 
-    it("keeps a step of pulumi up out of a change, and is nobody's but root's", () => {
+    it("blocks a step of pulumi up during a change, and is accessible only to root", () => {
         host().fake("systemd-run", `flock --nonblock ${host().at("/run/quorate.lock")} true || echo held`);
         assert.equal(host().run(rebootScript({})).stdout, "held\n");
         assert.equal(host().mode("/run/quorate.lock"), "0600");
     });
 
-    it("tells of a step of pulumi up, and not of a change that a killed run has left at work", () => {
+    it("reports a step of pulumi up, but not a change that a killed run left running", () => {
         assert.equal(holding("--exclusive", STEP_UNDER_WAY).stdout, "kubelet\n");
         assert.equal(holding("--shared", STEP_UNDER_WAY).stdout, "");
     });

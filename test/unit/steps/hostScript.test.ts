@@ -5,7 +5,7 @@ import { renderHostScript } from "../../../steps/hostScript";
 import { shellQuote } from "../../../steps/shellQuote";
 import { bashHost } from "./bashHost";
 
-/** Anything that can stand in an argument: no NUL, and no half characters, which are not text. */
+/** Any valid argument: no NUL, and no lone surrogates. */
 const text = fc
     .oneof(
         fc.string({ unit: "grapheme" }),
@@ -88,7 +88,7 @@ describe("the text of a step", () => {
         assert.equal(renderHostScript(step), renderHostScript(structuredClone(step)));
     });
 
-    it("takes its functions from the host, but brings them in the step that prepares it", () => {
+    it("uses the host's shell library, but inlines it in the step that installs it", () => {
         assert.match(renderHostScript(script), /^\. \/usr\/local\/lib\/quorate\/steps\.sh$/m);
         assert.doesNotMatch(renderHostScript(script), /put_file\(\)/);
         assert.match(renderHostScript({ ...script, bringsLibrary: true }), /^put_file\(\)/m);

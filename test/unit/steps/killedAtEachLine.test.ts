@@ -7,11 +7,11 @@ describe("a step killed at each of its lines", () => {
     const fails = (text: string) =>
         assert.throws(() => assertSameEndWhenKilled(host(), `set -eu\n${text}`), /killed before/);
 
-    it("passes when each line can be done again", () => {
+    it("passes if each line can be repeated", () => {
         assertSameEndWhenKilled(host(), "mkdir -p /var/lib/app\necho data >/var/lib/app/data\ntouch /var/lib/app/done");
     });
 
-    it("fails when the mark stands before what it marks", () => {
+    it("fails if a marker is written before the work that it records", () => {
         fails(
             "mkdir -p /var/lib/app\n[ -e /var/lib/app/done ] || { touch /var/lib/app/done; echo data >/var/lib/app/data; }",
         );

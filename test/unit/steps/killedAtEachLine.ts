@@ -12,25 +12,25 @@ export interface Killing {
     readonly ignore?: RegExp;
     /** Hides what differs from run to run by design: random secrets, dates. */
     readonly normalise?: (content: string) => string;
-    /** What must hold after the second run besides an equal end; `line` is where the first was killed. */
+    /** Further assertions after the second run. `line` is where the first was killed. */
     readonly check?: (host: BashHost, line: number) => void;
 }
 
-/** For tests that kill: a busy machine takes long for so many runs. */
+/** The timeout of kill tests, which take long on a busy machine. */
 export const KILL_TIMEOUT_MS = 300_000;
 
-/** More kills take too long for every day; `QUORATE_KILLS=all` leaves none out. */
+/** How many kill points are tried by default. `QUORATE_KILLS=all` tries every one. */
 const KILLS = process.env["QUORATE_KILLS"] === "all" ? Infinity : 6;
 
-/** Belongs to the tests, or tells how often a step ran. */
+/** The tests' own files, and those that count a step's runs. */
 const OWN = /^\/(fakes|programs|calls|lines.*|command|tmp$|run\/quorate\.lock$|var\/log\/quorate)/;
 
 /**
- * Runs a step once undisturbed. Then kills it at its lines, subshells included, runs it again, and asserts that the end is
- * the same: files with modes and contents (where fakes keep the state of their services, too), and what the step answers.
- * The host is each time as it is when this is called.
+ * Runs a step once undisturbed. Then kills it at its lines, subshells included, reruns it, and asserts the same end
+ * state: files with modes and contents (including the fakes' state), and the step's output. Each attempt starts from
+ * the host's current state.
  *
- * Of lines that leave the same host behind only the first counts: what follows from them is the same.
+ * Of the lines that leave the same host state, only the first is tried.
  */
 export function assertSameEndWhenKilled(
     host: BashHost,
@@ -45,20 +45,20 @@ export function assertSameEndWhenKilled(
     for (const line of spread(lines, KILLS)) {
         restore();
         const broken = run(host, script, killing, killAt(line));
-        // A step that waits has a line more or less each time: this run had ended before that one came.
+        // A waiting step's number of lines varies, so this run may have finished before that line.
         if (!host.exists("/command")) continue;
         const where = `killed before line ${line}, ${host.read("/command")}`;
         killing.between?.(host);
         const again = run(host, script, killing);
         assert.equal(again.code, 0, `${where}: ${again.stderr}`);
         assert.deepEqual(end(host, killing), wanted, where);
-        // Once it has answered it may have forgotten what it did.
+        // Once it has printed its result, it may have cleared its list of changes.
         if (broken.stdout === "") assertAnswersAll(again, whole, killing, where);
         killing.check?.(host, line);
     }
 }
 
-/** At most so many of the items, the first and the last among them. */
+/** At most `count` evenly spaced items, including the first and the last. */
 function spread<T>(items: readonly T[], count: number): readonly T[] {
     if (items.length <= count) return items;
     return Array.from(
@@ -67,7 +67,7 @@ function spread<T>(items: readonly T[], count: number): readonly T[] {
     );
 }
 
-/** Lines before which the host looks different than before the line ahead of them. */
+/** The lines at which the host's state has changed since the previous line. */
 function linesThatMatter(host: BashHost): readonly number[] {
     const lines: number[] = [];
     const count = host.read("/lines").length;
@@ -81,7 +81,7 @@ function linesThatMatter(host: BashHost): readonly number[] {
     return lines;
 }
 
-/** As after a power cut: what lay in memory is gone. */
+/** Simulates a power cut: clears everything in memory. */
 export function reboot(host: BashHost): void {
     rmSync(host.at("/run"), { recursive: true, force: true });
 }
@@ -89,7 +89,7 @@ export function reboot(host: BashHost): void {
 /** Lines that change nothing but a variable: tests and assignments without a substitution or a redirection. */
 const LOOKS_ONLY = String.raw`^((\[|\[\[|local|return|case|shift|read)( |$)|[a-z_]+=[^ ]*$)`;
 
-/** Writes down before a line how the host looks, unless it is clear that nothing changed it since the line ahead. */
+/** Records the host's state before a line, unless the previous line cannot have changed it. */
 const LOOK = `
     [ $((\${#quorate_lines} - quorate_count)) = 1 ] && [[ $quorate_before =~ $quorate_looks_only && $quorate_before != *[\\>\\(]* ]] ||
         find "$quorate_host" -mindepth 1 -regextype posix-extended \\
@@ -97,7 +97,7 @@ const LOOK = `
             -o -printf "%p %m %s %i %C@\\n" >"$quorate_host/lines.\${#quorate_lines}"
     quorate_before=$BASH_COMMAND quorate_count=\${#quorate_lines}`;
 
-/** Ends the whole step before its line of that number. */
+/** Kills the whole step before the line with this number. */
 function killAt(line: number): string {
     return `[ \${#quorate_lines} -lt ${line} ] || {
         printf %s "$BASH_COMMAND" >"$quorate_host/command"
@@ -105,17 +105,18 @@ function killAt(line: number): string {
     }`;
 }
 
-/** Runs a step with something to do before each of its lines, which are counted across subshells. */
+/** Runs a step with a hook before each of its lines, which are counted across subshells. */
 function run(host: BashHost, script: Partial<HostScript> | string, { stdin }: Killing, each?: string): Finished {
     rmSync(host.at("/lines"), { force: true });
     const step =
         typeof script === "string"
             ? script
             : renderHostScript({ step: "test", body: "", ...script, bringsLibrary: true });
-    // What outlives the kill, as the watch of `bounded` does, must not write into a host that is being put back.
+    // A process that outlives the kill, like the watchdog of `bounded`, must not write to a host that is being
+    // restored.
     const orphan = "kill -0 $$ 2>/dev/null || kill -KILL $BASHPID";
     const counted = `printf . >>"$quorate_host/lines"; IFS= read -r quorate_lines <"$quorate_host/lines" || :`;
-    // What a kill leaves is not lost with it, so nothing needs to wait for the disk.
+    // A kill loses no written data, so nothing needs to sync.
     const prelude = [
         `quorate_host=${host.at("")}`,
         'mkdir -p "$quorate_host/tmp"; export TMPDIR=$quorate_host/tmp',
@@ -131,7 +132,9 @@ function end(host: BashHost, { ignore, normalise = same }: Killing): Record<stri
     return Object.fromEntries(kept.sort().map(([path, content]) => [path, normalise(content)]));
 }
 
-/** A list of changes may hold more: what was loaded already is loaded again. What the body itself says is the same. */
+/**
+ * A rerun's list of changes may be longer, because it reloads services again. The body's own output must be the same.
+ */
 function assertAnswersAll(again: Finished, whole: Finished, { normalise = same }: Killing, where: string): void {
     const [said, wanted] = [changes(again), changes(whole)];
     if (wanted === undefined) assert.equal(normalise(again.stdout), normalise(whole.stdout), where);

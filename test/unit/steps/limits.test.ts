@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { stepFiles } from "./stepFiles";
 
-/** Programs that wait for somebody else: a network, a service, a lock, a disk. */
+/** Commands that can block on a network, a service, a lock or a disk. */
 const WAITING = [
     "apt-get",
     "apt-mark",
@@ -27,14 +27,14 @@ const WAITING = [
     "timedatectl",
     "ufw",
 ];
-/** What a program may bring along instead: its own limit. */
+/** Options that give a command its own timeout. */
 const OWN_LIMIT = /--(max-time|speed-time|request-timeout|command-timeout)\b/;
 const LIMITED = /\b(limited|bounded|timeout) "?[$\w]+"? $|\bwait_for \d+ ("[^"]*"|\S+) $/;
 
-/** What is fed to a program or a file is no command. */
+/** A here-document is data, not a command. */
 const HERE_DOCUMENT = /<<'?([A-Z]+)'?$[^]*?^\1$/gm;
 
-/** Calls of programs that may wait for ever, with the line they are in. */
+/** The calls without a timeout, each with its line. */
 function endless(script: string): readonly string[] {
     const lines = script.replaceAll("\\\n", " ").replaceAll(HERE_DOCUMENT, "").split("\n");
     return lines.filter((line) => {
@@ -54,7 +54,7 @@ function endless(script: string): readonly string[] {
 }
 
 describe("the commands of steps", () => {
-    it("are told apart as this test expects", () => {
+    it("are classified as this test expects", () => {
         assert.deepEqual(endless("timeout 9 nft -f - <<RULES\nip daddr 10.0.0.1\nRULES\nip link"), ["ip link"]);
         assert.deepEqual(endless("systemd-run --on-active=9 --timer-property=AccuracySec=1s systemctl start x"), []);
         assert.deepEqual(endless("with_proxy curl x || refuse y").length, 1);
@@ -67,6 +67,6 @@ describe("the commands of steps", () => {
     });
 
     for (const { name, text } of stepFiles(".sh")) {
-        it(`have a limit in ${name}`, () => assert.deepEqual(endless(text), []));
+        it(`have a timeout in ${name}`, () => assert.deepEqual(endless(text), []));
     }
 });

@@ -10,7 +10,7 @@ describe("the machine behind a host", () => {
     const commented = { ...host, hostKey: `${host.hostKey} root@somewhere` };
     const installedAnew = { ...host, hostKey: host.hostKey.replace(/\w{4}$/, "AnEw") };
 
-    it("is the recorded one, whatever comment stands behind its key", () => {
+    it("is the recorded one, whatever its key's comment", () => {
         assert.ok(isRecordedMachine(recorded, host));
         assert.ok(isRecordedMachine(recorded, commented));
         assert.equal(machines([commented]), machines([host]));

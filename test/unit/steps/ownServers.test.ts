@@ -10,7 +10,7 @@ import { bashHost } from "./bashHost";
 
 const STATIC = "kubepods-burstable-pod0b1c2d3e4f5061728394a5b6c7d8e9f0.slice/cri-containerd-1";
 const ORDINARY = "kubepods-pod7b0f0e0c_1111_4222_8333_444444444444.slice/cri-containerd-2";
-/** Control groups of processes that look alike otherwise. */
+/** The cgroups of otherwise identical processes. */
 const GROUPS = {
     11: `0::/kubepods.slice/${STATIC}.scope`,
     12: "0::/kubepods/burstable/pod7b0f0e0c-1111-4222-8333-444444444444/2",
@@ -18,7 +18,7 @@ const GROUPS = {
     14: "0::/system.slice/patroni.service",
 };
 
-describe("a host whose pods have control planes of their own", () => {
+describe("a host whose pods run their own control planes", () => {
     const host = bashHost();
 
     beforeEach(() => {
@@ -26,14 +26,14 @@ describe("a host whose pods have control planes of their own", () => {
         host().fake("systemctl", '[ "$1" != is-active ]');
         const cases = Object.entries(GROUPS).map(([pid, groups]) => `${pid}) echo "${groups}" ;;`);
         host().fake("ps", `case "\${@: -1}" in ${cases.join(" ")} esac`);
-        // What was told to end is gone; the others stay.
+        // Processes that were signalled are gone, and the others stay.
         const pids = Object.keys(GROUPS).join(" ");
         host().fake(
             "pgrep",
             `for pid in ${pids}; do grep -q "^kill .*\\b$pid\\b" "${host().at("/calls")}" || echo $pid; done`,
         );
         host().fake("kill");
-        // Nothing is waited for in vain for long.
+        // Makes timeouts expire quickly.
         host().fake("date", `echo $(($(grep -c "^date" "${host().at("/calls")}") * 20))`);
     });
     const ended = () =>
@@ -45,7 +45,7 @@ describe("a host whose pods have control planes of their own", () => {
         assert.equal(host().run(FIND_API_SERVERS).stdout, "11\n");
     });
 
-    it("loses only its own to a renewal, a reboot or a departure", () => {
+    it("has only its own servers stopped by a renewal, a reboot or a removal", () => {
         for (const script of [stopApiServerScript([]), renewControlPlaneScript(sampleInventory())]) {
             host().write("/calls", "");
             const { code, stderr } = host().run(script);
@@ -84,7 +84,7 @@ describe("a host whose pods have control planes of their own", () => {
         assert.match(host().calls().join(), /systemctl stop kubelet,.*kill -TERM 11,.*systemctl restart kubelet$/);
     });
 
-    it("has its own killed when they do not end, an API server without etcd soon", () => {
+    it("has its own servers killed if they do not exit, and sooner an API server without etcd", () => {
         const told = (signal: string) => `grep -q "^kill -${signal}" "${host().at("/calls")}"`;
         host().fake("pgrep", `${told("KILL")} || echo 11`);
         const waited = () => {

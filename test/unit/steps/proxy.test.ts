@@ -20,8 +20,8 @@ const ENVIRONMENT = [
 ];
 const SHOW = '{ env | sort | sed -n "/_proxy=/Ip"; echo "-"; } >>/var/seen';
 
-describe("the site's proxy (H9)", () => {
-    it("comes with everything that is dialled directly", () => {
+describe("the site's proxy", () => {
+    it("comes with a list of everything that bypasses it", () => {
         assert.deepEqual(proxyEnvironment(configWith(proxied)), ENVIRONMENT);
         const both = configWith((input) => (input.proxy = { http: "http://p", https: URL }));
         assert.deepEqual(
@@ -31,7 +31,7 @@ describe("the site's proxy (H9)", () => {
         assert.deepEqual(proxyEnvironment(configWith()), []);
     });
 
-    it("does not change with a host that comes: API servers would restart", () => {
+    it("does not change when a host is added, which would restart API servers", () => {
         const [before, after] = [configWith(proxied), configWith((input) => (proxied(input), input.hosts.pop()))];
         assert.deepEqual(proxyEnvironment(after), proxyEnvironment(before));
     });
@@ -67,13 +67,13 @@ describe("with_proxy", () => {
         assert.equal(host().step({ body: "with_proxy bash -c 'exit 7'" }).code, 7);
     });
 
-    it("is how programs are downloaded", () => {
+    it("is used to download binaries", () => {
         host().fake("curl", `${SHOW.replace("/var/seen", host().at("/var/seen"))}; exit 22`);
         host().step({ ...renderInstall("control-plane", configWith(proxied)) });
         assert.deepEqual(seen(), [...ENVIRONMENT, "-"]);
     });
 
-    it("is how packages are installed, and how kubeadm writes static pods, and nothing else in any step", () => {
+    it("is used to install packages and for kubeadm's static pods, and for nothing else in any step", () => {
         const used = stepFiles(".sh")
             .filter(({ name }) => !name.endsWith("steps.sh"))
             .flatMap(({ name, text }) =>
@@ -124,7 +124,7 @@ describe("containerd's proxy", () => {
         runtime();
     });
 
-    it("is a part of its unit, and goes again; each time containerd restarts", () => {
+    it("is added to and removed from its unit, with a restart each time", () => {
         const before = restarted();
         assert.ok(!host().exists(unit));
         assert.ok(runtime(proxied).includes(unit));
@@ -165,7 +165,7 @@ describe("a proxy in the configuration", () => {
         });
     }
 
-    it("may name domains, addresses and networks that are dialled directly", () => {
+    it("may name domains, addresses and networks that bypass it", () => {
         const none = [".plant.example", "mirror.example", "192.0.2.7", "198.51.100.0/24", "mirror.example:5000"];
         assert.deepEqual(configWith((input) => (input.proxy = { http: URL, none })).proxy.none, none);
     });

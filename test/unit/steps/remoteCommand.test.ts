@@ -23,7 +23,7 @@ describe("the command that every host is sent", () => {
     beforeEach(() => (host = new LoginHost()));
     afterEach(() => host.remove());
 
-    it("has nothing in its quotes that some login shell would read otherwise", () => {
+    it("has nothing in its quotes that any login shell would interpret", () => {
         const withHandshake = [true, false].map((mayPrompt) => handshakeCommand({ mayPrompt }));
         for (const command of [remoteCommand("root"), remoteCommand("deploy"), ...withHandshake]) {
             assert.match(command, /^exec \/bin\/sh -c '[^'\\!\n]+' quorate '[^'\\!\n]+'$/);
@@ -51,7 +51,7 @@ describe("the command that every host is sent", () => {
                 const run = (script: string, stdin = "", environment = {}) =>
                     host.login(shell, user, remoteInput(script, stdin), environment);
 
-                it("runs a script of bash with the rest of the input as its own", () => {
+                it("runs a bash script, with the rest of the input as its standard input", () => {
                     const script = `set -euo pipefail
 list=(one "t'wo" three!)
 [[ \${list[1]} == t* ]] && printf '%s|' "\${list[@]}"
@@ -61,7 +61,7 @@ cat`;
                     assert.equal(host.usedSudo(), user !== "root");
                 });
 
-                it("ends with the script's exit status and keeps what it said until then", () => {
+                it("exits with the script's status, and keeps its output", () => {
                     const { code, stdout } = run("set -e; trap 'echo bye' EXIT; echo half; (exit 7); echo never");
                     assert.deepEqual([code, answerOf(stdout)], [7, "half\nbye\n"]);
                 });
@@ -72,7 +72,7 @@ cat`;
                     assert.deepEqual([code, answerOf(stdout)], [0, `${Buffer.byteLength(long)} ${SECRET}`]);
                 });
 
-                it("gives an environment that is ours alone (H6, H9, H14)", () => {
+                it("gives it a clean environment", () => {
                     const { stdout } = run("env -u _ -u SHLVL -u PWD -u OLDPWD | sort", "", {
                         LC_NUMERIC: "de_DE.UTF-8",
                         LC_ALL: "de_DE.UTF-8",
@@ -83,13 +83,13 @@ cat`;
                     assert.equal(answerOf(stdout), `HOME=/root\nLC_ALL=C\nPATH=${host.programs}\n`);
                 });
 
-                it("answers in between of what rc files print (H7)", () => {
+                it("separates its output from that of rc files", () => {
                     host.greet("Welcome\nended 0");
                     const { code, stdout } = run("echo boot-id");
                     assert.deepEqual([code, answerOf(stdout)], [0, "boot-id\n"]);
                 });
 
-                it("does not begin a script that did not arrive whole", () => {
+                it("does not start a truncated script", () => {
                     const { code, stdout, stderr } = host.login(shell, user, "100\necho half");
                     assert.deepEqual([code, readAnswer(stdout).kind], [1, "none"]);
                     assert.match(stderr, /did not arrive whole; run again/);
@@ -98,7 +98,7 @@ cat`;
         }
     }
 
-    it("is seen to work where the locale has a decimal comma (H14)", () => {
+    it("works in a locale with a decimal comma", () => {
         const { stdout } = host.login(
             "/bin/bash",
             "root",
@@ -137,17 +137,17 @@ cat`;
     });
 });
 
-describe("the answer of a host", () => {
+describe("the output of a remote command", () => {
     const begun = (text: string) => `Welcome\n\nquorate:answer\n${text}`;
 
-    it("is what stands between the marks, byte for byte", () => {
+    it("is the text between the markers, byte for byte", () => {
         for (const text of ["", "one", "one\n", "\n\none\n\n"]) {
             assert.equal(answerOf(begun(`${text}\nquorate:end\n`)), text);
             assert.equal(answerOf(begun(`${text}\nquorate:end`)), text, "as the plugin of Pulumi keeps it");
         }
     });
 
-    it("is none where nothing was begun, whatever was printed", () => {
+    it("is none if the script never started, whatever was printed", () => {
         for (const noise of ["", "installed\n", "\nquorate:end\n", "quorate:answer"]) {
             assert.deepEqual(readAnswer(noise), { kind: "none", text: "" });
         }
@@ -158,7 +158,7 @@ describe("the answer of a host", () => {
         assert.equal(answerOf(begun("half")), undefined);
     });
 
-    it("has errors without those of the login shell", () => {
+    it("excludes the login shell's errors", () => {
         assert.match(MARK_ERRORS, />&2$/);
         assert.equal(errorsOf("locale: cannot set\n\nquorate:answer\nreal\n"), "real\n");
         assert.equal(errorsOf("sudo: a password is required\n"), "sudo: a password is required\n");

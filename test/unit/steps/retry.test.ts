@@ -5,7 +5,7 @@ import { bashHost } from "./bashHost";
 describe("retry", () => {
     const host = bashHost();
 
-    it("makes its first attempt although the host has stood still past the end", () => {
+    it("makes its first attempt even if the host was stalled past the deadline", () => {
         host().fake("date", `echo $(($(wc -l <"${host().at("/calls")}") * 100))`);
         assert.equal(host().run(`${RETRY}\nretry 2 0 true`).code, 0);
         assert.equal(host().run(`${RETRY}\nretry 2 0 false`).code, 1);

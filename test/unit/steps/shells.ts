@@ -17,20 +17,20 @@ const RC_FILES = [".bashrc", ".profile", ".zshenv", ".cshrc", ".tcshrc", ".confi
 /** The programs of a host; `/usr/bin/env` and the like are taken from the machine, sudo is faked. */
 export class LoginHost {
     readonly home = mkdtempSync(path.join(os.tmpdir(), "quorate-login-"));
-    /** Where a host's programs lie; those of the test come first. */
+    /** The host's PATH, with the test's programs first. */
     programs = `${this.home}:${PATH}`;
 
     remove(): void {
         rmSync(this.home, { recursive: true, force: true });
     }
 
-    /** Lets every login shell say something before it runs a command. */
+    /** Makes every login shell print something before it runs a command. */
     greet(words: string): void {
         spawnSync("mkdir", ["-p", path.join(this.home, ".config/fish")]);
         for (const name of RC_FILES) writeFileSync(path.join(this.home, name), `echo "${words}"\n`);
     }
 
-    /** A program in front of the machine's own. */
+    /** Adds a fake program that hides the machine's own. */
     program(name: string, text: string): void {
         writeFileSync(path.join(this.home, name), text);
         chmodSync(path.join(this.home, name), 0o755);
@@ -72,7 +72,7 @@ export class LoginHost {
     }
 }
 
-/** sudo as far as a step can tell: runs the command, or refuses as it does where a password is wanted. */
+/** A fake sudo that runs the command, or refuses as if it needed a password. */
 export const SUDO = `#!/bin/sh
 [ "$1" = -n ] || exit 99
 shift

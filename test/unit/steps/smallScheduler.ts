@@ -4,7 +4,7 @@ export interface SimNode {
     readonly taints: readonly { readonly key: string; readonly effect: string }[];
 }
 
-/** What it reads of a pod: what keeps it from nodes, not what it would rather have. */
+/** A pod's hard scheduling constraints. */
 interface PodTemplate {
     readonly metadata: { readonly labels?: Readonly<Record<string, string>> };
     readonly spec: {
@@ -26,13 +26,14 @@ export interface Replicas {
     readonly maxUnavailable: number;
 }
 
-/** Of a cordoned node; one that is not Ready yet has another that nothing tolerates either. */
+/** The taint of a cordoned node. It also stands for that of a node that is not Ready. */
 const CORDON = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
 const HOSTNAME = "kubernetes.io/hostname";
 
 /**
- * Replicas on nodes by the rules of kube-scheduler's filters for taints and topology spread, with as much room as they want
- * (kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints). Selectors are taken to match the own pods.
+ * Schedules replicas by kube-scheduler's filters for taints and topology spread, with unlimited capacity
+ * (kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints). Selectors are assumed to match the
+ * workload's own pods.
  */
 export class SmallScheduler {
     private readonly placed: string[] = [];

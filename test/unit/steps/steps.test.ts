@@ -19,13 +19,13 @@ describe("a step", () => {
         assert.deepEqual(host().changes(file("a")), []);
     });
 
-    it("keeps the rest of its output out of the answer, in a log", () => {
+    it("writes its other output to a log, not into its result", () => {
         const { stdout } = host().step({ body: "echo chatter; echo trouble >&2" });
         assert.equal(stdout, '{"changed":[]}\n');
         assert.match(host().read("/var/log/quorate/test.log"), /== \S+Z test\nchatter\ntrouble\n/);
     });
 
-    it("that fails shows the end of its log and keeps the exit code", () => {
+    it("that fails shows the tail of its log, and keeps the exit code", () => {
         const { code, stdout, stderr } = host().step({ body: "echo the reason\n(exit 7)\necho never" });
         assert.equal(code, 7);
         assert.equal(stdout, "");
@@ -34,11 +34,11 @@ describe("a step", () => {
         assert.doesNotMatch(stderr, /never/);
     });
 
-    it("that uses what is not set fails", () => {
+    it("fails if it uses an unset variable", () => {
         assert.notEqual(host().step({ body: 'echo "$missing"' }).code, 0);
     });
 
-    it("that refuses says one sentence and no log", () => {
+    it("that refuses prints one sentence and no log", () => {
         const { code, stdout, stderr } = host().step({ body: 'echo chatter; refuse "no disk; add one"; echo never' });
         assert.equal(code, 1);
         assert.equal(stdout, "");
@@ -46,7 +46,7 @@ describe("a step", () => {
         assert.match(host().read("/var/log/quorate/test.log"), /no disk; add one/);
     });
 
-    it("holds the host's turn while it runs, and gives it back", () => {
+    it("holds the host lock while it runs, and releases it", () => {
         const asks = "flock -n /run/quorate.lock true && changed free || changed taken";
         assert.deepEqual(host().changes({ body: asks }), ["taken"]);
         assert.equal(host().run("flock -n /run/quorate.lock echo free").stdout, "free\n");
@@ -71,7 +71,7 @@ describe("put_file", () => {
         assert.equal(host().run("ls -A /etc/app").stdout, "app.conf\n");
     });
 
-    it("keeps what stood there before, and only that", () => {
+    it("keeps a copy of the original file only", () => {
         host().write("/etc/app/app.conf", "theirs\n");
         host().changes(file("ours"));
         host().changes(file("ours, later"));
@@ -90,12 +90,12 @@ describe("is_changed", () => {
     const host = bashHost();
     const asked = (prefix: string) => ({ ...file("a"), body: `if is_changed ${prefix}; then changed yes; fi` });
 
-    it("tells whether this run changed something below a path", () => {
+    it("says whether this run changed something below a path", () => {
         assert.deepEqual(host().changes(asked("/etc/app/")), ["/etc/app/app.conf", "yes"]);
         assert.deepEqual(host().changes(asked("/etc/app/")), []);
     });
 
-    it("says no to another path", () => {
+    it("is false for another path", () => {
         assert.deepEqual(host().changes(asked("/etc/other/")), ["/etc/app/app.conf"]);
     });
 });
@@ -104,7 +104,7 @@ describe("what a step has changed", () => {
     const host = bashHost();
     const asked = { ...file("a"), body: "if is_changed /etc/app/; then changed reloaded; fi" };
 
-    it("is acted upon and told by the run that completes a broken one", () => {
+    it("is acted on and reported by the run that completes an interrupted one", () => {
         assert.equal(host().step({ ...asked, body: "kill -KILL $$" }).code, null);
         assert.deepEqual(host().changes(asked), ["/etc/app/app.conf", "reloaded"]);
         assert.deepEqual(host().changes(asked), []);
@@ -126,17 +126,17 @@ describe("what a step has changed", () => {
         assert.deepEqual(host().changes({ ...asked, step: "other" }), []);
     });
 
-    it("is forgotten after the answer by steps that answer themselves, too", () => {
+    it("is cleared after the result, also by steps that print their own", () => {
         assert.equal(host().step({ ...asked, body: "echo mine >&3", output: "own" }).stdout, "mine\n");
         assert.deepEqual(host().changes(asked), []);
     });
 
-    it("is kept when the answer could not be given", () => {
+    it("is kept if the result could not be printed", () => {
         host().step({ ...file("a"), body: "exec 3>&-" });
         assert.deepEqual(host().changes(asked), ["/etc/app/app.conf", "reloaded"]);
     });
 
-    it("is told as JSON, whatever is in a name", () => {
+    it("is reported as valid JSON, whatever is in a name", () => {
         const name = 'a "quoted" \\ name';
         assert.deepEqual(host().changes({ settings: { name }, body: 'changed "$name"' }), [name]);
     });
@@ -147,7 +147,7 @@ describe("what a step has changed", () => {
         assert.match(stderr, /a change takes one line/);
     });
 
-    it("ends alike when the step is killed at any line @simulation", () => {
+    it("reaches the same end state when the step is killed at any line @simulation", () => {
         host().write("/etc/app/app.conf", "theirs\n", 0o600);
         host().changes({ files: [{ path: "/etc/app/other.conf", mode: "0644", content: "older" }] });
         const files = ["app", "new", "other"].map((name) => ({
@@ -159,7 +159,7 @@ describe("what a step has changed", () => {
     }).timeout(KILL_TIMEOUT_MS);
 });
 
-describe("the turn of a step", () => {
+describe("the host lock of a step", () => {
     const host = bashHost();
 
     it("can be taken by root only", () => {
@@ -171,11 +171,11 @@ describe("the turn of a step", () => {
     });
 });
 
-describe("the mark that a step looks for", () => {
+describe("the ownership marker that a step requires", () => {
     const host = bashHost();
     const MARK = "/var/lib/quorate/owner";
 
-    it("is looked for again when the turn has come: the host may have been reset meanwhile", () => {
+    it("is checked again after taking the lock, because the host may have been reset meanwhile", () => {
         host().write(MARK, "cluster=sample\nhost=w1\n");
         host().fake("flock", `rm ${host().at(MARK)}`);
         const script = { step: "test", body: "", bringsLibrary: true, ...file("a") };

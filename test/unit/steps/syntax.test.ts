@@ -13,7 +13,7 @@ function assertBash(text: string): void {
 
 const nameOf = (sent: string) => /^# quorate: (\S+)\n/.exec(sent)?.[1] ?? "";
 
-/** What is named so in the sources of the steps, each once. */
+/** The distinct matches of a pattern in the steps' sources. */
 function named(pattern: RegExp): readonly string[] {
     return sorted(stepFiles(".ts").flatMap(({ text }) => [...text.matchAll(pattern)].map(([, name = ""]) => name)));
 }

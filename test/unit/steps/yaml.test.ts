@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { parseAllDocuments } from "yaml";
 import { yamlDocuments } from "../../../steps/yaml";
 
-describe("YAML for Kubernetes' programs", () => {
+describe("YAML for Kubernetes' components", () => {
     it("keeps text that version 1.1 would read as something else: a zone may be called no", () => {
         const words = ["no", "on", "y", "off", "1_000", "2001-01-01", "012", "0b1", "null", "~", "<<", "1:20"];
         const objects = words.map((zone) => ({ labels: { zone, [zone]: "" } }));

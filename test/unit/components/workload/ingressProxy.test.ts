@@ -14,7 +14,7 @@ function objects(change: (args: Changeable) => void = () => undefined): Changeab
 
 const pod = (change?: (args: Changeable) => void) => objects(change).daemonSet.spec.template.spec;
 
-describe("an ingress proxy refuses", () => {
+describe("HaIngress refuses", () => {
     refuses(ingressArgs, parse, [
         [
             "a drain that ends when balancers notice",
@@ -74,11 +74,11 @@ describe("an ingress proxy refuses", () => {
     ]);
 });
 
-describe("the rules of an ingress proxy", () => {
+describe("the admission rules of HaIngress", () => {
     const rule = { expression: "!('x/y' in variables.annotations)", message: "x/y is not accepted; leave it out" };
     const admission = () => objects((args) => (args.admission = [rule])).admission;
 
-    it("become a policy of the API server, which refuses when it cannot decide", () => {
+    it("become a ValidatingAdmissionPolicy that fails closed", () => {
         const { policy, binding } = admission();
         assert.equal(policy.spec.failurePolicy, "Fail");
         assert.deepEqual(policy.spec.validations, [{ ...rule, reason: "Forbidden" }]);
@@ -94,7 +94,7 @@ describe("the rules of an ingress proxy", () => {
         for (const { metadata } of [policy, binding]) assert.ok(!("namespace" in metadata));
     });
 
-    it("are about Ingresses of its class or of none, and let older ones go", () => {
+    it("apply to Ingresses of its class or of none, and let older ones be deleted", () => {
         const expressions = admission().policy.spec.matchConditions.map(
             (one: { expression: string }) => one.expression,
         );
@@ -107,14 +107,14 @@ describe("the rules of an ingress proxy", () => {
             "object.spec == oldObject.spec",
             `${annotations("object")} == ${annotations("oldObject")}`,
         ];
-        // Also one that is going is served until then: what changes of it is looked at.
+        // An Ingress that is being deleted is still served, so its changes are validated.
         assert.equal(expressions[2], `!(${goes.join(" && ")})`);
     });
 
-    it("make no policy when there are none", () => assert.equal(objects().admission, undefined));
+    it("create no policy when there are none", () => assert.equal(objects().admission, undefined));
 });
 
-describe("an ingress proxy accepts", () => {
+describe("HaIngress accepts", () => {
     accepts(ingressArgs, parse, {
         "only what it must say": () => undefined,
         "a drain longer than balancers take": (a) => (a.balancerNotices = "9s"),
@@ -122,30 +122,30 @@ describe("an ingress proxy accepts", () => {
     });
 });
 
-describe("an ingress proxy", () => {
-    it("stands on every ingress node, control planes and tainted ones too", () => {
+describe("an ingress controller", () => {
+    it("runs on every ingress node, including control planes and tainted nodes", () => {
         assert.deepEqual(pod().nodeSelector, { "node-role.kubernetes.io/ingress": "" });
         assert.deepEqual(pod().tolerations, [{ operator: "Exists" }]);
     });
 
-    it("is on the pod network with ports of its node (TRAPS 63)", () => {
+    it("uses the pod network with host ports (TRAPS 63)", () => {
         assert.ok(!("hostNetwork" in pod()));
         assert.deepEqual(pod().containers[0].ports, [{ name: "http", containerPort: 9090, hostPort: 80 }]);
     });
 
-    it("is replaced one node at a time, when balancers use the last one again", () => {
+    it("is replaced one node at a time, once the previous pod is back in rotation", () => {
         const { spec } = objects().daemonSet;
         assert.deepEqual(spec.updateStrategy, { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 1 } });
         assert.equal(spec.minReadySeconds, 10);
     });
 
-    it("is told to end at once and killed well after its drain", () => {
+    it("gets SIGTERM immediately, and SIGKILL well after its drain", () => {
         assert.ok(!("lifecycle" in pod().containers[0]));
         assert.equal(pod().terminationGracePeriodSeconds, 10 + 15);
         assert.equal(pod((args) => (args.grace = "40s")).terminationGracePeriodSeconds, 40);
     });
 
-    it("is asked on its health path whether it can serve, and restarted only when it accepts no connection", () => {
+    it("has a readiness probe on its health path, and is restarted only if it accepts no connection", () => {
         const [proxy] = pod().containers;
         assert.deepEqual(proxy.readinessProbe.httpGet, { path: "/healthz", port: 9090 });
         assert.deepEqual(proxy.livenessProbe.tcpSocket, { port: 9090 });
@@ -157,7 +157,7 @@ describe("an ingress proxy", () => {
         assert.equal(startupProbe.periodSeconds * startupProbe.failureThreshold, 300);
     });
 
-    it("shows its own ports inside the cluster only", () => {
+    it("exposes its health and metrics ports only inside the cluster", () => {
         const [proxy] = pod((args) =>
             Object.assign(args, { health: { port: 9911, path: "/" }, metricsPort: 9912 }),
         ).containers;
@@ -184,7 +184,7 @@ describe("an ingress proxy", () => {
         assert.equal(other.priorityClassName, "system-cluster-critical");
     });
 
-    it("may do with the API what is listed, as itself", () => {
+    it("has the listed RBAC permissions, through its own ServiceAccount", () => {
         const { serviceAccount, role, binding } = objects();
         assert.equal(serviceAccount.automountServiceAccountToken, true);
         assert.equal(pod().automountServiceAccountToken, true);
@@ -194,7 +194,7 @@ describe("an ingress proxy", () => {
         for (const { metadata } of [role, binding]) assert.ok(!("namespace" in metadata));
     });
 
-    it("serves its class, and Ingresses without one only when told", () => {
+    it("serves its class, and Ingresses without a class only if configured", () => {
         const { ingressClass } = objects();
         assert.deepEqual(
             [ingressClass.metadata.name, ingressClass.spec],

@@ -5,7 +5,7 @@ import { workloadObjects } from "../../../../components/workload/workloadObjects
 import { ConfigError } from "../../../../model/configError";
 import { type Changeable, workloadArgs } from "./sampleArgs";
 
-/** What is drawn: small numbers, so that good and bad combinations are both common. */
+/** The generated values: small numbers, so that valid and invalid combinations are both common. */
 interface Drawn {
     readonly replicas: number | undefined;
     readonly autoscaling: { readonly min: number; readonly max: number } | undefined;
@@ -31,7 +31,7 @@ const drawn: fc.Arbitrary<Drawn> = fc.record({
     liveness: pace,
 });
 
-/** Whether a person would call the arguments sound, said once more without the component's words. */
+/** Whether the arguments are valid, stated independently of the component. */
 function sound({ replicas, autoscaling, maxUnavailable, preStop, app, grace, readiness, liveness }: Drawn): boolean {
     if (replicas !== undefined && autoscaling !== undefined) return false;
     const fewest = autoscaling === undefined ? (replicas ?? 3) : autoscaling.min;
@@ -59,7 +59,7 @@ function argsOf({ replicas, autoscaling, maxUnavailable, preStop, app, grace, re
     };
 }
 
-/** The objects of accepted arguments; undefined for refused ones, which must be refused properly. */
+/** The objects for accepted arguments; undefined for refused ones, after checking the refusal. */
 function render(args: PlainWorkloadArgs): Changeable {
     try {
         return workloadObjects(parseWorkload("shop", args));
@@ -72,7 +72,7 @@ function render(args: PlainWorkloadArgs): Changeable {
 }
 
 describe("for any arguments, a workload", () => {
-    it("is accepted if and only if they are sound", () => {
+    it("is accepted if and only if they are valid", () => {
         fc.assert(
             fc.property(drawn, (given) => assert.equal(render(argsOf(given)) !== undefined, sound(given))),
             { numRuns: 1000 },
@@ -88,7 +88,7 @@ describe("for any accepted arguments, a workload", () => {
         );
     const podOf = (objects: Changeable) => objects.deployment.spec.template.spec;
 
-    it("lets drains take at least one pod and leaves at least one", () => {
+    it("lets drains evict at least one pod, and keeps at least one", () => {
         holds(({ deployment, autoscaler, budget }) => {
             const fewest: number = deployment.spec.replicas ?? autoscaler.spec.minReplicas;
             assert.ok(budget.spec.maxUnavailable >= 1);
@@ -96,7 +96,7 @@ describe("for any accepted arguments, a workload", () => {
         });
     });
 
-    it("tells its application to stop before it is killed", () => {
+    it("gets SIGTERM before it is killed", () => {
         holds((objects) => {
             const { terminationGracePeriodSeconds, containers } = podOf(objects);
             assert.ok(containers[0].lifecycle.preStop.sleep.seconds < terminationGracePeriodSeconds);
@@ -112,7 +112,7 @@ describe("for any accepted arguments, a workload", () => {
         });
     });
 
-    it("says its number of replicas in one place", () => {
+    it("sets its number of replicas in one place", () => {
         holds(({ deployment, autoscaler }) => {
             assert.equal("replicas" in deployment.spec, autoscaler === undefined);
         });

@@ -17,12 +17,12 @@ const replicated = {
     resources: { qos: "guaranteed", cpu: "100m", memory: "64Mi" },
 } as const;
 
-/** Only what a web application must say. */
+/** The minimal arguments of a web application. */
 export function workloadArgs(): PlainWorkloadArgs {
     return structuredClone<Changeable>(replicated);
 }
 
-/** Only what a database must say. */
+/** The minimal arguments of a database. */
 export function statefulArgs(): PlainStatefulArgs {
     return structuredClone<Changeable>({
         ...replicated,
@@ -30,7 +30,7 @@ export function statefulArgs(): PlainStatefulArgs {
     });
 }
 
-/** Only what an ingress proxy must say. */
+/** The minimal arguments of an ingress controller. */
 export function ingressArgs(): PlainIngressArgs {
     return {
         image: "registry.example/proxy:2.0",
@@ -43,7 +43,7 @@ export function ingressArgs(): PlainIngressArgs {
     };
 }
 
-/** Only what backups must say. */
+/** The minimal arguments of backups. */
 export function backupsArgs(): PlainBackupsArgs {
     return {
         store: {
@@ -57,7 +57,7 @@ export function backupsArgs(): PlainBackupsArgs {
     };
 }
 
-/** What is wrong with arguments; fails when nothing is. */
+/** The problems of arguments. Fails if there are none. */
 export function problemsOf(parse: () => unknown): readonly ConfigProblem[] {
     try {
         parse();
@@ -68,7 +68,7 @@ export function problemsOf(parse: () => unknown): readonly ConfigProblem[] {
     return assert.fail("the arguments were accepted");
 }
 
-/** One refusal: what is done to good arguments, the only key path that may be named, and the reason given. */
+/** A refusal case: a change of valid arguments, the only key path that may be reported, and the reason. */
 export type Refusal = readonly [behaviour: string, change: (args: Changeable) => void, path: string, message: RegExp];
 
 /** Tests that good arguments are refused after each change, at exactly one key path, with the reason. */

@@ -1,6 +1,6 @@
 import type { Refusal } from "./sampleArgs";
 
-/** What no workload with replicas may say, whether it keeps data or not. */
+/** The refusals that stateless and stateful workloads share. */
 export const REPLICATED_REFUSALS: readonly Refusal[] = [
     ["a single replica with a budget", (a) => (a.replicas = 1), "replicas", /blocks every drain.*write 2 or more/],
     ["no replicas", (a) => (a.replicas = 0), "replicas", /0 is out of range/],

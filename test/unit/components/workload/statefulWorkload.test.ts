@@ -47,13 +47,13 @@ describe("a stateful workload accepts", () => {
 });
 
 describe("a stateful workload", () => {
-    it("is found by the first step of a drain, by its pods only (TRAPS 37)", () => {
+    it("marks only its pods for the first step of a drain (TRAPS 37)", () => {
         const { statefulSet } = objects();
         assert.equal(statefulSet.spec.template.metadata.labels["quorate.dev/drain"], "storage-first");
         assert.ok(!("quorate.dev/drain" in statefulSet.spec.selector.matchLabels));
     });
 
-    it("keeps its volumes when replicas or all of it go", () => {
+    it("retains its volumes when it is scaled down or deleted", () => {
         const { spec } = objects().statefulSet;
         assert.deepEqual(spec.persistentVolumeClaimRetentionPolicy, { whenDeleted: "Retain", whenScaled: "Retain" });
         assert.deepEqual(spec.volumeClaimTemplates, [
@@ -65,12 +65,12 @@ describe("a stateful workload", () => {
         assert.deepEqual(spec.template.spec.containers[0].volumeMounts, [{ name: "data", mountPath: "/data" }]);
     });
 
-    it("names its class of storage when told", () => {
+    it("uses the given StorageClass", () => {
         const { spec } = objects((args) => (args.volumes[0].storageClass = "fast")).statefulSet;
         assert.equal(spec.volumeClaimTemplates[0].spec.storageClassName, "fast");
     });
 
-    it("gives each pod a name that others find before it is ready", () => {
+    it("gives each pod a DNS name before it is ready", () => {
         const { peers, statefulSet } = objects();
         assert.equal(peers.metadata.name, "store-peers");
         assert.equal(statefulSet.spec.serviceName, "store-peers");
@@ -85,7 +85,7 @@ describe("a stateful workload", () => {
         assert.deepEqual(service.spec.ports, [{ name: "http", port: 8080, targetPort: "http" }]);
     });
 
-    it("starts and updates one replica after the other, or starts all when asked", () => {
+    it("starts and updates replicas one at a time, or starts all at once if configured", () => {
         const { spec } = objects().statefulSet;
         assert.equal(spec.replicas, 3);
         assert.equal(spec.podManagementPolicy, "OrderedReady");
@@ -94,13 +94,13 @@ describe("a stateful workload", () => {
         assert.equal(parallel.statefulSet.spec.podManagementPolicy, "Parallel");
     });
 
-    it("wishes for different nodes, whatever the revision, because volumes bind its pods", () => {
+    it("prefers different nodes across revisions, because volumes bind its pods", () => {
         const [nodes] = objects().statefulSet.spec.template.spec.topologySpreadConstraints;
         assert.equal(nodes.whenUnsatisfiable, "ScheduleAnyway");
         assert.ok(!("matchLabelKeys" in nodes));
     });
 
-    it("ends as slowly as other workloads and has a budget", () => {
+    it("terminates as gracefully as other workloads, and has a PDB", () => {
         const { statefulSet, budget } = objects();
         const { spec } = statefulSet.spec.template;
         assert.equal(spec.containers[0].lifecycle.preStop.sleep.seconds, 8);

@@ -28,7 +28,7 @@ describe("backups refuse", () => {
         ["an unknown key", (a) => (a.interval = "1h"), "(top level)", /unknown "interval"/],
     ]);
 
-    it("a secret key that is none, without repeating it", () => {
+    it("an invalid secret key, without quoting it", () => {
         const args = backupsArgs();
         const wrong = { ...args, store: { ...args.store, secretAccessKey: "two words" } };
         assert.throws(
@@ -48,7 +48,7 @@ describe("backups accept", () => {
 });
 
 describe("Velero", () => {
-    it("writes to the store's bucket, below the cluster's folder, with the credentials of its Secret", () => {
+    it("writes to the store's bucket under the cluster's prefix, with the credentials of its Secret", () => {
         const { location, credentials } = objects();
         assert.equal(location.metadata.name, "default");
         assert.deepEqual(location.spec, {
@@ -87,12 +87,12 @@ describe("Velero", () => {
         });
     });
 
-    it("backs Secrets up only when that is said", () => {
+    it("backs up Secrets only if configured", () => {
         const { template } = objects((args) => (args.secrets = "inClear")).schedule.spec;
         assert.ok(!("excludedResources" in template));
     });
 
-    it("never brings its own objects, and the store's credentials with them, to the store", () => {
+    it("never backs up its own objects, which include the store's credentials", () => {
         const { agent, ...others } = objects((args) => (args.volumes = true));
         for (const { metadata } of [agent, ...Object.values<Changeable>(others)]) {
             assert.equal(metadata.labels["velero.io/exclude-from-backup"], "true");
@@ -102,7 +102,7 @@ describe("Velero", () => {
         }
     });
 
-    it("has its plugin and the kinds of its own version before its server starts", () => {
+    it("installs its plugin and CRDs before its server starts", () => {
         const { spec } = objects((args) => (args.image = "velero/velero:v1.18.4")).server.spec.template;
         const [plugin, definitions] = spec.initContainers;
         assert.deepEqual(plugin.volumeMounts, [{ name: "plugins", mountPath: "/target" }]);
@@ -113,7 +113,7 @@ describe("Velero", () => {
         );
     });
 
-    it("never runs twice", () => {
+    it("never runs two servers at once", () => {
         const { replicas, strategy } = objects().server.spec;
         assert.deepEqual([replicas, strategy], [1, { type: "Recreate" }]);
     });
@@ -123,7 +123,7 @@ describe("Velero", () => {
         assert.deepEqual(containers[0].env.at(-1), { name: "https_proxy", value: "http://p:1" });
     });
 
-    it("reads volumes with an agent on each node, only when asked", () => {
+    it("runs a node agent for volumes only if configured", () => {
         assert.equal(objects().agent, undefined);
         const { agent, schedule } = objects((args) => (args.volumes = true));
         assert.equal(schedule.spec.template.defaultVolumesToFsBackup, true);

@@ -96,7 +96,7 @@ describe("a workload refuses", () => {
         assert.throws(() => parse(args), /^ConfigError: HaWorkload shop: 4 problems/);
     });
 
-    it("nothing in a rule that a wrong field broke", () => {
+    it("nothing in a rule that depends on an invalid field", () => {
         const args: Changeable = workloadArgs();
         args.ports = "http";
         assert.deepEqual(

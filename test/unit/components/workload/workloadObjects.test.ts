@@ -50,7 +50,7 @@ describe("a workload's Deployment", () => {
 });
 
 describe("a workload's replicas", () => {
-    it("stand on different nodes, each rollout for itself, not counting nodes that take no pods", () => {
+    it("are spread over nodes for each revision, not counting nodes that take no pods", () => {
         assert.deepEqual(pod().topologySpreadConstraints, [
             {
                 maxSkew: 1,
@@ -66,13 +66,13 @@ describe("a workload's replicas", () => {
         assert.deepEqual(wish.podAffinityTerm.matchLabelKeys, ["pod-template-hash"]);
     });
 
-    it("stand in different zones as a wish, where nodes have zones", () => {
+    it("prefer different zones, where nodes have zones", () => {
         const [, zones] = pod((args) => (args.spread = { zones: true })).topologySpreadConstraints;
         assert.equal(zones.topologyKey, "topology.kubernetes.io/zone");
         assert.equal(zones.whenUnsatisfiable, "ScheduleAnyway");
     });
 
-    it("stand on different nodes as a wish, where that is asked for", () => {
+    it("only prefer different nodes, if configured", () => {
         const [nodes] = pod((args) => (args.spread = { nodes: "preferred" })).topologySpreadConstraints;
         assert.equal(nodes.whenUnsatisfiable, "ScheduleAnyway");
     });
@@ -85,12 +85,12 @@ describe("a workload's replicas", () => {
 });
 
 describe("a workload's priority", () => {
-    it("is the cluster's default when nothing is said", () => {
+    it("is the cluster's default if none is given", () => {
         assert.ok(!("priorityClassName" in pod()));
         assert.equal(objects().priorityClass, undefined);
     });
 
-    it("is a class that exists, or one of its own that cannot be taken for Kubernetes'", () => {
+    it("is an existing class, or its own with a name that Kubernetes does not reserve", () => {
         assert.equal(pod((args) => (args.priorityClassName = "high")).priorityClassName, "high");
         const own = objects((args) => (args.priorityClass = { value: 1000, preempts: false }));
         assert.equal(own.priorityClass.metadata.name, "quorate-shop-shop");
@@ -102,7 +102,7 @@ describe("a workload's priority", () => {
 });
 
 describe("a workload's Service and Ingress", () => {
-    it("lead to the ports of the container", () => {
+    it("route to the container's ports", () => {
         const ports = [
             { name: "http", containerPort: 8080, servicePort: 80 },
             { name: "admin", containerPort: 8081 },
@@ -132,7 +132,7 @@ describe("a workload's Service and Ingress", () => {
         ]);
     });
 
-    it("are waited for only until the Ingress is there, because most controllers write no address", () => {
+    it("are not awaited beyond their creation, because most controllers write no address", () => {
         const annotations = (more: object) =>
             objects((args) => (args.ingress = { host: "shop.example", ...more })).ingress.metadata.annotations;
         assert.deepEqual(annotations({}), { "pulumi.com/skipAwait": "true" });
@@ -157,7 +157,7 @@ describe("a workload's Service and Ingress", () => {
         assert.deepEqual([path.path, path.backend.service.port.name], ["/a", "admin"]);
     });
 
-    it("are not there when not asked for", () => {
+    it("are omitted unless requested", () => {
         assert.equal(objects().ingress, undefined);
         assert.equal(objects().autoscaler, undefined);
     });

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { container, objects, pod } from "./renderedWorkload";
 
-describe("a workload's pod that ends", () => {
-    it("serves on for 8 s without a shell, then has time for its own drain (TRAPS 65)", () => {
+describe("a workload's terminating pod", () => {
+    it("keeps serving for 8 s without a shell, then has time for its own shutdown (TRAPS 65)", () => {
         assert.deepEqual(container().lifecycle, { preStop: { sleep: { seconds: 8 } } });
         assert.equal(pod().terminationGracePeriodSeconds, 8 + 15 + 5);
     });
 
-    it("has the times that were asked for", () => {
+    it("uses the configured times", () => {
         const slow = pod((args) => (args.drain = { preStop: "20s", app: "1m" }));
         assert.equal(slow.containers[0].lifecycle.preStop.sleep.seconds, 20);
         assert.equal(slow.terminationGracePeriodSeconds, 20 + 60 + 5);
@@ -16,7 +16,7 @@ describe("a workload's pod that ends", () => {
 });
 
 describe("a workload's probes", () => {
-    it("ask often whether it can serve, and rarely whether it must be restarted", () => {
+    it("check readiness often, and liveness rarely", () => {
         assert.deepEqual(container().readinessProbe, {
             httpGet: { path: "/ready", port: "http" },
             periodSeconds: 2,
@@ -40,7 +40,7 @@ describe("a workload's probes", () => {
         });
     });
 
-    it("ask at start what liveness asks", () => {
+    it("use the liveness check at startup", () => {
         const asked = container((args) => {
             args.ports.push({ name: "admin", containerPort: 8081 });
             args.probes.liveness = { path: "/alive", port: "admin" };
@@ -61,7 +61,7 @@ describe("a workload's resources", () => {
         assert.deepEqual(resources({ qos: "guaranteed", ...amounts }), { requests: amounts, limits: amounts });
     });
 
-    it("have room above the requests when burstable", () => {
+    it("have limits above the requests when burstable", () => {
         const requests = { cpu: "100m", memory: "64Mi" };
         assert.deepEqual(resources({ qos: "burstable", requests, limits: { memory: "1Gi" } }), {
             requests,
@@ -74,8 +74,8 @@ describe("a workload's resources", () => {
     it("are none when best effort", () => assert.deepEqual(resources({ qos: "bestEffort" }), {}));
 });
 
-describe("a workload's rights", () => {
-    it("are none with the API unless it asks for them", () => {
+describe("a workload's privileges", () => {
+    it("include no API token unless requested", () => {
         assert.equal(objects().serviceAccount.automountServiceAccountToken, false);
         assert.equal(pod().automountServiceAccountToken, false);
         assert.equal(pod((args) => (args.apiToken = true)).automountServiceAccountToken, true);
@@ -94,7 +94,7 @@ describe("a workload's rights", () => {
         });
     });
 
-    it("are more only by name", () => {
+    it("are extended only explicitly", () => {
         const given = pod((args) => (args.security = { user: 101, readOnlyRoot: true, capabilities: ["NET_RAW"] }));
         assert.equal(given.securityContext.runAsUser, 101);
         assert.equal(given.securityContext.fsGroup, 101);
@@ -111,7 +111,7 @@ describe("a workload's container", () => {
         assert.deepEqual([given.command, given.args], [["/serve"], ["--fast"]]);
     });
 
-    it("has variables with values, from secrets, settings and its own fields", () => {
+    it("has variables from values, Secrets, ConfigMaps and pod fields", () => {
         const env = {
             MODE: "fast",
             POD: { field: "metadata.name" },

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { debianMirror } from "../../../../lab/artifacts/debian";
 
 describe("lab image: Debian mirror", () => {
-    it("is the first archive of Debian proper that the machine uses", () => {
+    it("is the first official Debian archive that the machine uses", () => {
         const targets = [
             "Node Source|https://packages.example/node/",
             "Debian|http://mirror.example/debian-security/",
@@ -12,7 +12,7 @@ describe("lab image: Debian mirror", () => {
         assert.equal(debianMirror(targets.join("\n")), "http://mirror.example/debian/");
     });
 
-    it("is found before the machine has ever read the archive's description", () => {
+    it("is found before the first apt-get update", () => {
         assert.equal(debianMirror("|http://mirror.example/debian\n"), "http://mirror.example/debian");
         assert.equal(debianMirror("$(ORIGIN)|http://mirror.example/debian\n"), "http://mirror.example/debian");
     });

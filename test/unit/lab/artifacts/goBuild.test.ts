@@ -8,7 +8,7 @@ describe("lab artifacts: Go builds", () => {
         assert.deepEqual(words.slice(-3), ["-o", "/out/", "go.etcd.io/etcd/server/v3"]);
     });
 
-    it("tell programs their version", () => {
+    it("set the binaries' version", () => {
         const words = goArguments(
             { module: "m", packages: ["p"], variables: { "a/version.Version": "1.2.3" } },
             "/out",

@@ -22,7 +22,7 @@ const recipe: ImageRecipe = {
 describe("lab artifacts: image archives", () => {
     const lab = temporaryLab();
 
-    it("say what runs and from which layers, the lowest first", () => {
+    it("name the entry point and the layers, lowest first", () => {
         const config = JSON.parse(renderImageConfig(recipe, ["aa", "bb"]));
         assert.deepEqual(config.config.Entrypoint, ["/tool"]);
         assert.deepEqual(config.config.Cmd, ["serve"]);

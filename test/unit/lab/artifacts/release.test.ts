@@ -88,7 +88,7 @@ describe("lab artifacts: releases", () => {
         assert.deepEqual(readdirSync(lab.path("out")), []);
     });
 
-    it("are not looked for where the site does not answer", async () => {
+    it("are not downloaded if the site is unreachable", async () => {
         const closed = artifact({ checksumUrl: "http://127.0.0.1:9/tool.sha256" });
         assert.equal(await releaseIsReachable(closed), false);
         const withoutRelease = { ...artifact({}) };
@@ -96,7 +96,7 @@ describe("lab artifacts: releases", () => {
         assert.equal(await releaseIsReachable(withoutRelease), false);
     });
 
-    it("are looked for where it does", async () => {
+    it("are downloaded if it is reachable", async () => {
         files.set("/tool.sha256", Buffer.from("a".repeat(64)));
         assert.equal(await releaseIsReachable(artifact({})), true);
     });

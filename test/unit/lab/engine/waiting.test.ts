@@ -6,7 +6,7 @@ import { type Wait, untilGone, untilReady } from "../../../../lab/engine/kuberne
 const OBJECT: KubernetesObject = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data" } };
 const BOUND: KubernetesObject = { ...OBJECT, status: { phase: "Bound" } };
 
-/** A wait at an API server that gives these answers, the last one for ever. */
+/** A wait against an API server that gives these responses, and repeats the last. */
 function waitAt(...answers: readonly (KubernetesObject | Error)[]): Wait & { readonly remarks: string[] } {
     const left = [...answers];
     const remarks: string[] = [];
@@ -24,18 +24,18 @@ function waitAt(...answers: readonly (KubernetesObject | Error)[]): Wait & { rea
 }
 
 describe("waiting for an object of the cluster", () => {
-    it("goes on where an API server breaks off or is busy, and says so", async () => {
+    it("retries when an API server disconnects or is busy, and says so", async () => {
         const wait = waitAt(new Error("socket hang up"), new ApiError(503, "", "busy"), BOUND);
         assert.equal(await untilReady(OBJECT, OBJECT, wait), BOUND);
         assert.deepEqual(wait.remarks, ["waiting: socket hang up", "waiting: busy"]);
     });
 
-    it("ends where the answer is final", async () => {
+    it("stops at a permanent error", async () => {
         const refusal = new ApiError(403, "Forbidden", "no");
         await assert.rejects(untilReady(OBJECT, OBJECT, waitAt(refusal)), refusal);
     });
 
-    it("takes an object for gone only when the API server says so", async () => {
+    it("treats an object as deleted only when the API server says so", async () => {
         const wait = waitAt(new Error("socket hang up"), new ApiError(404, "NotFound", "gone"));
         await untilGone(OBJECT, OBJECT, wait);
         assert.deepEqual(wait.remarks, ["waiting for it to go"]);

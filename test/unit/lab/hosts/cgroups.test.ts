@@ -29,7 +29,7 @@ describe("lab hosts: control groups", () => {
         assert.deepEqual(parseCgroupLayout(text).hierarchies, ["/sys/fs/cgroup"]);
     });
 
-    it("differ between labs, so that one never ends another's processes", () => {
+    it("differ between labs, so that one never kills another's processes", () => {
         const first = labCgroup();
         process.env["QUORATE_LAB_STATE"] = "/somewhere/else";
         assert.notEqual(labCgroup(), first);

@@ -5,7 +5,7 @@ import { assertLabState, assertNothingMounted, claimState } from "../../../../la
 import { removeHosts } from "../../../../lab/hosts/remove";
 import { temporaryLab } from "../support";
 
-describe("the state folder of a lab", () => {
+describe("the state directory of a lab", () => {
     const lab = temporaryLab();
     const put = (file: string) => {
         mkdirSync(lab.path("state", file, ".."), { recursive: true });
@@ -15,7 +15,7 @@ describe("the state folder of a lab", () => {
         error.exitStatus === 2 &&
         /state contains photo\.jpg and was not created by a lab; nothing was changed/.test(error.message);
 
-    it("is new, empty, or its own", async () => {
+    it("may be new, empty or already the lab's", async () => {
         await claimState();
         assert.match(readFileSync(lab.path("state", "quorate-lab"), "utf8"), /belongs to a lab of quorate/);
         put("hosts/lb1/prepared");
@@ -23,7 +23,7 @@ describe("the state folder of a lab", () => {
         await assertLabState();
     });
 
-    it("is never somebody's folder with files in it, neither for a new lab nor to remove", async () => {
+    it("is never an unrelated directory with files, neither for creation nor for removal", async () => {
         put("photo.jpg");
         await assert.rejects(claimState(), refused);
         await assert.rejects(removeHosts(), refused);
@@ -31,17 +31,17 @@ describe("the state folder of a lab", () => {
         assert.equal(readFileSync(lab.path("state", "photo.jpg"), "utf8"), "theirs");
     });
 
-    it("is a lab's that knew no mark, by its hosts and keys, or by its stacks", async () => {
+    it("of an older lab without a marker is recognized by its hosts and keys, or by its stacks", async () => {
         for (const file of ["hosts/lb1", "keys/id_ed25519", "keys/known_hosts"]) put(file);
         await assertLabState();
     });
 
-    it("may not be there at all when it is removed", async () => {
+    it("may be missing when it is removed", async () => {
         await assertLabState();
         assert.equal(existsSync(lab.path("state")), false);
     });
 
-    it("has nothing mounted below it that a removal would reach through", async function () {
+    it("must have no mounts below it when it is removed", async function () {
         if (process.platform !== "linux") this.skip();
         await assertNothingMounted();
         process.env["QUORATE_LAB_STATE"] = "/proc";

@@ -24,7 +24,7 @@ describe("lab hosts: files of one host", () => {
         assert.notEqual(renderHostFiles(findHost("cp3"), "")["etc/machine-id"], id);
     });
 
-    it("open it to the lab's key", () => {
+    it("authorize the lab's key", () => {
         assert.equal(files["root/.ssh/authorized_keys"], "ssh-ed25519 AAAA\n");
     });
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { belongsToLab } from "../../../../lab/hosts/remove";
 
-describe("lab hosts: whose process is it", () => {
+describe("lab hosts: recognizing the lab's processes", () => {
     const hosts = "/var/lib/lab/hosts";
     const cases: [string, string[], boolean][] = [
         ["a container of this lab", ["systemd-nspawn", "--quiet", `--directory=${hosts}/w1/root`], true],

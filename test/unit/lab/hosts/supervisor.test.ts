@@ -24,14 +24,14 @@ describe("lab hosts: container arguments", () => {
         }
     });
 
-    it("put real folders under what cannot live on an overlay", () => {
+    it("use real directories for what cannot be on an overlay", () => {
         const words = nspawnArguments(w1, hostFolders("w1"), settings);
         for (const [name, folder] of Object.entries(hostFolders("w1").data)) {
             assert.ok(words.includes(`--bind=${folder}:/var/lib/${name}`));
         }
     });
 
-    it("tell systemd twice to run on cgroup version 1, and only there", () => {
+    it("pass both of systemd's settings for cgroup v1, and only there", () => {
         const legacy = "SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1";
         const words = (version: 1 | 2): string[] =>
             nspawnArguments(w1, hostFolders("w1"), { ...settings, cgroupVersion: version });
@@ -67,7 +67,7 @@ status=$(head -1 ${lab.path("statuses")}); sed -i 1d ${lab.path("statuses")}; ex
         return readFileSync(lab.path("boots"), "utf8").trim().split("\n");
     }
 
-    it("starts the host again each time it reboots, and not after it ended otherwise", async () => {
+    it("restarts the host at each reboot, and not after any other exit", async () => {
         assert.equal((await supervise(1, [133, 133, 0, 133])).length, 3);
         assert.equal(existsSync(hostFolders("w1").supervisorPid), false);
     });

@@ -25,7 +25,7 @@ function documents(text: string): Record<string, Record<string, unknown>> {
 }
 
 describe("kubeadm by hand", () => {
-    it("is given kubeadm's defaults, the lab's addresses and the images that the hosts hold", () => {
+    it("gets kubeadm's defaults, the lab's addresses and the hosts' images", () => {
         const config = clusterConfig(true);
         const init = documents(renderInit(config, find(config, "cp1"), secrets));
         assert.deepEqual(init["ClusterConfiguration"], {

@@ -1,7 +1,7 @@
 import type { Remote } from "../../../../maintenance/adapters/ssh/remote";
 import type { BashHost } from "../../steps/bashHost";
 
-/** Runs what is meant for any host with the real bash, in the host made of a folder that a test has by then. */
+/** A remote that runs every host's commands with the real bash, in a test's directory. */
 export function bashRemote(host: () => BashHost): Remote {
     return {
         exec(_host, command) {

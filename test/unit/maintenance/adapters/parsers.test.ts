@@ -7,12 +7,12 @@ import { tail } from "../../../../maintenance/adapters/ssh/remote";
 import { shellQuote } from "../../../../steps/shellQuote";
 
 describe("the output of ip -j addr", () => {
-    it("tells the addresses that others can reach from those of the loopback interface", () => {
+    it("separates reachable addresses from those on loopback", () => {
         const text = `[{"ifindex":1,"ifname":"lo","addr_info":[{"family":"inet","local":"127.0.0.1","prefixlen":8}]},{"ifindex":2,"ifname":"host0","addr_info":[{"family":"inet","local":"10.89.0.11","prefixlen":24},{"family":"inet","local":"10.89.0.10","prefixlen":24}]},{"ifname":"down0"}]`;
         assert.deepEqual(parseAddresses(text), { reachable: ["10.89.0.11", "10.89.0.10"], onLoopback: ["127.0.0.1"] });
     });
 
-    it("is named when it is something else", () => {
+    it("is quoted if it cannot be parsed", () => {
         assert.throws(() => parseAddresses("ip: not found"), /printed "ip: not found"; expected a list/);
     });
 });
@@ -22,7 +22,7 @@ describe("certificates on a host", () => {
     const late = authority.issue("127.0.0.1", new Date("2036-11-18T01:20:02Z")).cert;
     const soon = authority.issue("127.0.0.1", new Date("2027-11-21T01:20:02Z")).cert;
 
-    it("each have their end, in files and inside kubeconfigs", () => {
+    it("have their expiry, both in files and inside kubeconfigs", () => {
         const text = `file /etc/kubernetes/pki/ca.crt\n${late}file /etc/kubernetes/admin.conf\n${Buffer.from(soon).toString("base64")}\n`;
         const found = parseCertificates(text);
         assert.deepEqual(
@@ -35,20 +35,20 @@ describe("certificates on a host", () => {
         assert.notEqual(found[0]?.serial, found[1]?.serial);
     });
 
-    it("are left out where a kubeconfig names a file of its own", () => {
+    it("are skipped if a kubeconfig only refers to a file", () => {
         assert.deepEqual(parseCertificates("file /etc/kubernetes/admin.conf\n"), []);
     });
 
-    it("end, in a bundle, when the first of them ends", () => {
+    it("in a bundle expire with the earliest one", () => {
         const [bundle] = parseCertificates(`file /etc/kubernetes/pki/ca.crt\n${late}${soon}`);
         assert.deepEqual(bundle?.notAfter, new Date("2027-11-21T01:20:02Z"));
     });
 
-    it("are none where nothing is installed", () => {
+    it("are none if nothing is installed", () => {
         assert.deepEqual(parseCertificates(""), []);
     });
 
-    it("are named when a file holds none", () => {
+    it("name a file that contains none", () => {
         assert.throws(
             () => parseCertificates("file /etc/kubernetes/pki/ca.crt\n"),
             /ca\.crt holds no certificate; expected PEM/,

@@ -2,15 +2,15 @@ import assert from "node:assert/strict";
 import { InterruptedError } from "../../../../maintenance/base/interruptedError";
 import { runLocally } from "../../../../maintenance/base/localCommand";
 
-describe("a command of the operator's own", () => {
+describe("an operator's hook command", () => {
     const said: string[] = [];
     const runIt = runLocally((line) => said.push(line));
 
-    it("has what it needs to know in its environment", async () => {
+    it("gets its context in the environment", async () => {
         await runIt('test "$HOST" = w1', { HOST: "w1" });
     });
 
-    it("says how it ended, and does not repeat itself: it may hold a password", async () => {
+    it("reports how it exited without quoting the command, which may contain a password", async () => {
         await assert.rejects(runIt("token=secret; exit 3", {}), {
             message: "the command exited with exit status 3; expected 0",
         });
@@ -24,13 +24,13 @@ describe("a command of the operator's own", () => {
         ["HUP", 129],
         ["TERM", 143],
     ] as const) {
-        it(`that SIG${signal} ends, which this program gets, too, is no failure`, async () => {
+        it(`does not count as failed if SIG${signal} stops both it and quorate`, async () => {
             await assert.rejects(runIt(`kill -${signal} $$`, {}), InterruptedError);
             await assert.rejects(runIt(`exit ${status}`, {}), InterruptedError, "as shells say it of their programs");
         });
     }
 
-    it("is heard, and not waited for when it leaves something running that could still speak", async () => {
+    it("has its output shown, and is not awaited for a background process that keeps the output open", async () => {
         await runIt("echo one; echo two >&2; sleep 600 & echo $!", {});
         while (said.length < 3) await new Promise(setImmediate);
         process.kill(Number(said.find((line) => /^\d+$/.test(line))));

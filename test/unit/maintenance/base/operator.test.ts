@@ -7,8 +7,8 @@ const fail = (): never => {
 };
 const nobody: UserDatabase = { name: fail, home: fail };
 
-describe("who runs quorate", () => {
-    it("is the user's name, $USER without an entry for the user id, else the number", () => {
+describe("the operator's name", () => {
+    it("is the user name, else $USER, else the user ID", () => {
         assert.equal(operatorName({ USER: "bob" }, { ...nobody, name: () => "ann" }), "ann");
         assert.equal(operatorName({ USER: "bob" }, nobody), "bob");
         assert.equal(operatorName({}, nobody), String(process.getuid?.()));
@@ -20,7 +20,7 @@ describe("who runs quorate", () => {
         assert.deepEqual(parseHolder(holderText(holder)), holder);
     });
 
-    it("is told what to set when there is no home to keep runs in", () => {
+    it("comes with advice if there is no home directory for runs", () => {
         assert.throws(
             () => operatorHome(nobody),
             /\$HOME: is empty and user \d+ has no home directory; set XDG_STATE_HOME/,

@@ -17,13 +17,13 @@ describe("waiting", () => {
         });
     };
 
-    it("returns the observation that satisfied, and tells each new one once", async () => {
+    it("returns the satisfying observation, and reports each new one once", async () => {
         const lines: string[] = [];
         assert.equal(await wait([1, 1, 2, 3], lines), 3);
         assert.deepEqual(lines, ["seen 1", "seen 2"]);
     });
 
-    it("ends at the deadline with the last observation", async () => {
+    it("fails at the deadline with the last observation", async () => {
         await assert.rejects(wait([1, 2]), (error: Error) => {
             assert.ok(error instanceof DeadlineError);
             assert.equal(error.message, "timed out after 5s waiting for three; last seen: seen 2");
@@ -36,7 +36,7 @@ describe("waiting", () => {
         assert.equal(await wait([1, 3, 2], [], untilOrLast), 3);
     });
 
-    it("looks again after its process was stopped beyond the deadline, and ends soon when that does not help", async () => {
+    it("polls again if its process was stopped past the deadline, and fails soon if that does not help", async () => {
         const stopped = (looksUntilDone: number) => {
             const clock = fakeClock();
             let [looks, after] = [0, 0];
@@ -56,7 +56,7 @@ describe("waiting", () => {
         assert.equal(waited(), 1000 + 120_000 + 10_000);
     });
 
-    it("lasts as long when the time of day is corrected, or the machine has slept", async () => {
+    it("keeps its timeout if the wall clock is corrected, or the machine is suspended", async () => {
         for (const hours of [8, -8]) {
             const clock = fakeClock();
             const begun = clock.monotonic();

@@ -6,20 +6,20 @@ const at = (window: string, time: string) => isOpen(parseWindow(window), new Dat
 describe("a maintenance window", () => {
     const nights = "Mon-Fri 22:00-05:00 Europe/Berlin";
 
-    it("is open between its hours, in its own zone, its end not included", () => {
+    it("is open from its start until just before its end, in its own time zone", () => {
         assert.equal(at("daily 01:00-04:00 UTC", "2026-11-21T01:00:00Z"), true);
         assert.equal(at("daily 01:00-04:00 UTC", "2026-11-21T04:00:00Z"), false);
         assert.equal(at("daily 01:00-04:00 Europe/Berlin", "2026-11-21T00:30:00Z"), true);
     });
 
-    it("that ends before it begins goes on into the next day, also one that is not listed", () => {
+    it("that spans midnight continues into the next day, even if that is not listed", () => {
         assert.equal(at(nights, "2026-11-20T21:30:00Z"), true, "Friday 22:30");
         assert.equal(at(nights, "2026-11-21T03:30:00Z"), true, "Saturday 04:30");
         assert.equal(at(nights, "2026-11-21T21:30:00Z"), false, "Saturday 22:30");
         assert.equal(at(nights, "2026-11-23T03:30:00Z"), false, "Monday 04:30");
     });
 
-    it("takes lists and ranges of days, over the week's end as well", () => {
+    it("accepts lists and ranges of days, also across the weekend", () => {
         assert.deepEqual(parseWindow("Sat-Mon,Wed 00:00-24:00 UTC").days, ["Sat", "Sun", "Mon", "Wed"]);
     });
 
@@ -60,7 +60,7 @@ describe("a maintenance window", () => {
         ["Mon 22:00-22:00 UTC", "same time"],
         ["Mon 22:00-23:00 Europe/Nowhere", "not a time zone"],
     ] as const) {
-        it(`refuses "${text}" in words`, () => {
+        it(`refuses "${text}" with an explanation`, () => {
             assert.throws(
                 () => parseWindow(text),
                 (error: Error) => error.message.includes(words) && error.message.includes("write for example"),

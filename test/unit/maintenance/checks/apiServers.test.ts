@@ -4,7 +4,7 @@ import { reasons } from "../../../../maintenance/checks/evaluate";
 import type { DisruptionFacts } from "../../../../maintenance/facts/disruption/disruptionFacts";
 import { sampleDisruptionFacts } from "./disruption/sampleDisruptionFacts";
 
-/** Behind a balancer of the user's own: no balancer of ours tells which API servers are up. */
+/** A cluster with an external load balancer, so no managed one reports which API servers are up. */
 function external(
     apiServers: Readonly<Record<string, string>>,
     change: Partial<DisruptionFacts> = {},
@@ -27,13 +27,13 @@ function external(
 const words = (name: string, why: string) =>
     `${name}: its API server is not ready (${why}): read the log of the kube-apiserver static pod in /var/log/pods on the host`;
 
-describe("API servers, asked themselves", () => {
-    it("let a control plane go when all others are ready, whatever its own one says", () => {
+describe("the direct check of API servers", () => {
+    it("lets a control plane go down if all others are ready, whatever its own state", () => {
         const facts = external({ cp1: "connection refused" });
         assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", going: ["cp1"] }), []);
     });
 
-    it("are each named when they do not answer, and no control plane goes without another one that does", () => {
+    it("names each unreachable server, and keeps a control plane up unless another is ready", () => {
         const facts = external({ cp2: "connection refused", cp3: "/readyz says 500: etcd failed" });
         const found = [words("cp2", "connection refused"), words("cp3", "/readyz says 500: etcd failed")];
         const none = "without cp1, no API server would be available: make sure that another control plane is ready";
@@ -43,12 +43,12 @@ describe("API servers, asked themselves", () => {
         assert.deepEqual(reasons(HEALTH, { ...facts, runId: "r", going: [] }), found);
     });
 
-    it("are told beside balancers of ours, too", () => {
+    it("also applies with managed load balancers", () => {
         const facts = sampleDisruptionFacts({ apiServers: { cp1: "", cp2: "", cp3: "no answer" } });
         assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", going: ["cp1"] }), [words("cp3", "no answer")]);
     });
 
-    it("are told by SSH alone where a host is down", () => {
+    it("reports only the SSH failure for a host that is down", () => {
         const facts = external({ cp3: "no SSH" }, { unreachable: { cp3: "no SSH" } });
         const found = reasons(DISRUPTION, { ...facts, runId: "r", going: ["cp1"] });
         assert.deepEqual(found, [

@@ -7,13 +7,13 @@ import { NOW, sampleDisk, sampleMember, sampleServer, sampleStatus } from "../..
 /** What a test changes in the facts of a healthy cluster. */
 export type Change = (facts: ClusterFacts) => Partial<ClusterFacts>;
 
-/** A change and the one finding that it must bring. */
+/** A change, and the one finding that it must cause. */
 export interface Case {
     readonly check: string;
     readonly when: string;
     readonly change: Change;
     readonly severity: "problem" | "warning";
-    /** Matched against the sentence of exactly one finding of that check. */
+    /** Must match the text of exactly one finding of that check. */
     readonly says: RegExp;
 }
 
@@ -57,7 +57,7 @@ export const server =
         const others = before.value.filter(({ backend, name }) => backend !== changed.backend || name !== changed.name);
         return { balancers: { ...facts.balancers, [host]: querySucceeded([...others, changed]) } };
     };
-/** The operator's own certificate ends in so many days. */
+/** The operator's client certificate expires in this many days. */
 export const kubeconfig =
     (daysLeft: number): Change =>
     ({ certificates }) => ({

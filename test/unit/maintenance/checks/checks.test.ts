@@ -86,11 +86,11 @@ describe("backups", () => {
     const found = (...changes: Parameters<typeof sampleBackups>) =>
         statusFindings(observation(kubernetes(() => ({ backupSchedules: changes.map(sampleBackups) }))));
 
-    it("may miss one time while the next is not due: a backup takes long", () => {
+    it("may miss one run while the next is not due, because a backup takes long", () => {
         assert.deepEqual(found({ completedAt: new Date("2026-11-20T01:00:02Z") }), []);
     });
 
-    it("are nobody's business where there is no Velero, or while a schedule is paused", () => {
+    it("are not checked without Velero, or while a schedule is paused", () => {
         assert.deepEqual(found(), []);
         assert.deepEqual(found({ paused: true, completedAt: undefined }), []);
     });
@@ -103,7 +103,7 @@ describe("a dead host", () => {
         balancers: { ...balancers, lb1: queryFailed("no SSH") },
     });
 
-    it("is told once, not by every question that it left open", () => {
+    it("is reported once, not by every query that failed on it", () => {
         assert.deepEqual(
             statusFindings(observation(dead)).map(({ check, subject }) => `${check} ${subject}`),
             ["hosts-reachable lb1", "hosts-reachable cp1"],
@@ -119,7 +119,7 @@ describe("ingress frontends without a server that is up", () => {
         ),
     ]);
 
-    it("are a warning and no problem before there is an ingress proxy", () => {
+    it("are only a warning before there is an ingress controller", () => {
         const findings = statusFindings(observation(() => ({ balancers: { lb1: servers, lb2: servers } })));
         assert.deepEqual(
             findings.map(({ severity }) => severity),
@@ -131,7 +131,7 @@ describe("ingress frontends without a server that is up", () => {
         );
     });
 
-    it("are a problem where another balancer has one: users of this one get no answer", () => {
+    it("are a problem if another load balancer has one, because this one's clients fail", () => {
         const findings = statusFindings(
             observation(({ balancers }) => ({ balancers: { ...balancers, lb1: servers } })),
         );

@@ -14,7 +14,7 @@ import { readiness } from "./changes";
 
 const NAME = "k8s.example.org";
 
-/** The sample cluster, whose endpoint has a name, after that was asked. */
+/** The sample cluster with an endpoint name, and this result of the check by name. */
 async function named(byName: QueryResult<Readiness>): Promise<Observation> {
     const { inventory: sample, facts } = observation();
     const inventory = { ...sample, endpoint: { ...sample.endpoint, name: NAME } };
@@ -24,7 +24,7 @@ async function named(byName: QueryResult<Readiness>): Promise<Observation> {
 }
 
 describe("the name of an endpoint", () => {
-    it("is asked as people dial it, and shown beside the address", async () => {
+    it("is checked as clients use it, and shown next to the address", async () => {
         const view = await named(querySucceeded(readiness));
         assert.deepEqual(statusFindings(view), []);
         const rows = apiServerRows(view).filter(({ via }) => via === "endpoint");
@@ -37,7 +37,7 @@ describe("the name of an endpoint", () => {
         );
     });
 
-    it("is found to lead nowhere, with the address that it should lead to", async () => {
+    it("is reported if it does not resolve, with the address that it should have", async () => {
         const found = statusFindings(await named(queryFailed(`getaddrinfo ENOTFOUND ${NAME}`)));
         assert.deepEqual(
             found.map(({ check, severity }) => [check, severity]),
@@ -49,7 +49,7 @@ describe("the name of an endpoint", () => {
         );
     });
 
-    it("is found missing in a certificate", async () => {
+    it("is reported if a certificate lacks it", async () => {
         const certificateProblem = `Host: ${NAME}. is not in the cert's altnames`;
         const found = statusFindings(await named(querySucceeded({ ...readiness, certificateProblem })));
         assert.match(found.map(findingText).join(), /^endpoint k8s\.example\.org:6443: .*wrong certificate: Host/);

@@ -6,15 +6,15 @@ import { inventoryWithExternalEtcd } from "../../../fakes/sampleCluster";
 import { NOW, observation, QUIET_SERVICES, sampleDisk } from "../../../fakes/sampleFacts";
 import { etcd, type Change } from "./changes";
 
-describe("the checks of a cluster whose etcd has hosts of its own", () => {
+describe("the checks of a cluster with external etcd", () => {
     const findings = (change?: Change) =>
         statusFindings(observation(change, inventoryWithExternalEtcd())).map(findingText);
 
-    it("find nothing while all is well", () => {
+    it("find nothing in a healthy cluster", () => {
         assert.deepEqual(findings(), []);
     });
 
-    it("mind the service of a member, its disk and its certificates", () => {
+    it("cover a member's service, disk and certificates", () => {
         const tomorrow = new Date(NOW.getTime() + 86_400_000);
         const found = findings((facts) => ({
             units: { ...facts.units, e1: querySucceeded({ "quorate-etcd": "failed" }) },

@@ -4,7 +4,7 @@ import { QUIET_SERVICES, sampleLook } from "../../../fakes/sampleFacts";
 import { CLEAN_PACKAGES } from "../../../fakes/sampleReleases";
 import { days, kubeconfig, readiness, api, type Case } from "./changes";
 
-/** What a control plane, or each of them, says of snapshots. */
+/** Sets the snapshot check of one control plane, or of all. */
 const looks =
     (change: Parameters<typeof sampleLook>[0], hosts = ["cp1", "cp2", "cp3"]) =>
     ({ snapshots }: ClusterFacts) => ({

@@ -4,7 +4,7 @@ import { reasons } from "../../../../maintenance/checks/evaluate";
 import type { EtcdMemberView, EtcdView } from "../../../../maintenance/cluster/etcd";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 
-/** Members of cp1, cp2 and so on; what a host says of its own differs. */
+/** The members on cp1, cp2 and so on, with changes for single hosts. */
 function etcd(count: number, change: Readonly<Record<string, Partial<EtcdMemberView>>> = {}): EtcdView {
     const members = Array.from({ length: count }, (_, index) => {
         const host = `cp${index + 1}`;
@@ -13,7 +13,7 @@ function etcd(count: number, change: Readonly<Record<string, Partial<EtcdMemberV
     return { members, leader: "cp1", alarms: [] };
 }
 
-/** What speaks against a host's departure from the sample cluster, which declares cp1, cp2 and cp3. */
+/** What blocks a host's removal from the sample cluster, which declares cp1, cp2 and cp3. */
 function against(view: EtcdView | string, host: string): string[] {
     const facts = { inventory: sampleInventory(), etcd: view };
     return reasons(MEMBERSHIP, { ...facts, runId: "r", going: [host], forGood: true });
@@ -21,20 +21,20 @@ function against(view: EtcdView | string, host: string): string[] {
 
 const DEAD = { unhealthy: "no route to host" };
 
-describe("a member of etcd that goes for good", () => {
-    it("may go when all others are well, whatever is wrong with itself", () => {
+describe("an etcd member that is being removed", () => {
+    it("may go if all others are healthy, whatever its own state", () => {
         assert.deepEqual(against(etcd(3), "cp3"), []);
         const sick = { ...etcd(3, { cp3: DEAD }), alarms: [{ host: "cp3", alarm: "CORRUPT" }] };
         assert.deepEqual(against(sick, "cp3"), []);
         assert.deepEqual(against(etcd(3, { cp3: { started: false, learner: true } }), "cp3"), []);
     });
 
-    it("may go while others come and go, whom the inventory has no longer or not yet", () => {
+    it("may go while there are members that the inventory no longer or not yet has", () => {
         assert.deepEqual(against(etcd(2), "cp2"), []);
         assert.deepEqual(against(etcd(5, { cp4: { host: "" } }), "cp5"), []);
     });
 
-    it("may go dead beside another dead one, when the living are a quorum with it and without it", () => {
+    it("may go while it and another member are dead, if the rest have quorum before and after", () => {
         assert.deepEqual(against(etcd(5, { cp3: DEAD, cp5: DEAD }), "cp3"), []);
         const [first, second, quorum, ...more] = against(etcd(5, { cp2: DEAD, cp3: DEAD, cp5: DEAD }), "cp3");
         assert.deepEqual([first?.slice(0, 4), second?.slice(0, 4), more], ["cp2:", "cp5:", []]);

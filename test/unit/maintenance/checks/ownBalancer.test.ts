@@ -17,15 +17,15 @@ import { healthyFacts, sampleServer } from "../../../fakes/sampleFacts";
 const inventory = inventoryWithHook("/usr/local/bin/own-balancer");
 const SERVERS = serversOf(inventory.balancerHook!).map(({ backend, name }) => sampleServer(backend, name));
 
-/** The sample cluster behind a balancer of the user's own, whose hook says this. */
+/** The sample cluster behind an external load balancer, whose hook returns this. */
 async function observed(servers: QueryResult<readonly BalancerServer[]>): Promise<Observation> {
     const known = { ...healthyFacts(inventory), balancers: { [OWN_BALANCER]: servers } };
     const options = { timeout: Duration.seconds(1), clock: fakeClock() };
     return { inventory, facts: await gatherFacts(inventory, observationPorts(inventory, known), options) };
 }
 
-describe("the status of a cluster behind a balancer of the user's own", () => {
-    it("shows what the hook says", async () => {
+describe("the status of a cluster behind an external load balancer", () => {
+    it("shows the hook's servers", async () => {
         const report = statusReport(await observed(querySucceeded(SERVERS)));
         assert.deepEqual(report.findings, []);
         const table = statusTable(report, noColours);
@@ -40,7 +40,7 @@ describe("the status of a cluster behind a balancer of the user's own", () => {
         ]);
     });
 
-    it("is not healthy when the hook says nothing", async () => {
+    it("is unhealthy if the hook fails", async () => {
         const found = statusFindings(await observed(queryFailed("own-balancer 1 state cannot be run")));
         assert.deepEqual(found.map(findingText), [
             "own balancer: its servers are unknown (own-balancer 1 state cannot be run); expected a response from endpoint.balancerHook; run the hook manually with the arguments 1 and state",

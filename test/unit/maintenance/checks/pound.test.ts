@@ -6,7 +6,7 @@ import { inventoryWithPound } from "../../../fakes/sampleCluster";
 import { healthyFacts, sampleServer } from "../../../fakes/sampleFacts";
 import { api, noServer, readiness, server, type Change } from "./changes";
 
-/** What the status of the sample cluster with Pound tells after a change. */
+/** The status findings of the sample cluster with Pound, after a change. */
 function told(change: Change): readonly string[] {
     const inventory = inventoryWithPound();
     const facts = healthyFacts(inventory);
@@ -14,7 +14,7 @@ function told(change: Change): readonly string[] {
 }
 
 describe("the status of a cluster with Pound", () => {
-    it("says how to put a server of Pound back, and one of the HAProxy beside it", () => {
+    it("says how to return a server to rotation, in Pound and in HAProxy", () => {
         const left = (backend: string, path = {}) =>
             server("lb1", sampleServer(backend, "cp2", { administrative: "maint", ...path }));
         assert.deepEqual(told(left("ingress-http", { path: "/ingress-http/ingress-http/1" })), [
@@ -23,14 +23,14 @@ describe("the status of a cluster with Pound", () => {
         assert.match(told(left("k8s-api")).join("\n"), /: echo "set server k8s-api\/cp2 state ready" \| socat/);
     });
 
-    it("names who lacks a server, and what makes it read its configuration", () => {
+    it("names the proxy that lacks a server, and how to reload it", () => {
         const ofPound = told(noServer("lb1", "ingress-http", "cp2")).join("\n");
         assert.match(ofPound, /^lb1: Pound has no server ingress-http\/cp2; .*`systemctl restart pound` on the host$/);
         const ofHaproxy = told(noServer("lb1", "k8s-api", "cp2")).join("\n");
         assert.match(ofHaproxy, /^lb1: HAProxy has no server k8s-api\/cp2; .*`systemctl reload haproxy` on the host$/);
     });
 
-    it("leads to the logs of both when one of them does not answer", () => {
+    it("points to the logs of both proxies if one does not respond", () => {
         const silent: Change = ({ balancers }) => ({
             balancers: { ...balancers, lb1: queryFailed('Pound "list" failed') },
         });

@@ -23,7 +23,7 @@ const PLAN: RunPlan = {
 const tainted = (world: World) =>
     [...world.hosts.values()].filter(({ avoided }) => avoided).map(({ host }) => host.name);
 
-describe("an abort with everything around it", () => {
+describe("quorate abort", () => {
     let folder: string;
     let world: World;
     const open = async () => (await simExecution(world, folder, PLAN)).execution;
@@ -63,7 +63,7 @@ describe("an abort with everything around it", () => {
         assert.equal(world.lease?.holder, "");
     });
 
-    it("passes over hosts that have left the configuration", async () => {
+    it("skips hosts that are no longer in the configuration", async () => {
         const { inventory } = world;
         const hosts = inventory.hosts.filter(({ name }) => name !== "w1");
         world = { ...world, inventory: { ...inventory, hosts } };
@@ -75,7 +75,7 @@ describe("an abort with everything around it", () => {
         assert.equal(world.lease?.holder, "");
     });
 
-    it("ends with 75 when its lock was lost, and tells nobody that it stopped", async () => {
+    it("exits with 75 if its lock was lost, and sends no notification that it stopped", async () => {
         const { execution, printed } = await simExecution(world, folder, PLAN);
         world.now += 200_000;
         const holder = holderText({ user: "bob", machine: "laptop", pid: 12, runId: "run-2" });

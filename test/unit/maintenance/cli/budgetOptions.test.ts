@@ -6,7 +6,7 @@ const io = { environment: {}, stdout: process.stdout, stderr: process.stderr };
 const { commands } = program({ ...io, readStdin: () => Promise.resolve(""), exit: () => undefined });
 const BUDGETS = ["--budget-failed", "--budget-outage", "--min-rate", "--max-stall"];
 
-/** What a command says of the options that judge a measurement. */
+/** A command's error budget options. */
 function budgetsOf(name: string) {
     const command: Command | undefined = commands.find((candidate) => candidate.name() === name);
     return (command?.options ?? [])
@@ -14,8 +14,8 @@ function budgetsOf(name: string) {
         .map(({ flags, description, defaultValue }) => ({ flags, description, default: String(defaultValue) }));
 }
 
-describe("the budget of a measurement", () => {
-    it("has a default for what may fail, what must be sent and how long the prober may stand still", () => {
+describe("the error budget options", () => {
+    it("have defaults for failures, the minimum rate and the prober's stalls", () => {
         assert.deepEqual(
             budgetsOf("probe").map((option) => option.default),
             ["0", "undefined", "0.98", "500ms"],
@@ -23,7 +23,7 @@ describe("the budget of a measurement", () => {
     });
 
     for (const name of ["reboot", "resume", "abort"]) {
-        it(`is the same beside quorate ${name} as for quorate probe`, () => {
+        it(`are the same for quorate ${name} as for quorate probe`, () => {
             assert.deepEqual(budgetsOf(name), budgetsOf("probe"));
         });
     }

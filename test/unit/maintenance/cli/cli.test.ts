@@ -20,7 +20,7 @@ const KUBECONFIG = JSON.stringify({
     "current-context": "x",
 });
 
-/** Of a cluster that has not recorded its authority. */
+/** The inventory of a cluster that has not recorded its CA. */
 const INVENTORY = { ...sampleInventory(), caHash: "" };
 
 /** Runs a command line in this process. */
@@ -68,7 +68,7 @@ describe("the command line", () => {
 
     afterEach(() => rmSync(folder, { recursive: true }));
 
-    it("prints help without what only the stack runs", async () => {
+    it("prints help without the commands that only the stack runs", async () => {
         const { code, stdout } = await quorate(["--help"]);
         assert.equal(code, 0);
         assert.match(stdout, /status \[options\]/);
@@ -108,7 +108,7 @@ describe("the command line", () => {
         assert.match(stderr, /none\.json: cannot be read: ENOENT/);
     });
 
-    it("says how to get a kubeconfig when the outputs hide theirs", async () => {
+    it("says how to get a kubeconfig if the outputs hide it", async () => {
         const outputs = file("outputs.json", JSON.stringify({ inventory: INVENTORY, kubeconfig: "[secret]" }));
         const { code, stderr } = await quorate(["status", "--outputs", outputs]);
         assert.equal(code, 2);
@@ -139,14 +139,14 @@ describe("the command line", () => {
         assert.match(stderr, /--identity: no SSH key: no agent is running/);
     });
 
-    it("refuses an identity that is no key, before anything is dialled", async () => {
+    it("refuses an identity file that is no key, before it connects", async () => {
         const outputs = file("outputs.json", JSON.stringify({ inventory: INVENTORY, kubeconfig: KUBECONFIG }));
         const { code, stderr } = await quorate(["status", "--outputs", outputs, "--identity", outputs]);
         assert.equal(code, 2);
         assert.match(stderr, /--identity .*outputs\.json: .*write a private key without passphrase/);
     });
 
-    it("takes no public key for the private one, after which all hosts would look dead", async () => {
+    it("refuses a public key in place of the private one, which would make all hosts look dead", async () => {
         const outputs = file("outputs.json", JSON.stringify({ inventory: INVENTORY, kubeconfig: KUBECONFIG }));
         const identity = file("id_ed25519.pub", `${testKey().publicLine}\n`);
         const { code, stderr } = await quorate(["status", "--outputs", outputs, "--identity", identity]);
@@ -168,7 +168,7 @@ describe("the command line", () => {
         assert.doesNotMatch(stderr, /nonsense/);
     });
 
-    it("refuses a leave request that is none, with 2", async () => {
+    it("refuses an invalid leave request with 2", async () => {
         const { code, stderr } = await quorate(["leave"], { stdin: "{}" });
         assert.equal(code, 2);
         assert.match(stderr, /quorate leave, standard input: 1 problem\n {2}purpose: /);

@@ -13,7 +13,7 @@ async function quorate(...args: string[]): Promise<{ code: number; out: string; 
     return { code, ...printed() };
 }
 
-describe("variables that stand for options", () => {
+describe("environment variables for options", () => {
     const given: Record<string, string> = {};
     const set = (name: string, value: string) => (process.env[name] = given[name] = value);
     afterEach(() => {
@@ -26,19 +26,19 @@ describe("variables that stand for options", () => {
         assert.match((await quorate("status", "--help")).out, /\(env:\s+QUORATE_STACK\)/);
     });
 
-    it("give way to what is written, also where one excludes the other", async () => {
+    it("are overridden by the command line, also by a conflicting option", async () => {
         set("QUORATE_STACK", "prod");
         const { err } = await quorate("status", "--outputs", "/nowhere/outputs.json");
         assert.match(err, /--outputs \/nowhere\/outputs\.json: cannot be read/);
     });
 
-    it("give way to a kubeconfig that is written, where that alone names the cluster", async () => {
+    it("are overridden by --kubeconfig, for commands that need only that", async () => {
         set("QUORATE_OUTPUTS", "/nowhere/outputs.json");
         const { err } = await quorate("export", "--kubeconfig", "/nowhere/other.conf");
         assert.match(err, /--kubeconfig \/nowhere\/other\.conf: .*cannot be read/);
     });
 
-    it("are checked as options are", async () => {
+    it("are validated like options", async () => {
         set("QUORATE_WINDOW", "always");
         const { code, err } = await quorate("reboot", "--stack", "prod");
         assert.equal(code, EXIT.usage);
@@ -74,8 +74,8 @@ describe("the help", () => {
         }
     });
 
-    it("has examples for every command, as a person would write them, whose options exist", async () => {
-        /** Commands that do something themselves, with the words that lead to them. */
+    it("has examples for every command, with options that exist", async () => {
+        /** The commands that have an action, each with its full name. */
         const leaves = (command: Command, words: readonly string[]): (readonly [readonly string[], Command])[] =>
             command.commands.length === 0
                 ? [[words, command]]
@@ -93,19 +93,19 @@ describe("the help", () => {
     });
 });
 
-describe("data for programs", () => {
+describe("machine-readable output", () => {
     const value = { healthy: true, findings: [{ message: "a: b", none: undefined }] };
 
     it("is the same in JSON and in YAML", () => {
         assert.deepEqual(parse(dataText(value, "yaml")), JSON.parse(dataText(value, "json")));
     });
 
-    it("comes in lines that are one list in YAML", () => {
+    it("is streamed as lines that form one YAML list", () => {
         const text = [value, value].map((one) => dataLine(one, "yaml")).join("");
         assert.deepEqual(parse(text), JSON.parse(JSON.stringify([value, value])));
     });
 
-    it("is asked for in one way only", async () => {
+    it("cannot be requested with two conflicting options", async () => {
         const { code, err } = await quorate("status", "--json", "-o", "yaml");
         assert.equal(code, EXIT.usage);
         assert.match(err, /cannot be used with option '--json'/);

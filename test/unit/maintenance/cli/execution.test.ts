@@ -33,7 +33,7 @@ function atLastReboot({ ports: { hosts } }: Execution, happen: () => void): void
     };
 }
 
-describe("a run with everything around it", () => {
+describe("executing a run", () => {
     let folder: string;
     beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "run-"))));
     afterEach(() => rmSync(folder, { recursive: true }));
@@ -52,7 +52,7 @@ describe("a run with everything around it", () => {
         );
     });
 
-    it("ends with 0, the lock free, and its events where the prober finds them", async () => {
+    it("exits with 0, releases the lock, and writes its events for the prober", async () => {
         const world = quietWorld(sampleInventory());
         const { execution, printed } = await start(world);
         assert.equal(await executePlan(execution), 0);
@@ -87,7 +87,7 @@ describe("a run with everything around it", () => {
         assert.match(printed().err, /warning: .*BST.*Asia\/Dhaka/);
     });
 
-    it("ends with 4 when the cluster is not well after the last host, and says why", async () => {
+    it("exits with 4 if the cluster is unhealthy after the last host, and says why", async () => {
         const world = quietWorld(sampleInventory());
         const { execution, printed } = await start(world);
         atLastReboot(execution, () => (world.hosts.get("w2")!.readyAt = Infinity));
@@ -120,7 +120,7 @@ describe("a run with everything around it", () => {
         assert.equal(world.hosts.get("lb1")!.boots, 1);
     });
 
-    it("writes among its events what it sees of the cluster meanwhile", async () => {
+    it("records the cluster's observed state in its events", async () => {
         const { execution } = await start(quietWorld(sampleInventory()));
         await executePlan(execution);
         const { lanes, unreadableLines } = parseEvents(readFileSync(join(folder, "events.ndjson"), "utf8"));
@@ -132,7 +132,7 @@ describe("a run with everything around it", () => {
         assert.ok(seen.includes("node w1: Ready"), seen.join("\n"));
     });
 
-    it("goes on when nothing can be seen of the cluster", async () => {
+    it("continues if the cluster cannot be observed", async () => {
         const world = quietWorld(sampleInventory());
         const { execution } = await start(world, { cluster: { laneSources: () => blindLaneSources } });
         assert.equal(await executePlan(execution), 0);
@@ -140,7 +140,7 @@ describe("a run with everything around it", () => {
         assert.ok(lanes.length > 0 && lanes.every(({ value }) => value === "no answer"));
     });
 
-    it("prints the same events for programs", async () => {
+    it("prints the same events as data", async () => {
         const { execution, printed } = await start(quietWorld(sampleInventory()), { json: true });
         await executePlan(execution);
         assert.equal(printed().out, readFileSync(join(folder, "events.ndjson"), "utf8"));
@@ -158,7 +158,7 @@ describe("a run with everything around it", () => {
         assert.equal(world.hosts.get("lb1")!.boots, 0);
     });
 
-    it("gives the lock up when a hook before a host fails: nothing is left on any host", async () => {
+    it("releases the lock if a hook before a host fails, since nothing was changed", async () => {
         const world = quietWorld(sampleInventory());
         const { execution, printed } = await start(world, { hookBefore: "exit 3" });
         assert.equal(await executePlan(execution), 4);
@@ -170,7 +170,7 @@ describe("a run with everything around it", () => {
         assertNothingLeft(world);
     });
 
-    it("runs the hook after a host again when Ctrl-C has reached it: the host is finished", async () => {
+    it("reruns the hook after a host if Ctrl-C interrupted it, since the host is finished", async () => {
         const world = quietWorld(sampleInventory());
         const hookAfter = `echo "$HOST" >>${folder}/hooks; test "$(wc -l <${folder}/hooks)" != 1 || kill -INT $$`;
         const { execution } = await start(world, { hookAfter });
@@ -179,7 +179,7 @@ describe("a run with everything around it", () => {
         assert.equal(world.lease?.holder, "");
     });
 
-    it("ends with 130 and nothing half done when it is interrupted", async () => {
+    it("exits with 130 and no unfinished host when it is interrupted", async () => {
         const world = quietWorld(sampleInventory());
         const { execution, printed } = await start(world, { interrupt: true });
         assert.equal(await executePlan(execution), 130);
@@ -187,7 +187,7 @@ describe("a run with everything around it", () => {
         assert.equal(world.lease?.holder, "");
     });
 
-    it("leaves nothing of the killed attempt before when its prober does not start", async () => {
+    it("cleans up after an earlier killed attempt even if its prober does not start", async () => {
         const world = quietWorld(sampleInventory());
         world.hosts.get("w1")!.avoided = true;
         world.mirror = "{}";
@@ -209,7 +209,7 @@ describe("a run's settings", () => {
         assert.deepEqual(read, settings);
     });
 
-    it("are read as they were meant before there was a choice to surge", () => {
+    it("keep their meaning if they were written before --surge existed", () => {
         const { surge: _, ...older } = writeSettings({ ...SETTINGS, surge: true }) as Record<string, unknown>;
         assert.deepEqual(readSettings(older), { ...SETTINGS, surge: false });
     });

@@ -13,7 +13,7 @@ import { ConfigError } from "../../../../model/configError";
 import { fakeIo } from "../../../fakes/fakeIo";
 import { hostKeyOf, OTHER_HOST_KEY } from "../../model/sampleConfig";
 
-/** Five hosts as a person writes them. */
+/** Five hosts, as a user types them. */
 const FIVE = {
     loadBalancers: "10.0.0.11,10.0.0.12",
     controlPlanes: "10.0.0.21,10.0.0.22,10.0.0.23",
@@ -41,7 +41,7 @@ describe("quorate init", () => {
         return parseClusterConfig((config as Record<string, unknown>)["quorate:cluster"]);
     };
 
-    /** A person who gives these answers one after the other, and what they were asked. */
+    /** A user who gives these answers in order, with a record of the prompts. */
     const person = (...answers: readonly string[]) => {
         const asked: string[] = [];
         const { io, printed } = fakeIo({
@@ -101,7 +101,7 @@ describe("quorate init", () => {
             assert.equal(hostKey, hostKeyOf("192.0.2.77"));
         });
 
-        it("makes three hosts a whole cluster, when its control planes are to balance", async () => {
+        it("makes a complete cluster of three hosts, with load balancers on the control planes", async () => {
             const { io } = fakeIo();
             await runInit(options({ ...FIVE, loadBalancers: "control-planes", yes: true }), io, keys);
             const { endpoint, hosts, schedulePodsOnControlPlanes } = cluster();
@@ -122,7 +122,7 @@ describe("quorate init", () => {
             await init(/add a second one, or enter `(.*)`/.exec(message)[1]);
         });
 
-        it("adds up the hosts of an option that is repeated", () => {
+        it("accumulates the hosts of a repeated option", () => {
             for (const option of ["--load-balancers", "--control-planes", "--workers"]) {
                 const command = initCommand(fakeIo().io);
                 command.parseOptions([option, "10.0.0.1,10.0.0.2", option, "box=10.0.0.3"]);
@@ -161,7 +161,7 @@ describe("quorate init", () => {
             assert.deepEqual(readdirSync(folder), ["Pulumi.yaml"]);
         });
 
-        it("tells everything that is wrong at once, by the options, before it asks any host", async () => {
+        it("reports all problems at once, by option, before it contacts any host", async () => {
             const wrong = { ...FIVE, controlPlanes: "10.0.0.21,10.0.0.12", endpoint: "10.0.0.11", stack: "Shop" };
             const run = runInit(options({ ...wrong, yes: true }), fakeIo().io, {
                 ...keys,
@@ -175,7 +175,7 @@ describe("quorate init", () => {
             });
         });
 
-        it("says which ports there are when it is told another one", async () => {
+        it("lists the valid ports for an invalid one", async () => {
             for (const sshPort of ["ssh", "70000"]) {
                 const run = runInit(options({ ...FIVE, sshPort, yes: true }), fakeIo().io, keys);
                 await assert.rejects(
@@ -185,7 +185,7 @@ describe("quorate init", () => {
             }
         });
 
-        it("names every host that shows no key, and writes nothing", async () => {
+        it("names every host that presents no key, and writes nothing", async () => {
             const off = (address: string) => {
                 return address.endsWith("2") ? Promise.reject(new Error("connect ECONNREFUSED")) : scan(address);
             };
@@ -203,7 +203,7 @@ describe("quorate init", () => {
             assert.deepEqual(readdirSync(folder), ["Pulumi.yaml"]);
         });
 
-        it("refuses hosts that show one key, which are one machine or copies, and says what to do", async () => {
+        it("refuses hosts that share a key, as clones do, and says what to do", async () => {
             const same = (address: string) => scan(address.replace(/2[23]$/, "21"));
             const run = runInit(options({ ...FIVE, yes: true }), fakeIo().io, { ...keys, scan: same });
             await assert.rejects(run, (error: Error) => {
@@ -217,7 +217,7 @@ describe("quorate init", () => {
             assert.deepEqual(readdirSync(folder), ["Pulumi.yaml"]);
         });
 
-        it("refuses a host that shows another key than the person's SSH client knows", async () => {
+        it("refuses a host whose key differs from known_hosts", async () => {
             const knownHosts = `10.0.0.11 ${hostKeyOf("10.0.0.11")}\n10.0.0.21 ${OTHER_HOST_KEY}\n`;
             const { io, printed } = fakeIo();
             const run = runInit(options({ ...FIVE, yes: true }), io, { ...keys, knownHosts });
@@ -262,7 +262,7 @@ describe("quorate init", () => {
             }
         });
 
-        it("leaves a cluster that is in the file already, until it may replace it", async () => {
+        it("keeps a cluster that is already in the file, unless it may replace it", async () => {
             await runInit(options({ ...FIVE, yes: true }), fakeIo().io, keys);
             const other = { ...FIVE, endpoint: "10.0.0.9", yes: true };
             await assert.rejects(
@@ -276,7 +276,7 @@ describe("quorate init", () => {
     });
 
     describe("at a terminal", () => {
-        it("asks for everything, explains the roles, and takes what stands in brackets", async () => {
+        it("asks for everything, explains the roles, and accepts the defaults in brackets", async () => {
             const { io, asked } = person(
                 ...["", "", "10.0.0.11 10.0.0.12", "10.0.0.21 10.0.0.22 10.0.0.23", "box=10.0.0.31", "10.0.0.10"],
                 ...["", "admin", "", "yes"],
@@ -297,7 +297,7 @@ describe("quorate init", () => {
             assert.match(asked.join("\n"), /Network .* \[10\.0\.0\.0\/24\]: /);
         });
 
-        it("asks for the user's own load balancer where there are no others", async () => {
+        it("asks for an external load balancer if no others are named", async () => {
             const { io, asked } = person("10.0.0.5", "yes");
             const given = { stack: "prod", name: "shop", loadBalancers: "", controlPlanes: "10.0.0.21", workers: "" };
             await runInit(options({ ...given, network: "10.0.0.0/24", sshUser: "root", sshPort: "22" }), io, keys);
@@ -339,7 +339,7 @@ describe("quorate init", () => {
             });
         }
 
-        it("works out anew what nobody has said, when other answers change", async () => {
+        it("recomputes defaults when other answers change", async () => {
             const { io } = person(
                 // The last control plane has a wrong address, in another network.
                 ...[
@@ -359,7 +359,7 @@ describe("quorate init", () => {
             assert.equal(cluster().network.hosts.toString(), "10.0.0.0/24");
         });
 
-        it("lets hosts be taken out again that were named for two things, and says which", async () => {
+        it("names hosts that were given two roles, and lets the user remove them", async () => {
             const three = "10.0.0.21 10.0.0.22 10.0.0.23";
             const { io, printed } = person(
                 ...["", "", "control-planes", three, three, "10.0.0.10", "", "", ""],
@@ -371,7 +371,7 @@ describe("quorate init", () => {
             assert.equal(cluster().hosts.length, 3);
         });
 
-        describe("when a host shows no key", () => {
+        describe("when a host presents no key", () => {
             const first = ["", "shop", "", "10.0.0.99", "", "10.0.0.10", "", "", ""];
             const silent = () => Promise.reject(new Error("no answer within 10s"));
 
@@ -383,21 +383,21 @@ describe("quorate init", () => {
                 assert.deepEqual([cluster().name, cluster().hosts[0]?.address], ["shop", "10.0.0.21"]);
             });
 
-            it("goes on with the same answers once the host is started", async () => {
+            it("continues with the same answers once the host is started", async () => {
                 const { io, asked } = person(...first, "", "", "yes");
                 const late = (address: string) => (asked.length > first.length ? scan(address) : silent());
                 await runInit(options({}), io, { ...keys, scan: late });
                 assert.equal(cluster().name, "shop");
             });
 
-            it("ends when the same answers fail again", async () => {
+            it("exits when the same answers fail again", async () => {
                 const { io, asked } = person(...first);
                 await assert.rejects(runInit(options({}), io, { ...keys, scan: silent }), RefusedError);
                 assert.equal(asked.length, first.length + 2);
             });
         });
 
-        it("tells of `control-planes` in the question, and when hosts are named for both roles", async () => {
+        it("mentions `control-planes` in the prompt, and when hosts are named for both roles", async () => {
             const { io, asked } = person("", "", "10.0.0.21 10.0.0.22", FIVE.controlPlanes, "10.0.0.23", "10.0.0.10");
             await assert.rejects(runInit(options({}), io, keys), (error: Error) => {
                 assert.match(error.message, /is already lb1; .*enter `control-planes`/);
@@ -407,11 +407,11 @@ describe("quorate init", () => {
             assert.match(asked[2] ?? "", /If you have few hosts, enter `control-planes`/);
         });
 
-        it("ends when nothing else is said to what is wrong", async () => {
+        it("exits if an invalid answer is repeated", async () => {
             await assert.rejects(runInit(options({}), person().io, keys), ConfigError);
         });
 
-        it("writes nothing when the keys are not the hosts'", async () => {
+        it("writes nothing if the user rejects the keys", async () => {
             const given = { stack: "prod", name: "shop", workers: "", network: "10.0.0.0/24" };
             const { io } = person("no");
             const run = runInit(options({ ...FIVE, ...given, sshUser: "root", sshPort: "22" }), io, keys);
@@ -475,7 +475,7 @@ describe("quorate init", () => {
     describe("where there is no Pulumi project", () => {
         beforeEach(() => rmSync(join(folder, "Pulumi.yaml")));
 
-        it("makes one of the installed package", async () => {
+        it("creates one from the installed package", async () => {
             mkdirSync(join(folder, "node_modules/quorate"), { recursive: true });
             await runInit(options({ ...FIVE, yes: true }), fakeIo().io, keys);
             assert.equal(
@@ -488,7 +488,7 @@ describe("quorate init", () => {
             );
         });
 
-        it("refuses a folder without the package, and one with another program", async () => {
+        it("refuses a directory without the package, or with another program", async () => {
             const run = () => runInit(options({ ...FIVE, yes: true }), fakeIo().io, keys);
             await assert.rejects(run(), /lacks the npm package .* checkout .* `npm install /);
             mkdirSync(join(folder, "node_modules/quorate"), { recursive: true });

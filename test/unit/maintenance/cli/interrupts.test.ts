@@ -24,35 +24,35 @@ describe("signals to a command", () => {
         return { told, interrupts, handle, ask };
     }
 
-    it("end it at once while it does nothing that has to be stopped in order", () => {
+    it("exit immediately while nothing needs a graceful stop", () => {
         const { told, interrupts, ask } = setUp();
         ask(0);
         interrupts.hangUp();
         assert.deepEqual(told, ["end", "end"]);
     });
 
-    it("stop it, then say what ending now would leave behind, then end it", () => {
+    it("stop it, then report what exiting now would leave behind, then exit", () => {
         const { told, handle, ask } = setUp();
         handle();
         for (const now of [0, 5000, 10_000]) ask(now);
         assert.deepEqual(told, ["stop", "warn", "end"]);
     });
 
-    it("end it the second time when it would leave nothing behind", () => {
+    it("exit at the second signal if nothing would be left behind", () => {
         const { told, interrupts, ask } = setUp();
         interrupts.handle(() => told.push("stop"));
         for (const now of [0, 5000]) ask(now);
         assert.deepEqual(told, ["stop", "end"]);
     });
 
-    it("count once when npx passes on what the terminal has sent to both", () => {
+    it("count once if npx forwards what the terminal sent to both", () => {
         const { told, handle, ask } = setUp();
         handle();
         for (const now of [0, 3, 5000, 5010]) ask(now);
         assert.deepEqual(told, ["stop", "warn"]);
     });
 
-    it("are counted on when a later step of the command takes over", () => {
+    it("keep their count when a later step of the command takes over", () => {
         const { told, handle, ask } = setUp();
         handle();
         ask(0);
@@ -61,7 +61,7 @@ describe("signals to a command", () => {
         assert.deepEqual(told, ["stop", "warn"]);
     });
 
-    it("never insist when the terminal is gone, which shell and kernel both tell", () => {
+    it("never escalate for a lost terminal, which both the shell and the kernel signal", () => {
         const { told, interrupts, handle, ask } = setUp();
         handle();
         for (let times = 0; times < 5; times++) interrupts.hangUp();
@@ -77,7 +77,7 @@ describe("what a run would leave behind", () => {
     const phase = (host: string, name: string) =>
         ({ kind: "phase", time, host, phase: name, state: "started" }) as const;
 
-    it("names each host that is under way with its phase, and who goes on", () => {
+    it("names each host in progress with its phase, and the command that resumes", () => {
         const entries: JournalEntry[] = [
             { kind: "host", time, host: "w1", state: "done" },
             { kind: "host", time, host: "w2", state: "away" },

@@ -27,7 +27,7 @@ const STOPPED: NewEntry = { kind: "end", outcome: "stopped", detail: "refused" }
 const FINISHED: NewEntry = { kind: "end", outcome: "finished" };
 const OPTIONS = { cwd: "/", json: false, timeout: Duration.seconds(1), probe: false };
 
-describe("the run that resume and abort go on with", () => {
+describe("the run that resume and abort open", () => {
     const { inventory } = quietWorld(sampleInventory());
     let folder: string;
     let runs: string;
@@ -47,7 +47,7 @@ describe("the run that resume and abort go on with", () => {
         journal.close();
     }
 
-    it("is the newest, and an older one only by its name", async () => {
+    it("is the newest, unless an older one is named", async () => {
         await write("20261021-220000-aaaa", STOPPED);
         await write("20261121-220000-bbbb", FINISHED);
         assert.throws(
@@ -62,7 +62,7 @@ describe("the run that resume and abort go on with", () => {
         assert.equal(findRun(runs, undefined, ROLLING_ACTIONS).runId, "20261122-220000-cccc");
     });
 
-    it("is refused when it is not there or has ended", async () => {
+    it("is refused if it does not exist or has finished", async () => {
         assert.throws(
             () => findRun(runs, undefined, ROLLING_ACTIONS),
             /there is no run in .*; run this on the machine/,
@@ -78,7 +78,7 @@ describe("the run that resume and abort go on with", () => {
         );
     });
 
-    it("is refused on a machine without the hook of the balancer, with its lock as it was", async () => {
+    it("is refused on a machine without the load balancer hook, and keeps its lock", async () => {
         await write("20261121-220000-aaaa", STOPPED);
         const world = quietWorld(sampleInventory());
         const ports = simPorts(world, random(1), () => undefined);

@@ -3,14 +3,14 @@ import { PassThrough } from "node:stream";
 import { startedByPulumi, whenPulumiIsGone } from "../../../../maintenance/cli/pulumiTool";
 
 describe("quorate as a tool of Pulumi", () => {
-    it("knows that Pulumi has started it, and does not say so to what it starts itself", () => {
+    it("detects that Pulumi started it, and hides that from its child processes", () => {
         const environment: NodeJS.ProcessEnv = { PULUMI_RPC_TARGET: "127.0.0.1:40001", PULUMI_HOME: "/home" };
         assert.equal(startedByPulumi(environment), true);
         assert.deepEqual(environment, { PULUMI_HOME: "/home" });
         assert.equal(startedByPulumi(environment), false);
     });
 
-    it("notices the end of Pulumi by that of its input, not by what was typed", async () => {
+    it("detects Pulumi's exit by the end of its input, not by what was typed", async () => {
         const stdin = new PassThrough();
         let gone = 0;
         whenPulumiIsGone(() => gone++, stdin);

@@ -26,7 +26,7 @@ describe("a run on a terminal", () => {
         return shown;
     }
 
-    it("is shown as a table that is drawn anew", () => assert.ok(shownOn("xterm").includes("\x1b[")));
+    it("is shown as a table that is redrawn", () => assert.ok(shownOn("xterm").includes("\x1b[")));
 
     it("is shown in plain lines with TERM=dumb", () => assert.match(shownOn("dumb"), /^[\w :]*begun\n$/));
 });

@@ -9,11 +9,11 @@ const budget = (disruptionsAllowed: number, ...pods: string[]) => ({
     pods,
 });
 
-describe("pods whose evictions a server judges alike", () => {
+describe("pods whose evictions the API server treats alike", () => {
     const names = (groups: readonly (readonly { readonly name: string }[])[]) =>
         groups.map((group) => group.map(({ name }) => name).join(" "));
 
-    it("are those of a Deployment whose budget has something to give", () => {
+    it("are those of a Deployment whose PDB allows evictions", () => {
         const pods = [
             samplePod("w1", "a-1"),
             samplePod("w2", "a-2"),
@@ -23,7 +23,7 @@ describe("pods whose evictions a server judges alike", () => {
         assert.deepEqual(names(alikePods(pods, [budget(1, "a-1", "a-2", "b-1")])), ["a-1 a-2", "b-1", "a-3"]);
     });
 
-    it("are not those of an exhausted budget, of which only the unready may go", () => {
+    it("are not those of an exhausted PDB, of which only the unready may go", () => {
         const pods = [samplePod("w1", "a-1"), samplePod("w2", "a-2")];
         assert.deepEqual(names(alikePods(pods, [budget(1, "a-1", "a-2"), budget(0, "a-1", "a-2")])), ["a-1", "a-2"]);
     });

@@ -17,8 +17,8 @@ function warnings(pods: readonly EvictablePod[], guarded: readonly string[] = []
     return planned.warnings;
 }
 
-describe("the plan's warnings of pods whose replacements nobody waits for", () => {
-    it("name one pod of each owner that cannot be asked for its pods", () => {
+describe("the plan's warnings about pods whose replacements are not awaited", () => {
+    it("name one pod of each owner whose replicas cannot be read", () => {
         const owner = "CloneSet.apps.kruise.io/web";
         const pods = [
             samplePod("w1", "web-1", { owner }),
@@ -30,7 +30,7 @@ describe("the plan's warnings of pods whose replacements nobody waits for", () =
         ]);
     });
 
-    it("leave out pods that are waited for, pods of Jobs and of hosts that stay, and those that a budget keeps", () => {
+    it("skip pods that are awaited, belong to Jobs, stay on their hosts, or are protected by a PDB", () => {
         const kinds = ["Deployment", "ReplicaSet", "StatefulSet", "ReplicationController", "Job"];
         const pods = [
             ...kinds.map((kind) => samplePod("w1", kind.toLowerCase(), { owner: `${kind}/x` })),

@@ -6,7 +6,7 @@ import { sampleInventory } from "../../../fakes/sampleCluster";
 const inventory = sampleInventory();
 const MINUTE = 60_000;
 
-/** @param minutes from now on */
+/** @param minutes relative to now */
 const taken = (name: string, minutes: number) => {
     const takenAt = new Date(Date.now() + minutes * MINUTE).toISOString();
     return { name, takenAt, founding: inventory.foundingId ?? "" } as SnapshotManifest;
@@ -17,7 +17,7 @@ describe("the newest snapshot", () => {
     const find = (name?: string) =>
         findSnapshot([{ place: { name: "cp1", host: "cp1", store: "" }, snapshots }], inventory, name).snapshot.name;
 
-    it("is none that a wrong clock has named for a time to come", () => assert.equal(find(), "right"));
+    it("is never one that a wrong clock has dated in the future", () => assert.equal(find(), "right"));
 
-    it("does not matter where one is named", () => assert.equal(find("wrong"), "wrong"));
+    it("is ignored if a snapshot is named", () => assert.equal(find("wrong"), "wrong"));
 });

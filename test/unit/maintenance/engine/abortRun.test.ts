@@ -25,20 +25,20 @@ function without(world: World, gone: string): World {
     return { ...world, inventory: { ...world.inventory, hosts } };
 }
 
-/** A host that was to be rebooted and has died for good, in a group with another one. */
-describe("a run with a host that is gone for good", () => {
+/** A host dies permanently during its reboot, in a batch with another one. */
+describe("a run with a permanently lost host", () => {
     let world: World;
     let entries: JournalEntry[];
     let pid = 100;
     const open = (fate: Fate = {}) => openSession(world, random(1), entries, { pid: pid++, fate });
     const failsAt = (host: string) => (error: unknown) => error instanceof TurnFailed && error.host === host;
 
-    /** Both have been told to reboot, and the driver gives up before w2 is back in use. */
+    /** Both hosts have been told to reboot, and the run stops before w2 is back in service. */
     const apiFailsAtTheEnd = (entry: JournalEntry) => {
         if (entry.kind === "phase" && entry.host === "w2" && entry.phase === "uncordon") world.apiErrors = 1;
     };
 
-    /** A driver that has given up, and what went on beside its run, such as the mirror. */
+    /** A run that has stopped, after its background work, such as the mirror, has finished. */
     const gaveUp = async () => {
         await assert.rejects((await open({ onEntry: apiFailsAtTheEnd })).run(PLAN));
         world.apiErrors = 0;
@@ -51,7 +51,7 @@ describe("a run with a host that is gone for good", () => {
         world.hosts.get("w1")!.trouble = "never-back";
     });
 
-    it("is taken back as far as it goes: the others lose their taints, and those under way are finished", async () => {
+    it("is rolled back as far as possible: other hosts lose their taints, and those in progress are finished", async () => {
         await gaveUp();
         await assert.rejects((await open()).abort(PLAN), failsAt("w1"));
         const others = [...world.hosts.values()].filter(({ host }) => host.name !== "w1");
@@ -60,7 +60,7 @@ describe("a run with a host that is gone for good", () => {
         assert.equal(world.hosts.get("w1")!.avoided, false);
     });
 
-    it("ends by abort or resume once the host has left the configuration", async () => {
+    it("can be aborted or resumed once the host has left the configuration", async () => {
         for (const way of ["abort", "run"] as const) {
             world = quietWorld(sampleInventory());
             entries = [];
@@ -76,7 +76,7 @@ describe("a run with a host that is gone for good", () => {
         }
     });
 
-    it("sees to no other host once the lock is lost, and says so", async () => {
+    it("touches no other host once the lock is lost, and says so", async () => {
         world.hosts.get("w1")!.trouble = "none";
         await gaveUp();
         const before = entries.length;

@@ -9,7 +9,7 @@ import { random } from "./simulation/random";
 import { Killed, openSession, type Fate } from "./simulation/simSession";
 import { quietWorld } from "./simulation/world";
 
-/** One host of the sample cluster, rebooted by one driver after the other. */
+/** One host of the sample cluster, rebooted by successive quorate processes. */
 class Turn {
     readonly world = quietWorld(sampleInventory());
     readonly entries: JournalEntry[] = [];
@@ -34,7 +34,7 @@ class Turn {
         await assert.rejects(session.run(this.plan), Killed);
     }
 
-    /** Phases that were begun since this many entries. */
+    /** The phases that were started after this many journal entries. */
     begun(since: number): string[] {
         return this.entries
             .slice(since)
@@ -47,12 +47,12 @@ const isFinished = (entry: JournalEntry, phase: string) =>
     entry.kind === "phase" && entry.phase === phase && entry.state === "finished";
 const isNoted = (entry: JournalEntry) => entry.kind === "note" && entry.key === "boot-id";
 
-describe("a host whose driver was killed right before the order to reboot", () => {
+describe("a host whose run was killed right before the reboot request", () => {
     for (const [when, killedAfter] of [
         ["before its boot id was noted", isBack],
         ["after its boot id was noted", isNoted],
     ] as const) {
-        it(`goes through everything again before it is rebooted, ${when}`, async () => {
+        it(`repeats all its phases before it is rebooted, ${when}`, async () => {
             const turn = new Turn("cp1");
             await turn.killedAfter(killedAfter);
             turn.world.now += 3_600_000;
@@ -67,7 +67,7 @@ describe("a host whose driver was killed right before the order to reboot", () =
         });
     }
 
-    it("is not rebooted while another member is out, and is told to be resumed, by resume and abort alike", async () => {
+    it("is not rebooted while another member is down, and both resume and abort advise resuming later", async () => {
         const turn = new Turn("cp1");
         await turn.killedAfter(isBack);
         turn.world.hosts.get("cp3")!.upAt = Infinity;
@@ -89,7 +89,7 @@ describe("a host whose driver was killed right before the order to reboot", () =
         assertNothingLeft(turn.world);
     });
 
-    it("gives the address away again that it has got back", async () => {
+    it("gives up the VIP again if it has got it back", async () => {
         const turn = new Turn("lb1");
         await turn.killedAfter(isBack);
         turn.world.addressOwner = "lb1";
@@ -100,8 +100,8 @@ describe("a host whose driver was killed right before the order to reboot", () =
     });
 });
 
-describe("a host whose driver was killed after the order to reboot", () => {
-    it("is only waited for: nothing of its way out is done again", async () => {
+describe("a host whose run was killed after the reboot request", () => {
+    it("is only waited for, and no earlier phase is repeated", async () => {
         const turn = new Turn("cp1");
         const session = await turn.session();
         const orders = turn.world.hosts.get("cp1")!;
@@ -116,10 +116,10 @@ describe("a host whose driver was killed after the order to reboot", () => {
         assertAllBooted(turn.world, turn.plan);
     });
 
-    it("that goes down while its way out is done again is waited for", async () => {
+    it("is waited for if it goes down while its phases are repeated", async () => {
         const turn = new Turn("cp1");
         await turn.killedAfter(isNoted);
-        // The order was given, and takes its time: the host is gone when the gate asks for it.
+        // The requested reboot is slow: the host goes down when the gate queries it.
         const goDown = (entry: JournalEntry) => {
             if (entry.kind !== "phase" || entry.phase !== "gate" || entry.state !== "started") return;
             turn.host.boots++;
@@ -134,8 +134,8 @@ describe("a host whose driver was killed after the order to reboot", () => {
     });
 });
 
-describe("a host that is put back after its API server was stopped", () => {
-    it("gets users when its ingress answers again, not before: its pods were ended, too (TRAPS 63)", async () => {
+describe("a host that is rolled back after its API server was stopped", () => {
+    it("gets traffic only once its ingress responds, because its pods were stopped too (TRAPS 63)", async () => {
         const turn = new Turn("cp1");
         const session = await turn.session({
             onEntry(entry, _count, stop) {
@@ -149,7 +149,7 @@ describe("a host that is put back after its API server was stopped", () => {
 });
 
 describe("a host that gets pods again after its drain", () => {
-    it("is not rebooted but put back, when somebody has uncordoned it", async () => {
+    it("is rolled back, not rebooted, if somebody has uncordoned it", async () => {
         const turn = new Turn("w1");
         const session = await turn.session({
             onEntry(entry) {
@@ -168,7 +168,7 @@ describe("a host that gets pods again after its drain", () => {
 });
 
 describe("a control plane that leads etcd again after its API server has stopped", () => {
-    it("gives leadership away once more before the order to reboot (TRAPS 3)", async () => {
+    it("transfers leadership again before the reboot request (TRAPS 3)", async () => {
         const turn = new Turn("cp1");
         const session = await turn.session({
             onEntry(entry) {
@@ -181,8 +181,8 @@ describe("a control plane that leads etcd again after its API server has stopped
     });
 });
 
-describe("a host that cannot be put back", () => {
-    it("says what failed, and why it was to be put back", async () => {
+describe("a host whose rollback fails", () => {
+    it("says what failed, and why it was being rolled back", async () => {
         const turn = new Turn("cp1");
         const fate: Fate = {
             onEntry(entry, _count, stop) {
@@ -198,8 +198,8 @@ describe("a host that cannot be put back", () => {
     });
 });
 
-describe("a host whose driver stands still for minutes between the last gate and the order to reboot", () => {
-    /** @param meanwhile happens in that time */
+describe("a host whose run stalls for minutes between the last gate and the reboot request", () => {
+    /** @param meanwhile happens during the stall */
     function pausing(turn: Turn, meanwhile: () => void, isMoment: (entry: JournalEntry) => boolean = isNoted) {
         let hasPaused = false;
         const onEntry = (entry: JournalEntry) => {
@@ -239,7 +239,7 @@ describe("a host whose driver stands still for minutes between the last gate and
         });
     }
 
-    it("is told to be resumed, not to be rebooted by hand, when it does not answer afterwards", async () => {
+    it("gets the advice to resume, not to reboot it by hand, if it is unreachable afterwards", async () => {
         const turn = new Turn("w1");
         const session = await pausing(turn, () => (turn.host.upAt = turn.world.now + 12_000));
         await assert.rejects(session.run(turn.plan), /no reboot of w1 was requested: .*; run `quorate resume`$/);
@@ -247,7 +247,7 @@ describe("a host whose driver stands still for minutes between the last gate and
         assertAllBooted(turn.world, turn.plan);
     });
 
-    it("is not rebooted twice when an order without an answer takes effect during the last gate", async () => {
+    it("is not rebooted twice if an unacknowledged request takes effect during the last gate", async () => {
         const turn = new Turn("w1");
         let late: (() => void) | undefined;
         const onEntry = (entry: JournalEntry) => {
@@ -266,7 +266,7 @@ describe("a host whose driver stands still for minutes between the last gate and
         assert.equal(turn.host.boots, 1);
     });
 
-    it("gives the address away again that it has got back, and is rebooted", async () => {
+    it("gives up the VIP again if it has got it back, and is rebooted", async () => {
         const turn = new Turn("lb1");
         const session = await pausing(turn, () => (turn.world.addressOwner = "lb1"));
         assert.equal((await session.run(turn.plan)).kind, "finished");

@@ -60,7 +60,7 @@ function runOf(world: World, change: Partial<PlanRun> & { plan: RunPlan }) {
     return { run, entries, events };
 }
 
-/** A budget that never lets a pod go. */
+/** Adds a PDB that never allows an eviction. */
 function block(world: World, node: string): World {
     world.pods.set("p", { uid: "p", owner: "app", storage: false, node, readyAt: 0 });
     return { ...world, budgets: [{ owner: "app", minAvailable: 1 }] };
@@ -69,7 +69,7 @@ function block(world: World, node: string): World {
 const denied = () => Promise.reject(new ApiError(403, 'admission webhook "nodes.example" denied the request', []));
 
 describe("a run of a reboot plan", () => {
-    it("puts a host back whose drain is blocked, and ends with the budget's name (F54)", async () => {
+    it("rolls back a host whose drain is blocked, and names the PDB (F54)", async () => {
         const world = block(smallWorld(), "w1");
         const { run } = runOf(world, { plan: plan("w1", "w2") });
         const outcome = await runPlan(run);
@@ -79,7 +79,7 @@ describe("a run of a reboot plan", () => {
         assertNothingLeft(world);
     });
 
-    it("goes on without that host with policy skip, and says so", async () => {
+    it("continues without that host with policy skip, and says so", async () => {
         const world = block(smallWorld(), "w1");
         const { run } = runOf(world, { plan: plan("w1", "w2"), settings: { ...SETTINGS, policy: "skip" } });
         assert.deepEqual(await runPlan(run), { kind: "finished", skipped: ["w1"], unwell: "" });
@@ -94,7 +94,7 @@ describe("a run of a reboot plan", () => {
         assert.notEqual(world.pods.get("p")!.node, "w1");
     });
 
-    it("leaves a node cordoned that a person has cordoned before (F55)", async () => {
+    it("leaves a node cordoned if an operator had cordoned it (F55)", async () => {
         const world = smallWorld();
         world.hosts.get("w1")!.cordonedBy = "human";
         const { run } = runOf(world, { plan: plan("w1") });
@@ -104,7 +104,7 @@ describe("a run of a reboot plan", () => {
     });
 
     for (const change of ["cordon", "uncordon"] as const) {
-        it(`asks again when the API refuses to ${change} a node for a while`, async () => {
+        it(`retries if the API refuses to ${change} a node for a while`, async () => {
             const world = smallWorld();
             const { run } = runOf(world, { plan: plan("w1") });
             const taken = run.ports.nodes[change];
@@ -116,7 +116,7 @@ describe("a run of a reboot plan", () => {
     }
 
     for (const policy of ["block", "force"] as const) {
-        it(`puts a host back whose cordon admission denies, with policy ${policy}`, async () => {
+        it(`rolls back a host whose cordon is denied by admission, with policy ${policy}`, async () => {
             const world = smallWorld();
             const { run } = runOf(world, { plan: plan("w1"), settings: { ...SETTINGS, policy } });
             run.ports.nodes.cordon = denied;
@@ -128,7 +128,7 @@ describe("a run of a reboot plan", () => {
         });
     }
 
-    it("leaves no taint when the API refuses to take it off for a while", async () => {
+    it("leaves no taint if the API refuses its removal for a while", async () => {
         const world = block(smallWorld(), "w1");
         const { run } = runOf(world, { plan: plan("w1", "w2") });
         const { setAvoided } = run.ports.nodes;
@@ -139,7 +139,7 @@ describe("a run of a reboot plan", () => {
         assertNothingLeft(world);
     });
 
-    it("goes on where nodes may not be tainted", async () => {
+    it("continues if nodes may not be tainted", async () => {
         const world = smallWorld();
         const { run } = runOf(world, { plan: plan("w1", "w2") });
         const { setAvoided } = run.ports.nodes;
@@ -148,7 +148,7 @@ describe("a run of a reboot plan", () => {
         assertNothingLeft(world);
     });
 
-    it("says what stands half done when the lock is lost in the middle, and puts nothing back", async () => {
+    it("reports what is unfinished if the lock is lost, and rolls nothing back", async () => {
         const world = smallWorld();
         const { run } = runOf(world, { plan: plan("w1") });
         const ports = fencedPorts(run.ports, (change) =>
@@ -163,7 +163,7 @@ describe("a run of a reboot plan", () => {
         assert.equal(world.hosts.get("w1")!.cordonedBy, RUN_ID);
     });
 
-    it("begins no host outside its window", async () => {
+    it("starts no host outside its window", async () => {
         const world = smallWorld();
         const { run } = runOf(world, { plan: plan("w1", "w2"), window: parseWindow("daily 12:00-12:01 UTC") });
         world.now = Date.parse("2026-11-21T12:00:59Z");
@@ -185,7 +185,7 @@ describe("a run of a reboot plan", () => {
         assert.deepEqual(calls, ["out w1 0", "in w1 1", "out w2 0", "in w2 1"]);
     });
 
-    it("puts a host back whose hook before it fails, and ends with the hook's name and its end", async () => {
+    it("rolls back a host whose before-hook fails, and reports the hook and how it exited", async () => {
         const world = smallWorld();
         const sequences = withHooks(REBOOT_SEQUENCES, { before: "out", after: undefined }, (_, { HOST }) =>
             HOST === "w2" ? Promise.reject(new Error("the command exited with exit status 3")) : Promise.resolve(),
@@ -199,7 +199,7 @@ describe("a run of a reboot plan", () => {
         assertNothingLeft(world);
     });
 
-    it("puts a host back when a person interrupts the hook before it", async () => {
+    it("rolls back a host whose before-hook is interrupted", async () => {
         const world = smallWorld();
         const sequences = withHooks(REBOOT_SEQUENCES, { before: "out", after: undefined }, () =>
             Promise.reject(new InterruptedError("the command was terminated by SIGINT")),
@@ -209,7 +209,7 @@ describe("a run of a reboot plan", () => {
         assertNothingLeft(world);
     });
 
-    it("stops at a host whose hook after it fails: it is rebooted, and only resume can finish it", async () => {
+    it("stops at a host whose after-hook fails, which only resume can finish", async () => {
         const sequences = withHooks(REBOOT_SEQUENCES, { before: undefined, after: "in" }, () =>
             Promise.reject(new Error("the command exited with exit status 3")),
         );
@@ -221,7 +221,7 @@ describe("a run of a reboot plan", () => {
         );
     });
 
-    it("tells each phase's start and end to the second, the way the prober reads it", async () => {
+    it("emits each phase's start and end in the format that the prober reads", async () => {
         const { run, events } = runOf(smallWorld(), { plan: plan("w1") });
         await runPlan(run);
         assert.ok(events.length > 10);
@@ -238,7 +238,7 @@ describe("a run of a reboot plan", () => {
         );
     });
 
-    it("keeps the cluster's copy of the journal while it goes on, and removes it in the end", async () => {
+    it("mirrors the journal into the cluster while it runs, and removes that copy at the end", async () => {
         const world = smallWorld();
         const { run } = runOf(world, { plan: plan("w1", "w2") });
         let seen = "";
@@ -259,7 +259,7 @@ describe("a run of a reboot plan", () => {
 });
 
 describe("fenced ports", () => {
-    it("ask for the lock before every change and before no question", async () => {
+    it("verify the lock before every change, and before no read", async () => {
         const world = smallWorld();
         const ports = simPorts(world, random(1), () => undefined);
         let asked = 0;
@@ -291,7 +291,7 @@ describe("fenced ports", () => {
         assert.equal(asked, changes.length);
     });
 
-    it("keep changes from those that are made for a survey, too", async () => {
+    it("also fence the changes of ports that are opened for a survey", async () => {
         const ports = simPorts(smallWorld(), random(1), () => undefined);
         const refuse = () => Promise.reject(new Error("the lock was lost"));
         const surveyed = fencedPorts({ ...ports, survey: () => ports }, refuse).survey?.();
@@ -300,7 +300,7 @@ describe("fenced ports", () => {
         assert.notEqual((await surveyed.nodes.list()).length, 0);
     });
 
-    it("take a method for a change that nobody has declared a reading", async () => {
+    it("treat any method as a change unless it is declared a read", async () => {
         const ports = simPorts(smallWorld(), random(1), () => undefined);
         const balancers = { ...ports.balancers, restart: () => Promise.resolve("restarted") };
         const refuse = () => Promise.reject(new Error("the lock was lost"));

@@ -8,8 +8,8 @@ import { simPorts } from "./simulation/simPorts";
 import { RUN_ID } from "./simulation/simSession";
 import { quietWorld } from "./simulation/world";
 
-describe("the end of a run of reboots", () => {
-    /** A cluster whose node w2 is not Ready at the first looks. */
+describe("the final wait of a reboot run", () => {
+    /** A cluster whose node w2 is not Ready at the first polls. */
     function context(unreadyLooks: number, change: Partial<TurnContext> = {}) {
         const world = quietWorld(sampleInventory());
         const ports = simPorts(world, random(1), () => undefined);
@@ -26,25 +26,25 @@ describe("the end of a run of reboots", () => {
         return { world, looks, lines, context: run as unknown as TurnContext };
     }
 
-    it("waits until the cluster is well", async () => {
+    it("waits until the cluster is healthy", async () => {
         const { context: run, looks, lines } = context(3);
         assert.equal(await settleAfter(run, ["w1"]), "");
         assert.match(lines.join(), /^after the last host: w2: the node is not Ready/);
         assert.equal(looks.left, -1);
     });
 
-    it("says what stays wrong, and fails nothing", async () => {
+    it("reports what stays unhealthy, without failing", async () => {
         const { context: run } = context(Infinity);
         assert.match(await settleAfter(run, ["w1"]), /w2: the node is not Ready/);
     });
 
-    it("does not mind a node that a person had cordoned before", async () => {
+    it("ignores a node that an operator had cordoned before", async () => {
         const { context: run, world } = context(0);
         world.hosts.get("w3")!.cordonedBy = "human";
         assert.equal(await settleAfter(run, ["w1"]), "");
     });
 
-    it("is well after a load balancer when it stays so for as long as a second owner of the address would need", async () => {
+    it("stays healthy after a load balancer for as long as a second VIP owner would take to appear", async () => {
         const { context: run } = context(0);
         const { clock, virtualAddress } = run.ports;
         const begin = clock.monotonic();
@@ -57,7 +57,7 @@ describe("the end of a run of reboots", () => {
         assert.match(await settleAfter(run, ["lb2"]), /lb1 and lb2 own it at once/);
     });
 
-    it("is not waited for when somebody wants to stop", async () => {
+    it("is skipped after a stop request", async () => {
         const stop = new StopRequest();
         stop.ask("SIGINT");
         const { context: run, looks } = context(5, { stop });

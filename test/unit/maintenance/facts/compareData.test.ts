@@ -7,7 +7,7 @@ const THREE = ["cp1", "cp2", "cp3"];
 type Answer = MemberHash | undefined | "silent";
 const said = (hash: number, compactedTo = 5): Answer => ({ hash, compactedTo, revision: 9 });
 
-/** Compares members that answer so, in each round. */
+/** Compares members that give these results in each round. */
 function compare(...rounds: readonly (readonly Answer[])[]) {
     return compareOn(THREE, rounds);
 }
@@ -23,8 +23,8 @@ function compareOn(hosts: readonly string[], rounds: readonly (readonly Answer[]
     return compareData(hosts, { upkeep, clock: fakeClock(), report: () => undefined });
 }
 
-describe("the data of etcd's members", () => {
-    it("is asked for again when a compaction came between, or a member is behind", async () => {
+describe("comparing the data of etcd's members", () => {
+    it("retries if a compaction intervened, or a member is behind", async () => {
         const found = await compare(
             [said(1), said(2, 7), said(1)],
             [said(2), said(2), undefined],
@@ -33,23 +33,23 @@ describe("the data of etcd's members", () => {
         assert.deepEqual(found, { revision: 9, different: [], silent: {} });
     });
 
-    it("differs on the host that most others contradict", async () => {
+    it("blames the host that differs from the majority", async () => {
         assert.deepEqual((await compare([said(1), said(1), said(2)])).different, ["cp3"]);
     });
 
-    it("is nobody's where no majority agrees", async () => {
+    it("blames no host without a majority", async () => {
         assert.deepEqual((await compare([said(1), said(2), "silent"])).different, ["cp1", "cp2"]);
         assert.deepEqual((await compare([said(1), said(2), said(3)])).different, THREE);
     });
 
-    it("is nobody's where those that do not answer might have that of the fewer", async () => {
+    it("blames no host if the unreachable members could side with the minority", async () => {
         const five = [...THREE, "cp4", "cp5"];
         const found = await compareOn(five, [[said(1), said(1), said(2), "silent", "silent"]]);
         assert.deepEqual(found.different, THREE);
         assert.deepEqual((await compareOn(five, [[said(1), said(1), "silent", "silent", "silent"]])).different, []);
     });
 
-    it("is compared without a member that does not answer, which is told", async () => {
+    it("continues without an unreachable member, and reports it", async () => {
         assert.deepEqual(await compare([said(1), "silent", said(1)]), {
             revision: 9,
             different: [],

@@ -26,7 +26,7 @@ const withNodes = (ports, list) => ({
 describe("gathering facts", () => {
     const inventory = sampleInventory();
 
-    it("asks every host, member, server and balancer", async () => {
+    it("queries every host, member, server and load balancer", async () => {
         const facts = healthyFacts(inventory);
         assert.deepEqual(await gather(observationPorts(inventory, facts)), facts);
     });
@@ -49,7 +49,7 @@ describe("gathering facts", () => {
         assert.equal(await problems(() => Promise.reject(new Error("timed out"))), 2);
     });
 
-    it("keeps why a question stayed open", async () => {
+    it("keeps the error of a failed query", async () => {
         const { facts } = observation(({ units, controlPlaneServices, etcd }) => ({
             controlPlaneServices: { ...controlPlaneServices, w1: queryFailed("no SSH") },
             units: { ...units, w1: queryFailed("no SSH") },
@@ -64,7 +64,7 @@ describe("gathering facts", () => {
         assert.match((await gather(ports)).hostLocks.cp1.value, /is damaged/);
     });
 
-    it("is not held up by hosts that never answer", async () => {
+    it("is not held up by hosts that never respond", async () => {
         const ports = observationPorts(inventory, healthyFacts(inventory));
         const services = (host) => (host === "cp1" ? never() : ports.hosts.services(host));
         const stuck = { ...withNodes(ports, never), hosts: { ...ports.hosts, services } };
@@ -95,7 +95,7 @@ describe("gathering facts", () => {
         assert.match(hostsReachable.findings(sharedFacts({ inventory, facts }))[0].next, /raise --timeout/);
     });
 
-    it("asks a control plane for the nodes when nothing answers at the endpoint", async () => {
+    it("queries a control plane for the nodes if the endpoint is down", async () => {
         const ports = observationPorts(inventory, healthyFacts(inventory));
         const servers: string[] = [];
         const facts = await gather(
@@ -121,15 +121,15 @@ describe("gathering facts", () => {
         assert.deepEqual(servers, ["https://10.89.0.10:6443"]);
     });
 
-    it("tells why the endpoint failed when no control plane answers either", async () => {
+    it("reports the endpoint's error if no control plane responds either", async () => {
         const ports = observationPorts(inventory, healthyFacts(inventory));
         const facts = await gather(withNodes(ports, (server) => Promise.reject(new Error(`refused by ${server}`))));
         assert.deepEqual(facts.kubernetes, queryFailed("refused by https://10.89.0.10:6443"));
     });
 });
 
-describe("asking", () => {
-    it("tells every cause of an error that has several", async () => {
+describe("a failed query", () => {
+    it("reports every cause of an aggregate error", async () => {
         const several = new AggregateError([new Error("::1 refused"), new Error("127.0.0.1 refused")]);
         assert.deepEqual(
             await tryQuery(() => Promise.reject(several), TIMEOUT),
@@ -137,7 +137,7 @@ describe("asking", () => {
         );
     });
 
-    it("tells a failed command in one line, with the end of what it said", async () => {
+    it("reports a failed command in one line, with the tail of its output", async () => {
         const failed = new Error(
             'cp1: etcdctl member list failed with exit status 1:\n{"level":"warn"}\nError: context deadline exceeded',
         );

@@ -14,7 +14,7 @@ describe("the newest snapshots", () => {
         ),
     });
 
-    it("of a store are what the control plane knows that looked last", () => {
+    it("of a store come from the control plane that checked last", () => {
         const known = observation(() => looks({ offsite: null }, { offsite: days(-1) }, { offsite: days(-2) }));
         assert.deepEqual(newestSnapshots(known), [{ place: "offsite", takenAt: days(-1) }]);
         assert.deepEqual(newestSnapshots(observation(() => looks(undefined, {}))), []);

@@ -5,8 +5,8 @@ import { clusterOf, commonNetwork, hostsOf } from "../../../../maintenance/init/
 import { read } from "../../docs/manualText";
 import { configWith } from "../../model/sampleConfig";
 
-describe("hosts that are told by their addresses", () => {
-    it("get names by their roles, unless they are given some", () => {
+describe("hosts that are given by address", () => {
+    it("are named after their roles, unless they have names", () => {
         const hosts = hostsOf({
             loadBalancers: "10.0.0.11,10.0.0.12",
             controlPlanes: " 10.0.0.21,  rack2=10.0.0.22\t10.0.0.23 ",

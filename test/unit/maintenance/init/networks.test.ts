@@ -13,7 +13,7 @@ describe("the networks of a new cluster", () => {
         ["10.0.0.0/8", { services: "172.16.0.0/12", pods: "192.168.0.0/16" }],
     ] as const) {
         const said = Object.entries(beside).map(([name, network]) => `${network} for ${name}`);
-        it(`beside hosts in ${hosts} are ${said.join(" and ") || "the default ones"}`, () => {
+        it(`with hosts in ${hosts} are ${said.join(" and ") || "the default ones"}`, () => {
             assert.deepEqual(networksFor(hosts, 6), { hosts, ...beside });
         });
     }
@@ -24,7 +24,7 @@ describe("the networks of a new cluster", () => {
         assert.equal(networksFor("10.245.0.0/22", 300).pods, "10.246.0.0/15");
     });
 
-    it("are left to the rules where the hosts' is wrong or leaves no room", () => {
+    it("are left to validation if the hosts' network is invalid or leaves no room", () => {
         for (const hosts of ["", "10.0.0.1/24", "0.0.0.0/0"]) assert.deepEqual(networksFor(hosts, 6), { hosts });
     });
 

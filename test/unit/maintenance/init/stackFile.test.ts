@@ -96,7 +96,7 @@ describe("a stack file that gets a cluster", () => {
         assert.throws(() => written("config:\n\ta: hunter2\n"), /^(?![^]*hunter2)[^]*line 2/);
     });
 
-    it("tells editors where its keys are explained, unless something else stands at its top", () => {
+    it("gets a schema comment for editors, unless its first line is something else", () => {
         const line = "# yaml-language-server: $schema=docs/schema.json\n";
         for (const text of ["", "encryptionsalt: v1:abc\n"]) assert.ok(written(text).startsWith(line), written(text));
         assert.ok(!written("# ours\n\nconfig: {}\n").includes(line));

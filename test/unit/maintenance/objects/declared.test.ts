@@ -4,7 +4,7 @@ import { declared } from "../../../../maintenance/objects/declared";
 
 type Members = Readonly<Record<string, unknown>>;
 
-/** What is left of an object that has a name besides. */
+/** The declared part of an object with these fields and a name. */
 function left(apiVersion: string, kind: string, { metadata = {}, ...members }: Members): Members {
     const named = { name: "web", ...(metadata as object) };
     const object = declared({ apiVersion, kind, metadata: named, ...members } as ApiObject);
@@ -14,8 +14,8 @@ function left(apiVersion: string, kind: string, { metadata = {}, ...members }: M
     return Object.keys(others).length === 0 ? kept : { metadata: others, ...kept };
 }
 
-describe("what is declared of an object", () => {
-    it("is not what the API server says of every object", () => {
+describe("the declared part of an object", () => {
+    it("omits the metadata that the API server sets", () => {
         const metadata = {
             uid: "1",
             resourceVersion: "2",
@@ -28,13 +28,13 @@ describe("what is declared of an object", () => {
         assert.deepEqual(left("v1", "ConfigMap", { metadata, data: { a: "b" }, status: {} }), { data: { a: "b" } });
     });
 
-    it("keeps what is empty by itself, and the order of fields", () => {
+    it("keeps values that were already empty, and the order of fields", () => {
         const spec = { volumes: [{ name: "tmp", emptyDir: {} }], nodeName: "w1", containers: [] };
         const kept = left("v1", "Pod", { spec });
         assert.equal(JSON.stringify(kept), JSON.stringify({ spec: { volumes: spec.volumes, containers: [] } }));
     });
 
-    it("has finalizers of people's controllers and not of Kubernetes'", () => {
+    it("keeps the finalizers of users' controllers, but not Kubernetes' own", () => {
         const finalizers = [
             "kubernetes.io/pvc-protection",
             "service.kubernetes.io/load-balancer-cleanup",
@@ -49,7 +49,7 @@ describe("what is declared of an object", () => {
         });
     });
 
-    it("has no address of a Service, unless there is to be none", () => {
+    it("omits a Service's cluster IP, unless it is headless", () => {
         const given = { clusterIP: "10.96.0.7", clusterIPs: ["10.96.0.7"], ports: [] };
         assert.deepEqual(left("v1", "Service", { spec: given }), { spec: { ports: [] } });
         const headless = { clusterIP: "None", clusterIPs: ["None"] };
@@ -99,7 +99,7 @@ describe("what is declared of an object", () => {
         });
     });
 
-    it("has the selector of a Job only where somebody has written it", () => {
+    it("keeps a Job's selector only if a user wrote it", () => {
         const spec = {
             selector: { matchLabels: { "batch.kubernetes.io/controller-uid": "1" } },
             template: { metadata: { labels: { "batch.kubernetes.io/controller-uid": "1", app: "copy" } } },
@@ -111,7 +111,7 @@ describe("what is declared of an object", () => {
         assert.deepEqual(left("batch/v1", "Job", { spec: manual }), { spec: manual });
     });
 
-    it("has the volume of a claim only where somebody has chosen it", () => {
+    it("keeps a PVC's volume name only if a user chose it", () => {
         const spec = { volumeName: "disk-1", storageClassName: "fast" };
         const annotations = { "pv.kubernetes.io/bound-by-controller": "yes" };
         assert.deepEqual(left("v1", "PersistentVolumeClaim", { metadata: { annotations }, spec }), {
@@ -120,7 +120,7 @@ describe("what is declared of an object", () => {
         assert.deepEqual(left("v1", "PersistentVolumeClaim", { spec }), { spec });
     });
 
-    it("keeps a volume for the claim that has it", () => {
+    it("keeps a volume reserved for its PVC", () => {
         const claimRef = { namespace: "shop", name: "data", uid: "1", resourceVersion: "2" };
         assert.deepEqual(left("v1", "PersistentVolume", { spec: { claimRef } }), {
             spec: { claimRef: { namespace: "shop", name: "data" } },
@@ -136,7 +136,7 @@ describe("what is declared of an object", () => {
         });
     });
 
-    it("has no authority that cert-manager brings", () => {
+    it("omits CA bundles that cert-manager injects", () => {
         const webhooks = [{ name: "a", clientConfig: { caBundle: "QQ==", service: {} } }];
         const kind = ["admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration"] as const;
         const annotations = { "cert-manager.io/inject-ca-from": "shop/web" };
@@ -147,7 +147,7 @@ describe("what is declared of an object", () => {
         });
     });
 
-    it("has no token that a cluster has signed, nor rules that it has gathered", () => {
+    it("omits service account tokens and aggregated rules", () => {
         const type = "kubernetes.io/service-account-token";
         assert.deepEqual(left("v1", "Secret", { type, data: { token: "QQ==" } }), { type });
         assert.deepEqual(left("v1", "Secret", { type: "Opaque", data: {} }), { type: "Opaque", data: {} });

@@ -9,12 +9,12 @@ function why(kind: string, metadata: object, members: object = {}, apiVersion = 
 }
 
 describe("an export", () => {
-    it("has no objects that a controller makes, and those that others only clean up", () => {
+    it("omits objects that a controller creates, but keeps those that others only clean up", () => {
         assert.match(why("Pod", { ownerReferences: [{ controller: true }] }) ?? "", /a controller makes them/);
         assert.equal(why("ConfigMap", { ownerReferences: [{}] }), undefined);
     });
 
-    it("has what the cluster makes only where somebody has changed it", () => {
+    it("includes the cluster's own objects only if a user changed them", () => {
         assert.match(why("ServiceAccount", by("kube-controller-manager")) ?? "", /nobody has changed them/);
         assert.match(why("ConfigMap", by("kubeadm", "quorate")) ?? "", /nobody has changed them/);
         assert.equal(why("ServiceAccount", by("kube-controller-manager", "kubectl-patch")), undefined);
@@ -22,7 +22,7 @@ describe("an export", () => {
         assert.equal(why("ConfigMap", {}), undefined, "an object from before such records");
     });
 
-    it("has no empty ServiceAccounts but those that people have made for their own pods", () => {
+    it("omits empty ServiceAccounts, except those that users created for their pods", () => {
         assert.match(why("ServiceAccount", { name: "default", namespace: "shop" }) ?? "", /for each namespace/);
         assert.match(why("ServiceAccount", { name: "job-controller", namespace: "kube-system" }) ?? "", /controllers/);
         assert.equal(why("ServiceAccount", { name: "till", namespace: "shop" }), undefined);
@@ -30,14 +30,14 @@ describe("an export", () => {
         assert.equal(why("ServiceAccount", { name: "skipper", namespace: "kube-system", ...by("helm") }), undefined);
     });
 
-    it("takes no controller's status for a change, nor for the making", () => {
+    it("does not count a controller's status update as a change or a creation", () => {
         const managedFields = [{ manager: "helm" }, { manager: "kube-controller-manager", subresource: "status" }];
         assert.equal(why("Deployment", { managedFields }, {}, "apps/v1"), undefined);
         const own = [{ manager: "quorate" }, { manager: "someone", subresource: "status" }];
         assert.match(why("Deployment", { managedFields: own }, {}, "apps/v1") ?? "", /nobody has changed them/);
     });
 
-    it("has no work that is done, which would be done again", () => {
+    it("omits finished Jobs, which would run again", () => {
         const status = { conditions: [{ type: "Complete", status: "True" }] };
         assert.match(why("Job", {}, { status }, "batch/v1") ?? "", /would run again/);
         assert.equal(why("Job", {}, { status: { conditions: [] } }, "batch/v1"), undefined);
@@ -74,13 +74,13 @@ describe("an export", () => {
         assert.equal(edited("ConfigMap", "shop", "kube-proxy"), undefined);
     });
 
-    it("has volumes that people have made, and no others", () => {
+    it("includes only the volumes that users created", () => {
         const annotations = { "pv.kubernetes.io/provisioned-by": "csi.example.org" };
         assert.match(why("PersistentVolume", { annotations }) ?? "", /one would delete it/);
         assert.equal(why("PersistentVolume", {}), undefined);
     });
 
-    it("has nothing that is being deleted, and no traces of maintenance", () => {
+    it("omits objects that are being deleted, and quorate's maintenance objects", () => {
         assert.match(why("ConfigMap", { deletionTimestamp: "2026-01-01T00:00:00Z" }) ?? "", /being deleted/);
         assert.match(why("ConfigMap", { name: "quorate-run" }) ?? "", /while it is at work/);
     });

@@ -15,7 +15,7 @@ import path from "node:path";
 import { writeDirectoryAtomically } from "../../../../maintenance/objects/exportFolder";
 import { RefusedError } from "../../../../maintenance/base/refusedError";
 
-describe("an export's folder", () => {
+describe("an export's directory", () => {
     let parent: string;
     const folder = () => path.join(parent, "objects");
     beforeEach(() => (parent = mkdtempSync(path.join(tmpdir(), "quorate-export-"))));
@@ -28,7 +28,7 @@ describe("an export's folder", () => {
     const files = () =>
         readdirSync(folder(), { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".yaml"));
 
-    it("holds the new export alone when it is written again", async () => {
+    it("holds only the new export when it is written again", async () => {
         await write({ "shop/pods/a.yaml": "1", "shop/pods/b.yaml": "2" });
         await write({ "shop/pods/b.yaml": "3" });
         assert.deepEqual(files().sort(), ["quorate-export.yaml", "shop/pods/b.yaml"]);
@@ -36,7 +36,7 @@ describe("an export's folder", () => {
         assert.deepEqual(readdirSync(parent), ["objects"]);
     });
 
-    it("keeps the earlier export when the new one breaks off", async () => {
+    it("keeps the earlier export if the new one is interrupted", async () => {
         await write({ "shop/pods/a.yaml": "1" });
         const broken = writeDirectoryAtomically({ folder: folder(), marker: "all" }, async (one) => {
             await one({ path: "shop/pods/b.yaml", text: "2" }, false);
@@ -54,7 +54,7 @@ describe("an export's folder", () => {
         assert.equal(mode("shop/pods/a.yaml"), 0o666 & ~process.umask());
     });
 
-    it("may be a link, which stays one, also to a folder that is not there yet", async () => {
+    it("may be a symbolic link, which is kept, even if its target does not exist yet", async () => {
         const target = path.join(parent, "elsewhere");
         symlinkSync("elsewhere", folder());
         for (const text of ["1", "2"]) {
@@ -65,7 +65,7 @@ describe("an export's folder", () => {
         assert.deepEqual(readdirSync(parent).sort(), ["elsewhere", "objects"]);
     });
 
-    it("may be there, but empty", async () => {
+    it("may exist if it is empty", async () => {
         mkdirSync(folder());
         await write({});
         assert.deepEqual(files(), ["quorate-export.yaml"]);
@@ -83,7 +83,7 @@ describe("an export's folder", () => {
         });
     }
 
-    it("is not replaced with files of others in it, nor by an export of something else", async () => {
+    it("is not replaced if it has foreign files, or an export with other options", async () => {
         await write({ "shop/pods/a.yaml": "1" });
         await assert.rejects(write({}, "one namespace"), /an export with other options/);
         writeFileSync(path.join(folder(), "shop/README.md"), "mine");

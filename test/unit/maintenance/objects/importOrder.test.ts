@@ -13,7 +13,7 @@ const kinds = {
 };
 
 describe("the order of an import", () => {
-    it("begins with what others need and ends with what judges them", () => {
+    it("starts with dependencies, and finishes with webhooks and policies", () => {
         const objects = Object.entries(kinds).map(([kind, apiVersion]) => ({
             apiVersion,
             kind,

@@ -17,13 +17,13 @@ const object = (name: string, namespace?: string) => {
 const pathOf = (name: string, namespace?: string, of = ROLES) => objectFile(of, object(name, namespace)).path;
 
 describe("an object's file", () => {
-    it("stands in the folder of its namespace, with its kind and group", () => {
+    it("is in its namespace's directory, under its kind and group", () => {
         assert.equal(pathOf("web", "shop", kind("apps/v1", "deployments")), "shop/deployments.apps/web.yaml");
         assert.equal(pathOf("shop", undefined, kind("v1", "namespaces")), "shop/namespaces/shop.yaml");
         assert.equal(pathOf("admin"), "_cluster/clusterroles.rbac.authorization.k8s.io/admin.yaml");
     });
 
-    it("has a name that every file system takes", () => {
+    it("has a name that every file system accepts", () => {
         const file = (name: string) => pathOf(name).split("/").at(-1);
         assert.equal(file("system:node"), "system%3anode.yaml");
         assert.equal(file(".hidden"), "%2ehidden.yaml");
@@ -32,7 +32,7 @@ describe("an object's file", () => {
         assert.equal(pathOf("x", "aux").split("/")[0], "%61ux");
     });
 
-    it("never has another one's name, whatever the file system makes of capitals", () => {
+    it("has a unique name, even on a case-insensitive file system", () => {
         const names = fc.string({ unit: fc.constantFrom("a", "A", ":", ".", "-", "ä", "\\", " "), maxLength: 253 });
         fc.assert(
             fc.property(names, names, (one, other) => {

@@ -5,7 +5,7 @@ import path from "node:path";
 import { readObjects } from "../../../../maintenance/objects/readObjects";
 import { ConfigError } from "../../../../model/configError";
 
-describe("objects in a folder", () => {
+describe("objects in a directory", () => {
     let folder: string;
     beforeEach(() => (folder = mkdtempSync(path.join(tmpdir(), "quorate-import-"))));
     afterEach(() => rmSync(folder, { recursive: true }));
@@ -15,7 +15,7 @@ describe("objects in a folder", () => {
     };
     const map = (name: string) => `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: ${name} }\n`;
 
-    it("are found wherever they stand, also several in a file", async () => {
+    it("are found at any depth, also several in one file", async () => {
         write("shop/configmaps/b.yaml", map("b"));
         write("a.yml", `${map("a")}---\n${map("c")}`);
         write("quorate-export.yaml", "formatVersion: 1\n");
@@ -169,7 +169,7 @@ describe("objects in a folder", () => {
         assert.match(error.message, /2 problems\n {2}a\.yaml: .*metadata.*\n {2}b\.yaml: /);
     });
 
-    it("are refused where there is no folder", async () => {
+    it("are refused if the directory does not exist", async () => {
         await assert.rejects(readObjects(path.join(folder, "none")), ConfigError);
     });
 });

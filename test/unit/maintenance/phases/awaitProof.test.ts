@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { awaitProof } from "../../../../maintenance/phases/verify";
 import { RebootingHost } from "./rebootingHost";
 
-describe("a proof that is waited for", () => {
-    it("warns of the doubt with which it passed", async () => {
+describe("waiting for a connectivity check", () => {
+    it("warns if it was inconclusive", async () => {
         const host = new RebootingHost("cp1");
         const proofs = [
             { passed: false, seen: "404", doubt: "of a moment ago" },
@@ -15,7 +15,7 @@ describe("a proof that is waited for", () => {
         ]);
     });
 
-    it("warns of nothing when there is no doubt", async () => {
+    it("does not warn if it was conclusive", async () => {
         const host = new RebootingHost("cp1");
         await awaitProof(host.scope, "ingress", "successful responses", () =>
             Promise.resolve({ passed: true, seen: "200" }),

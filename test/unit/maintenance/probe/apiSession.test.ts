@@ -21,7 +21,7 @@ function countingAccess() {
 }
 
 describe("the prober's credentials", () => {
-    it("are taken anew while it runs, and every request has the newest", async () => {
+    it("are renewed while it runs, and every request uses the newest", async () => {
         const seen: (string | undefined)[] = [];
         const server = createServer((request, response) => {
             seen.push(request.headers.authorization);

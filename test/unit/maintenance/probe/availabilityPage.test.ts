@@ -34,7 +34,7 @@ const reboot = {
 };
 
 describe("the availability page", () => {
-    it("says what became of the run", () => {
+    it("shows the run's verdict", () => {
         assert.match(pageOf(every(100)), /<span class="number">0<\/span> of 100 requests failed/);
         assert.match(pageOf(every(100)), /class="verdict good"><strong>within budget/);
         assert.match(pageOf(every(100)), /No request failed/);
@@ -50,7 +50,7 @@ describe("the availability page", () => {
         assert.match(page, /Content-Security-Policy" content="default-src &#39;none&#39;/);
     });
 
-    it("joins failures with the phase they fell into", () => {
+    it("shows each failure with its phase", () => {
         const page = pageOf(failing, { events: reboot });
         assert.match(
             page,
@@ -59,7 +59,7 @@ describe("the availability page", () => {
         assert.match(page, /3 requests failed at 0:04/);
     });
 
-    it("has a bar for each phase, as text too, and a lane for what changed only", () => {
+    it("has a bar and a table row for each phase, and a lane only for states that changed", () => {
         const page = pageOf(every(100), { events: reboot });
         assert.match(page, /aria-label="cp2: cp2: reboot, finished, 00:00:03, 2.5 s"/);
         assert.match(page, /<td>cp2<\/td><td>reboot<\/td><td class="n">2.5 s<\/td><td>finished/);
@@ -78,9 +78,9 @@ describe("the availability page", () => {
         assert.equal((JSON.parse(json) as { phases: { host: string }[] }).phases[0]?.host, evil);
     });
 
-    it("has a script that is one", () => assert.ok(new Script(SCRIPT)));
+    it("has a script that parses", () => assert.ok(new Script(SCRIPT)));
 
-    it("keeps direct servers apart", () => {
+    it("lists directly probed servers separately", () => {
         const direct = every(100, (planned) => ({ target: BACKEND.name, ok: planned > 5000 }));
         const page = pageOf([...every(100), ...direct], { targets: [INGRESS, BACKEND] });
         assert.match(page, /No request failed/);
@@ -100,7 +100,7 @@ describe("the availability page", () => {
         assert.ok(page.length < 1_000_000, String(page.length));
     });
 
-    it("of a run that sent nothing is a page all the same", () => assert.match(pageOf([]), /of 0 requests failed/));
+    it("is rendered for a run that sent nothing", () => assert.match(pageOf([]), /of 0 requests failed/));
 });
 
 describe("the summary on the terminal", () => {
@@ -145,7 +145,7 @@ describe("words and scales of the page", () => {
         }
     });
 
-    it("tells failures within two seconds as one event", () => {
+    it("groups failures within two seconds as one event", () => {
         const { failures } = reportOf(every(100, (planned) => ({ ok: ![1000, 1100, 3100, 5200].includes(planned) })));
         assert.deepEqual(
             bursts(failures).map(({ start, end, failures: { length } }) => [start, end, length]),

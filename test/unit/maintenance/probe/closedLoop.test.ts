@@ -3,11 +3,11 @@ import { closedLoop } from "../../../../maintenance/probe/closedLoop";
 import { every } from "./probeSamples";
 
 describe("the closed-loop figure", () => {
-    it("is the loop's requests when all is well: one, then a pause of a second", () => {
+    it("sends one request and pauses a second, while nothing fails", () => {
         assert.deepEqual(closedLoop("ingress/new", every(10)), { target: "ingress/new", requests: 10, failed: 0 });
     });
 
-    it("hides an outage: 2 failures where 25 of an open loop fail, because a hanging request asks nothing meanwhile", () => {
+    it("hides an outage: 2 failures against an open loop's 25, because it sends nothing while one hangs", () => {
         const hangs = every(100, (planned) =>
             planned >= 2000 && planned < 4500 ? { ok: false, end: planned + 1000 } : {},
         );
@@ -20,7 +20,7 @@ describe("the closed-loop figure", () => {
         assert.equal(closedLoop("ingress/new", short).failed, 0);
     });
 
-    it("asks nothing when there was nothing to ask", () => {
+    it("has no requests without samples", () => {
         assert.deepEqual(closedLoop("x", []), { target: "x", requests: 0, failed: 0 });
     });
 });

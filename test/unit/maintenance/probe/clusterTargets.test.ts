@@ -16,8 +16,8 @@ const PLAN = {
 };
 const INVENTORY = sampleInventory();
 
-describe("what is probed", () => {
-    it("is the ingress on new and on several kept connections, half of the rate each", () => {
+describe("the prober's targets", () => {
+    it("include the ingress on new and keep-alive connections, at half the rate each", () => {
         const counted = ingressTargets(INVENTORY, PLAN).filter((target) => target.counted);
         assert.deepEqual(
             counted.map(({ name, rate, channels, endpoint }) => [name, rate, channels > 1, endpoint.path]),
@@ -28,7 +28,7 @@ describe("what is probed", () => {
         );
     });
 
-    it("is each ingress server once, asked for the same application, and not counted", () => {
+    it("include each ingress server once, with the same application, uncounted", () => {
         const direct = ingressTargets(INVENTORY, PLAN).filter((target) => !target.counted);
         assert.deepEqual(
             direct.map(({ name, rate, endpoint }) => [name, rate, endpoint.host, endpoint.port, endpoint.headers.host]),
@@ -42,7 +42,7 @@ describe("what is probed", () => {
         );
     });
 
-    it("has the host header and the certificate's name of the application", () => {
+    it("use the application's Host header and certificate name", () => {
         const plan = { ...PLAN, ingressUrl: "https://10.89.0.10:8443/", ingressHost: "shop.example:8443" };
         const [first] = ingressTargets(INVENTORY, plan);
         assert.deepEqual(first?.endpoint, {
@@ -55,7 +55,7 @@ describe("what is probed", () => {
         });
     });
 
-    it("is no server that expects a PROXY header", () => {
+    it("exclude servers that expect a PROXY header", () => {
         const inventory = structuredClone(INVENTORY);
         for (const backend of inventory.loadBalancers.flatMap(({ backends }) => backends)) backend.proxyProtocol = true;
         assert.deepEqual(
@@ -64,7 +64,7 @@ describe("what is probed", () => {
         );
     });
 
-    it("is no server when no frontend listens on the port", () => {
+    it("exclude all servers if no frontend listens on the port", () => {
         const targets = ingressTargets(INVENTORY, { ...PLAN, ingressUrl: "http://10.89.0.10:8080/" });
         assert.deepEqual(
             targets.map(({ name }) => name),
@@ -73,7 +73,7 @@ describe("what is probed", () => {
     });
 
     for (const text of ["10.89.0.10", "ftp://10.89.0.10/", "shop.test/?token=s3cret", ""]) {
-        it(`is refused for the address "${text}", which the error does not repeat`, () => {
+        it(`are refused for the URL "${text}", which the error does not quote`, () => {
             assert.throws(
                 () => ingressTargets(INVENTORY, { ...PLAN, ingressUrl: text }),
                 /--ingress-url: is not a valid URL/,
@@ -81,7 +81,7 @@ describe("what is probed", () => {
         });
     }
 
-    it("is the API by reads, writes and a watch through the endpoint, and /readyz only at each server", () => {
+    it("include API reads, writes and a watch through the endpoint, and each server's /readyz", () => {
         const names = apiTargets(PLAN).map(({ name, rate }) => [name, rate]);
         assert.deepEqual(names, [
             ["api-read/new", 2],
@@ -123,7 +123,7 @@ describe("repeated URLs and host names", () => {
     });
 });
 
-describe("the answering pod", () => {
+describe("the responding pod", () => {
     for (const [what, headers, body, pod] of [
         ["in whoami's words", {}, "Hostname: web-7d9f-x2\nIP: 127.0.0.1\n", "web-7d9f-x2"],
         ["in JSON", {}, '{"version":"1","pod":"web-0"}', "web-0"],
@@ -134,8 +134,8 @@ describe("the answering pod", () => {
     }
 });
 
-describe("the answers that count as served", () => {
-    it("are those that succeed, when nothing else is said: no redirect, no question for a password", () => {
+describe("the status codes that count as success", () => {
+    it("are 2xx by default, and no redirect or authentication challenge", () => {
         const statuses = [199, 200, 204, 299, 301, 308, 401, 404, 503];
         assert.deepEqual(
             statuses.filter((status) => SUCCESS.has(status)),
@@ -174,5 +174,5 @@ describe("the class of a failure", () => {
             assert.equal(failureClass(Object.assign(new Error(), { code })), expected));
     }
 
-    it("is other for what is no error", () => assert.equal(failureClass(undefined), "other"));
+    it("is other for a value that is not an error", () => assert.equal(failureClass(undefined), "other"));
 });

@@ -20,7 +20,7 @@ describe("maintenance events", () => {
         );
     });
 
-    it("count lines that are none, such as the last one of a writer that was killed", () => {
+    it("count invalid lines, such as the last one of a killed writer", () => {
         const { phases, lanes, unreadableLines } = parseEvents(
             `${phase(1, "w1", "drain", "started")}{"time":5}\n{"time":7,"ho`,
         );
@@ -47,7 +47,7 @@ describe("maintenance events", () => {
         ]);
     });
 
-    it("end what was left open when its host is put back", () => {
+    it("close a phase that was left open when its host is rolled back", () => {
         const { phases } = parseEvents(
             phase(1, "w1", "drain", "started") +
                 phase(2, "w2", "drain", "started") +
@@ -61,7 +61,7 @@ describe("maintenance events", () => {
         ]);
     });
 
-    it("become lanes: a value lasts until the next one, and repeating it begins nothing", () => {
+    it("become lanes: a value lasts until the next one, and a repeated value starts no new span", () => {
         const lane = (time: number, subject: string, value: string) =>
             line({ time, lane: "virtual-address", subject, value });
         const { lanes } = parseEvents(
@@ -90,12 +90,12 @@ describe("the phase that a failure is blamed on", () => {
         ]);
     });
 
-    it("is rather one that ran when the request was to be sent than one that started while it was under way", () => {
+    it("is one that ran when the request was due, before one that started while it was in flight", () => {
         const first = at(2000, 3500)[0];
         assert.deepEqual([first?.host, first?.milliseconds], ["w1", 1000]);
     });
 
-    it("may have started while the request was under way", () => {
+    it("may have started while the request was in flight", () => {
         assert.deepEqual(at(500, 1500), [{ host: "w1", phase: "drain", relation: "during", milliseconds: 0 }]);
     });
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { keptWrites, type State, writtenData } from "../../../../maintenance/probe/keptWrites";
 
-/** One write after the other, each taking 10 ms, from write 1 at time 100. */
+/** Sequential writes of 10 ms each, starting with write 1 at time 100. */
 function written(count: number) {
     const kept = keptWrites();
     const states: State[] = [{}];
@@ -14,12 +14,12 @@ function written(count: number) {
 }
 
 describe("acknowledged writes", () => {
-    it("are all there in the present state", () => {
+    it("are all in the current state", () => {
         const { kept, states, end } = written(200);
         assert.equal(kept.missing(states[200]!, end), undefined);
     });
 
-    it("are found missing in any older state, also when more is written onto it", () => {
+    it("are reported missing from any older state, even after further writes", () => {
         fc.assert(
             fc.property(fc.integer({ min: 1, max: 200 }), fc.nat(200), fc.nat(50), (count, back, more) => {
                 const { kept, states, end } = written(count);
@@ -34,13 +34,13 @@ describe("acknowledged writes", () => {
         );
     });
 
-    it("need not be in a state that was asked for before their acknowledgement", () => {
+    it("need not be in a state that was read before their acknowledgement", () => {
         const { kept, states } = written(5);
         assert.equal(kept.missing(states[4]!, 505), undefined);
         assert.equal(kept.missing(states[4]!, 511)?.sequence, 5);
     });
 
-    it("may be overtaken by one that was under way at the same time, or was never acknowledged", () => {
+    it("may be overwritten by a concurrent or unacknowledged write", () => {
         const kept = keptWrites();
         const [first, second] = [3, 3 + 64];
         kept.acknowledge({ sequence: second, sent: 20, acknowledged: 30 });
@@ -49,7 +49,7 @@ describe("acknowledged writes", () => {
         assert.equal(kept.missing(writtenData(first), 100), undefined);
     });
 
-    it("stay a small object", () => {
+    it("keep the ConfigMap small", () => {
         const { states } = written(5000);
         assert.ok(JSON.stringify(states[5000]).length < 2000);
     });

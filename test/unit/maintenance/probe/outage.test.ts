@@ -30,7 +30,7 @@ describe("the longest outage", () => {
         assert.equal(longestOutage(outcomes, 1000), 980);
     });
 
-    it("does not depend on the order of answers, and never exceeds the run", () => {
+    it("does not depend on the order of responses, and never exceeds the run", () => {
         const outcomes = fc.array(fc.record({ planned: fc.nat(1000), ok: fc.boolean(), channel: fc.nat(2) }));
         const distinct = outcomes.map((list) => [...new Map(list.map((one) => [one.planned, one])).values()]);
         fc.assert(
@@ -58,7 +58,7 @@ describe("percentiles", () => {
         assert.deepEqual(percentiles([]), { p50: 0, p95: 0, p99: 0, max: 0 });
     });
 
-    it("rise, and at least their share of the values lies below or at them", () => {
+    it("increase, and each has at least its share of the values at or below it", () => {
         fc.assert(
             fc.property(fc.array(fc.nat(100_000), { minLength: 1 }), (values) => {
                 const found = percentiles(values);

@@ -24,7 +24,7 @@ describe("the probe's report", () => {
         );
     });
 
-    it("is what its schema says", () => {
+    it("matches its schema", () => {
         const events = {
             phases: [{ time: 100, host: "w1", phase: "drain", state: "started" as const }],
             lanes: [{ time: 100, lane: "node" as const, subject: "w1", value: "Ready" }],
@@ -93,7 +93,7 @@ describe("the probe's report", () => {
         ]);
     });
 
-    it("does not count servers asked directly", () => {
+    it("does not count directly probed servers", () => {
         const failing = every(100, () => ({ target: BACKEND.name, ok: false }));
         const report = probeReport(measurement([...every(100), ...failing], { targets: [INGRESS, BACKEND] }), BUDGET);
         assert.equal(report.verdict, "within budget");
@@ -105,7 +105,7 @@ describe("the probe's report", () => {
         );
     });
 
-    it("takes latency from the planned time, so that a late prober makes its figures worse and not better", () => {
+    it("measures latency from the planned time, so that a late prober makes its figures worse, not better", () => {
         const late = every(100, (planned) => ({ start: planned + 300, end: planned + 310 }));
         const { targets, sendLag } = probeReport(measurement(late), BUDGET);
         assert.equal(targets[0]?.latency.p50, 310);
@@ -132,29 +132,29 @@ describe("a run is invalid, whatever it found,", () => {
         return report.invalid.join("\n");
     };
 
-    it("when the prober stood still for so long that a long outage may have gone unseen", () => {
+    it("if the prober stalled long enough to miss a long outage", () => {
         assert.match(
             invalid({ stalls: [{ at: 100, milliseconds: 3600_000 }] }),
             /stalled for 3600s, during which nothing was measured; expected at most 3s: /,
         );
     });
 
-    it("but not for standstills of a machine that is busy", () => {
+    it("but not for the short stalls of a busy machine", () => {
         const report = probeReport(measurement(every(100), { stalls: [{ at: 1, milliseconds: 2200 }] }), BUDGET);
         assert.equal(report.verdict, "within budget");
     });
 
-    it("when one request was too many under way", () => {
+    it("if a request exceeded the in-flight limit", () => {
         const dispatch = new Map([[INGRESS.name, { planned: 101, crowded: 1, missed: 0 }]]);
         assert.match(invalid({ dispatch }), /1 requests? could not be sent/);
     });
 
-    it("when too small a share tells about the cluster", () => {
+    it("if too small a share is conclusive", () => {
         const dispatch = new Map([[INGRESS.name, { planned: 150, crowded: 0, missed: 50 }]]);
         assert.match(invalid({ dispatch }), /only 100 of 150 planned requests to ingress\/new/);
     });
 
-    it("when a target was never asked", () => assert.match(invalid({}, []), /nothing was measured at ingress\/new/));
+    it("if a target was never probed", () => assert.match(invalid({}, []), /nothing was measured at ingress\/new/));
 
     it("when too many requests failed on the prober's own machine", () => {
         const local = { ok: false, judged: false, error: "local", detail: "connect EADDRNOTAVAIL" } as const;
@@ -171,18 +171,18 @@ describe("an API that acknowledges no write", () => {
     const WRITE = { ...target, name: "api-write/new", kind: "api-write" } as const;
     const WATCH = { ...target, name: "api-watch", kind: "api-watch" } as const;
 
-    it("is over budget, though the watch had nothing to wait for", () => {
+    it("is over budget, although the watch had nothing to wait for", () => {
         const failed = every(100, () => ({ target: WRITE.name, kind: WRITE.kind, ok: false }));
         const report = probeReport(measurement(failed, { targets: [WRITE, WATCH] }), BUDGET);
         assert.deepEqual([report.verdict, report.invalid], ["over budget", []]);
     });
 });
 
-describe("what is not judged", () => {
+describe("an inconclusive request", () => {
     const late = { ok: true, judged: false, end: 9000 } as const;
     const report = probeReport(measurement(every(100, (planned) => (planned === 500 ? late : {}))), BUDGET);
 
-    it("counts neither as served nor as failed, and does not blur the latencies", () => {
+    it("counts as neither success nor failure, and does not affect the latencies", () => {
         const [target] = report.targets;
         assert.deepEqual([target?.ok, target?.failed, target?.notJudged, target?.latency.max], [99, 0, 1, 2]);
         assert.deepEqual([report.verdict, report.failures], ["within budget", []]);
@@ -195,8 +195,8 @@ describe("what is not judged", () => {
     });
 });
 
-describe("the mix of answers", () => {
-    it("has every status and what became of requests without one, the most frequent first", () => {
+describe("the status codes", () => {
+    it("include each status and failure class, the most frequent first", () => {
         const outcomes = [
             { ok: false, error: "status", status: 308 },
             { ok: false, error: "timeout", status: null },

@@ -2,7 +2,7 @@ import type { Measurement } from "../../../../maintenance/probe/measurement";
 import type { Sample } from "../../../../maintenance/probe/sample";
 import type { Target } from "../../../../maintenance/probe/target";
 
-/** A good request of 2 ms to `ingress/new`, changed. */
+/** A successful request of 2 ms to `ingress/new`, with changes. */
 export function sample(change: Partial<Sample> & { planned: number }): Sample {
     const { planned } = change;
     const ok = change.ok ?? true;

@@ -8,7 +8,7 @@ const schedules = fc.record({
     rate: fc.double({ min: 0.01, max: 5000, noNaN: true }),
 });
 
-describe("the plan of requests", () => {
+describe("the schedule of requests", () => {
     it("keeps order and rate: every request lies within 40 % of the middle of its own slot", () => {
         fc.assert(
             fc.property(schedules, fc.nat(10_000_000), (schedule, index) => {
@@ -29,7 +29,7 @@ describe("the plan of requests", () => {
         assert.notDeepEqual(plan(7, "ingress/new"), plan(7, "ingress/reused"));
     });
 
-    it("uses the whole of the jitter evenly, so that no beat with the balancer's turn is left", () => {
+    it("spreads the jitter evenly, so that it has no fixed rhythm", () => {
         const offsets = Array.from(
             { length: 10_000 },
             (_, index) => plannedAt({ seed: 1, stream: "x", rate: 1000 }, index) - index,
@@ -41,8 +41,8 @@ describe("the plan of requests", () => {
         tenths.forEach((count) => assert.ok(count > 1100 && count < 1400, tenths.join(" ")));
     });
 
-    it("does not lock onto one of three backends that are taken in turn", () => {
-        // One backend hangs; each request of ours goes to the backend whose turn it is among 29 other clients' even requests.
+    it("does not lock onto one of three round-robin backends", () => {
+        // One backend hangs. Our requests share the round robin with the regular requests of 29 other clients.
         const hits = [0, 0, 0];
         for (let index = 0; index < 3000; index += 1) {
             const backend = Math.floor(plannedAt({ seed: 3, stream: "x", rate: 10 }, index) / (100 / 3)) % 3;

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { TICK } from "../../../../maintenance/probe/stallTracker";
 import { INTERVAL, PATIENCE, type Span, starvedProber } from "./starvedProber";
 
-/** Standstills of up to `longest` milliseconds, with at least `apart` milliseconds between them. */
+/** Stalls of up to `longest` milliseconds, at least `apart` milliseconds apart. */
 function stallsUpTo(longest: number, apart = 100): fc.Arbitrary<readonly Span[]> {
     const lengths = fc.array(fc.record({ awake: fc.integer({ min: apart, max: 4000 }), still: fc.nat(longest) }));
     return lengths.map((parts) => {
@@ -20,8 +20,8 @@ const NEVER: Span = [0, 0];
 const failures = ({ samples }: ReturnType<typeof starvedProber>) =>
     samples.filter(({ judged, ok }) => judged && !ok).length;
 
-describe("a prober that is starved", () => {
-    it("takes none of its own standstills for the cluster's failure, however slow the answers within the limit", () => {
+describe("a prober that is starved of CPU", () => {
+    it("never blames the cluster for its own stalls, however slow the responses within the limit", () => {
         fc.assert(
             fc.property(stallsUpTo(3000), fc.integer({ min: 1, max: PATIENCE - 200 }), (stalls, latency) => {
                 assert.equal(failures(starvedProber({ stalls, latency, outage: NEVER })), 0);
@@ -29,7 +29,7 @@ describe("a prober that is starved", () => {
         );
     });
 
-    it("counts every request that the cluster has not answered, whatever it did meanwhile itself", () => {
+    it("counts every request that the cluster did not answer, despite its own stalls", () => {
         const outages = fc.tuple(fc.nat(15_000), fc.nat(5000)).map(([from, length]): Span => [from, from + length]);
         fc.assert(
             fc.property(stallsUpTo(PATIENCE / 10), outages, (stalls, outage) => {
@@ -39,7 +39,7 @@ describe("a prober that is starved", () => {
         );
     });
 
-    it("always sees an outage that is longer than its standstills, when no request meets two of these", () => {
+    it("always detects an outage longer than its stalls, if no request spans two of them", () => {
         const apart = stallsUpTo(900, PATIENCE + 2 * TICK);
         fc.assert(
             fc.property(apart, fc.nat(12_000), fc.nat(2000), (stalls, from, more) => {
@@ -50,7 +50,7 @@ describe("a prober that is starved", () => {
         );
     });
 
-    it("judges no request that it could not follow for as long as it waits, in one standstill or in several", () => {
+    it("treats a request as inconclusive if its stalls add up to the timeout", () => {
         const outage: Span = [1750, 2400];
         const found = (stalls: readonly Span[]) => failures(starvedProber({ stalls, outage, latency: 20 }));
         assert.ok(found([[2640, 3100]]) > 0);
@@ -61,7 +61,7 @@ describe("a prober that is starved", () => {
         assert.equal(found(both), 0);
     });
 
-    it("says of what it could not see that it is not judged", () => {
+    it("reports what it could not observe as inconclusive", () => {
         const found = starvedProber({ stalls: [[5000, 7000]], outage: [5100, 6900], latency: 20 });
         assert.equal(failures(found), 0);
         assert.equal(found.missed, 30);

@@ -6,7 +6,7 @@ import { sample } from "./probeSamples";
 /** From and to, in milliseconds. */
 export type Span = readonly [number, number];
 
-/** A machine that lets the prober stand still now and then, and a cluster. Times in milliseconds. */
+/** A cluster, and a machine that stalls the prober now and then. Times are in milliseconds. */
 export interface World {
     readonly stalls: readonly Span[];
     /** Requests that reach the cluster then are never answered. */
@@ -38,8 +38,7 @@ interface UnderWay {
 const within = (time: number, [from, to]: Span) => time >= from && time < to;
 
 /**
- * An event loop that does everything late after a standstill, and in the order that fools it most: deadlines are looked at
- * before its own clock, and its own clock before answers.
+ * An event loop that runs late after a stall, in the worst order: timeouts first, then its clock tick, then responses.
  */
 export function starvedProber({ stalls, outage, latency }: World): Found {
     const watch = stallTracker(0);

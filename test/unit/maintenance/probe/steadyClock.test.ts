@@ -22,7 +22,7 @@ function machine() {
 }
 
 describe("the prober's clock", () => {
-    it("goes on while the machine is suspended", () => {
+    it("keeps running while the machine is suspended", () => {
         const { now, works, sleeps } = machine();
         works(500);
         sleeps(3600_000);
@@ -30,7 +30,7 @@ describe("the prober's clock", () => {
         assert.ok(Math.abs(now() - 1_000_000 - 3601_000) <= 1000);
     });
 
-    it("does not care for a wall clock that is corrected, either way", () => {
+    it("ignores corrections of the wall clock in either direction", () => {
         const { now, works, isCorrected } = machine();
         for (const correction of [3600_000, -7200_000, 999]) {
             isCorrected(correction);
@@ -40,7 +40,7 @@ describe("the prober's clock", () => {
         assert.equal(now(), 1_000_300);
     });
 
-    it("never goes back, and is right to two seconds whatever happens to the machine", () => {
+    it("never goes back, and stays accurate to two seconds whatever happens to the machine", () => {
         const event = fc.tuple(fc.constantFrom("works", "sleeps", "isCorrected"), fc.integer({ min: 3000, max: 1e7 }));
         fc.assert(
             fc.property(fc.array(event), (events) => {

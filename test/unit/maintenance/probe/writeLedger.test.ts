@@ -27,7 +27,7 @@ describe("the ledger of writes", () => {
         assert.equal(book.awaited, 0);
     });
 
-    it("takes an event that overtook the acknowledgement", () => {
+    it("accepts an event that arrives before the acknowledgement", () => {
         const { settled, book } = ledger();
         book.see(1, moment(95));
         book.acknowledge(write(1, 100));
@@ -52,14 +52,14 @@ describe("the ledger of writes", () => {
         assert.equal(settled.length, 1);
     });
 
-    it("does not take an event after the deadline, even if nobody looked in between", () => {
+    it("rejects an event after the deadline, even if expiry has not run", () => {
         const { settled, book } = ledger();
         book.acknowledge(write(1, 100));
         book.see(1, moment(1500));
         assert.equal(settled[0]?.seen, false);
     });
 
-    it("does not count the time in which the prober stood still", () => {
+    it("does not count the time in which the prober was stalled", () => {
         const { settled, book } = ledger();
         book.acknowledge(write(1, 100));
         book.expire(moment(5000, 200));
@@ -67,7 +67,7 @@ describe("the ledger of writes", () => {
         assert.deepEqual(outcomes(settled), [[1, true, 5001]]);
     });
 
-    it("takes the present state of a watch begun anew for the writes that it shows, and awaits the others", () => {
+    it("settles the writes in a restarted watch's initial state, and awaits the others", () => {
         const { settled, book } = ledger();
         [1, 2, 3].forEach((sequence) => book.acknowledge(write(sequence, sequence * 100)));
         book.catchUp(({ sequence }) => sequence !== 2, moment(350));
@@ -79,7 +79,7 @@ describe("the ledger of writes", () => {
         assert.deepEqual(outcomes(settled.slice(2)), [[2, false, 5000]]);
     });
 
-    it("takes it also for writes sent before it and acknowledged after it, but not for later ones", () => {
+    it("also settles writes sent before that state and acknowledged after it, but not later ones", () => {
         const { settled, book } = ledger();
         book.catchUp(() => true, moment(350));
         book.acknowledge(write(5, 355));

@@ -4,8 +4,8 @@ import { progressLine } from "../../../../maintenance/report/progressLine";
 const io = (stderr: { columns?: number; isTTY?: boolean }, lines: string[]) =>
     ({ stderr: { ...stderr, write: (text: string) => lines.push(text) }, environment: { TERM: "xterm" } }) as never;
 
-describe("the line that says how far something is", () => {
-    it("never wraps, because only its last row would be taken away", () => {
+describe("the progress line", () => {
+    it("never wraps, because only its last row would be erased", () => {
         const written: string[] = [];
         const line = progressLine(io({ isTTY: true, columns: 40 }, written));
         line.tell("fetching 20261201-100211-cp1.tar.age from store offsite: 12 of 480 MiB");
@@ -18,7 +18,7 @@ describe("the line that says how far something is", () => {
         ]);
     });
 
-    it("has 80 columns on a terminal that does not say how wide it is, as behind some serial lines", () => {
+    it("has 80 columns on a terminal of unknown width, such as some serial lines", () => {
         for (const size of [{ columns: 0 }, {}]) {
             const written: string[] = [];
             progressLine(io({ isTTY: true, ...size }, written)).tell("x".repeat(100));
@@ -26,7 +26,7 @@ describe("the line that says how far something is", () => {
         }
     });
 
-    it("is a line for each thing where nothing can be taken away", () => {
+    it("prints one line per step if the output is not a terminal", () => {
         const written: string[] = [];
         const line = progressLine(io({}, written));
         for (const text of ["fetching: 1 MiB", "fetching: 2 MiB", "opening"]) line.tell(text);

@@ -29,7 +29,7 @@ const SIZE = { columns: 100, rows: 20 };
 const table = (view: RunView, second: number, size = SIZE) => runTable(view, START + second * 1000, noColours, size);
 
 describe("the table of a run", () => {
-    it("shows for each host how far it is, its phase, the time of it, and what was seen last", () => {
+    it("shows each host's progress, phase, time and latest observation", () => {
         let view = emptyView(HOSTS);
         view = withEnd(withEvent(view, event("w1", "gate", "started", 0)), "w1", "done", "", START + 30_000);
         view = withEvent(view, event("w2", "gate", "started", 30));
@@ -64,7 +64,7 @@ describe("the table of a run", () => {
         assert.match(table(view, 130)[1] ?? "", /^ {2}w1 +###\.{9} +reboot +129 s of 600 s/);
     });
 
-    it("fits the terminal: the hosts in work stay, no line is wider", () => {
+    it("fits the terminal: active hosts stay, and no line is wider", () => {
         const hosts = Array.from({ length: 300 }, (_, index) => ({ host: `node-${index}`, role: "worker", phases: 4 }));
         let view = withEvent(emptyView(hosts), event("node-250", "reboot", "started", 0));
         view = withNote(view, "node-250", "x".repeat(500));
@@ -97,7 +97,7 @@ describe("the table of a run", () => {
         assert.ok(textWidth(line) < 80 && textWidth(line) > 75, `${textWidth(line)}`);
     });
 
-    it("asks for the window's size at each redraw, and clears what a narrower one has wrapped", () => {
+    it("reads the window's size at each redraw, and clears lines that a narrower one has wrapped", () => {
         let written = "";
         const terminal = { write: (text: string) => (written = text), columns: 100, rows: 20 };
         const reporter = liveReporter(emptyView(HOSTS), terminal, noColours, fakeClock());

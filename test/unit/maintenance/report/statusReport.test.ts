@@ -97,7 +97,7 @@ describe("the status report", () => {
             assert.deepEqual(report.virtualAddress.owners, holder === "lb2" ? [holder] : []);
         });
 
-    it("gives findings their check and their sentence", () => {
+    it("gives findings their check and their message", () => {
         const [finding] = statusReport(observation(withDeadHost)).findings;
         assert.equal(finding?.check, "hosts-reachable");
         assert.equal(finding?.severity, "problem");
@@ -117,7 +117,7 @@ describe("the status report", () => {
         assert.equal(report.findings.length, 1);
     });
 
-    it("tells the declared members when nobody tells the live ones", () => {
+    it("lists the declared members if the live ones are unavailable", () => {
         const report = statusReport(
             observation(({ etcd }) => ({ etcd: { ...etcd, members: { cp1: queryFailed("exit status 1") } } })),
         );
@@ -131,7 +131,7 @@ describe("the status report", () => {
         );
     });
 
-    it("tells members that are not declared, and nodes that are missing", () => {
+    it("lists undeclared members and missing nodes", () => {
         const report = statusReport(
             observation(({ etcd, kubernetes }) => {
                 assert.ok(kubernetes.answered);
@@ -208,7 +208,7 @@ describe("the status tables", () => {
         assert.equal(text.split("\n").at(-1), "cluster sample is healthy (2026-11-21T12:00:00.000Z)");
     });
 
-    it("line columns up", () => {
+    it("align their columns", () => {
         const lines = statusTable(statusReport(observation()), noColours).split("\n");
         assert.equal(lines[1], "  host  role           address     ssh  services");
         assert.equal(lines[2], "  lb1   load-balancer  10.89.0.11  ok   haproxy, keepalived");
@@ -248,7 +248,7 @@ describe("the status tables", () => {
         assert.match(lineOf(text, "k8s-api/cp3"), /up, 3 sessions\s+missing$/);
     });
 
-    it("tell versions that differ by host", () => {
+    it("show versions that differ by host", () => {
         const text = statusTable(
             statusReport(
                 observation(({ apiServers }) => ({
@@ -260,7 +260,7 @@ describe("the status tables", () => {
         assert.match(lineOf(text, "kube-apiserver"), /v1\.36\.3\s+v1\.36\.3 on 2 hosts; v1\.35\.4 on cp3$/);
     });
 
-    it("tell when the certificate of the operator's kubeconfig ends, and who renews it", () => {
+    it("show when the kubeconfig's certificate expires, and who renews it", () => {
         const text = statusTable(statusReport(observation(kubeconfig(40.5))), noColours);
         assert.match(lineOf(text, "(kubeconfig)"), /40\s+client certificate\s+pulumi up$/);
     });
@@ -274,7 +274,7 @@ describe("the status tables", () => {
         assert.match(statusTable(report, noColours), /own\.crt +unmanaged$/m);
     });
 
-    it("tell Velero's last backup, and nothing where there is no Velero", () => {
+    it("show Velero's last backup, and nothing without Velero", () => {
         const withBackups = (...schedules: BackupSchedule[]) =>
             statusTable(statusReport(observation(kubernetes(() => ({ backupSchedules: schedules })))), noColours);
         assert.match(lineOf(withBackups(sampleBackups()), "kube-system/velero"), /Completed\s+2026-11-21 01:00$/);
@@ -283,7 +283,7 @@ describe("the status tables", () => {
         assert.doesNotMatch(withBackups(), /velero/i);
     });
 
-    it("colour words only for a terminal that wants it", () => {
+    it("use colours only on a terminal that wants them", () => {
         assert.equal(paintFor({ isTTY: true }, {}), colours);
         assert.equal(paintFor({ isTTY: true }, { NO_COLOR: "" }), colours);
         assert.equal(paintFor({ isTTY: true }, { NO_COLOR: "1" }), noColours);

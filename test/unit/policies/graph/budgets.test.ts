@@ -6,8 +6,8 @@ const replicas = fc.integer({ min: 1, max: 300 });
 const percentage = fc.integer({ min: 0, max: 100 });
 const field = fc.constantFrom("maxUnavailable" as const, "minAvailable" as const);
 
-describe("what a budget lets go", () => {
-    it("and what it keeps are all replicas, in numbers", () => {
+describe("the evictions that a PDB allows", () => {
+    it("and the pods that it keeps add up to all replicas, for absolute numbers", () => {
         fc.assert(
             fc.property(replicas, replicas, (all, value) => {
                 const gone = evictable({ field: "maxUnavailable", value }, all) ?? 0;
@@ -17,7 +17,7 @@ describe("what a budget lets go", () => {
         );
     });
 
-    it("is rounded up in percent: at least that many are kept, at least that many may go", () => {
+    it("are rounded up for percentages, for both minAvailable and maxUnavailable", () => {
         fc.assert(
             fc.property(replicas, percentage, (all, percent) => {
                 const value = `${percent}%`;
@@ -29,7 +29,7 @@ describe("what a budget lets go", () => {
         );
     });
 
-    it("is nothing for any number of replicas when the budget grants nothing", () => {
+    it("are none for any number of replicas if the PDB allows none", () => {
         fc.assert(
             fc.property(replicas, field, percentage, (all, of, percent) => {
                 const allowance = { field: of, value: `${percent}%` };
@@ -38,7 +38,7 @@ describe("what a budget lets go", () => {
         );
     });
 
-    it("is unknown for what is no amount", () => {
+    it("are unknown for an invalid amount", () => {
         for (const value of [undefined, "half", true]) {
             assert.equal(evictable({ field: "maxUnavailable", value }, 3), undefined);
         }

@@ -36,7 +36,7 @@ systemctl reload haproxy
         assert.deepEqual([web?.name, web?.servers[0]?.port], ["web", 80]);
     });
 
-    it("are not those that stand in while no server of another one passes its checks, unless they are used otherwise", () => {
+    it("exclude fallbacks for backends without a healthy server, unless they are also used otherwise", () => {
         const names = (use: string) =>
             read(`frontend api
     use_backend spare if { nbsrv(api) eq 0 }
@@ -52,7 +52,7 @@ backend spare
             assert.deepEqual(names(`use_backend spare if { nbsrv(api) eq 0 } ${or} { ssl_c_used }`), ["api", "spare"]);
     });
 
-    it("are not quorate's own looks at hosts", () => {
+    it("exclude quorate's own host check backend", () => {
         const names = read(
             "backend api\n server a 192.0.2.1:6443 check\nbackend hosts\n server a 192.0.2.1:6443 check\n",
         );
@@ -74,7 +74,7 @@ backend spare
         assert.deepEqual(leads("backend a\n option httpchk\n server x 192.0.2.1:80\n"), [false]);
     });
 
-    it("notice after the failed checks of the slowest server, a bare number being milliseconds", () => {
+    it("detect a failure after the checks of the slowest server, a bare number being milliseconds", () => {
         const noticed = (options: string) => {
             const [backend] = read(
                 `backend a\n server x 192.0.2.1:6443 check inter 1s\n server y 192.0.2.2:6443 ${options}\n`,

@@ -24,14 +24,14 @@ describe("budget-present", () => {
 });
 
 describe("budget-allows-eviction", () => {
-    it("finds budgets that let nothing go, whatever they are for", () => {
+    it("finds PDBs that allow no eviction, whatever they select", () => {
         for (const allowance of [{ maxUnavailable: 0 }, { maxUnavailable: "0%" }, { minAvailable: "100%" }]) {
             const words = /PodDisruptionBudget shop\/web: m.* forbids every eviction; write maxUnavailable: 1/;
             assertFindings(budgetAllowsEviction, [budget("web", allowance)], [words]);
         }
     });
 
-    it("finds budgets as large as the number of replicas", () => {
+    it("finds PDBs as large as the number of replicas", () => {
         for (const allowance of [{ minAvailable: 3 }, { minAvailable: 4 }, { minAvailable: "67%" }]) {
             assertFindings(
                 budgetAllowsEviction,
@@ -97,14 +97,14 @@ describe("budget-overlap", () => {
 });
 
 describe("budget-unhealthy-pods", () => {
-    it("finds budgets that keep broken pods", () => {
+    it("finds PDBs that protect unhealthy pods", () => {
         const kept = { unhealthyPodEvictionPolicy: "IfHealthyBudget" };
         assertFindings(budgetUnhealthyPods, [budget("web", kept)], [/is IfHealthyBudget; write AlwaysAllow/]);
         const silent = { unhealthyPodEvictionPolicy: undefined };
         assertFindings(budgetUnhealthyPods, [budget("web", silent)], [/is not set; write AlwaysAllow/]);
     });
 
-    it("remedies those, and touches no others", () => {
+    it("remediates those, and touches no others", () => {
         const remedy = (unhealthyPodEvictionPolicy: string | typeof UNKNOWN) =>
             budgetUnhealthyPods.remedy?.(budget("web", { unhealthyPodEvictionPolicy }).properties).length;
         assert.deepEqual([remedy("IfHealthyBudget"), remedy("AlwaysAllow"), remedy(UNKNOWN)], [1, 0, 0]);
@@ -128,7 +128,7 @@ describe("selector-matches", () => {
         assertFindings(selectorMatches, [web, elsewhere], [/Service web: its selector \(app=web\)/]);
     });
 
-    it("accepts what matches or may match, Services without a selector, and pods that are not shown", () => {
+    it("accepts what matches or may match, Services without a selector, and pods that are not visible", () => {
         assertFindings(selectorMatches, [web, service("web"), budget("web")], []);
         assertFindings(selectorMatches, [web, service("front", { app: UNKNOWN })], []);
         assertFindings(selectorMatches, [web, service("outside", null), service("empty", {})], []);
@@ -156,7 +156,7 @@ describe("selector-matches", () => {
         }
     });
 
-    it("still finds labels that no pods have beside lists and patches of other things", () => {
+    it("still finds unmatched labels next to unrelated lists and patches", () => {
         const others = ["core/v1:NamespacePatch", "core/v1:ConfigMapList", "storage.k8s.io/v1:StorageClass"];
         const stack = [web, ...others.map((type) => object(type, "other", {})), service("typo")];
         assertFindings(selectorMatches, stack, [/Service shop\/typo/]);

@@ -10,7 +10,7 @@ const members = (count: number) => Array.from({ length: count }, (_, index) => `
 const founding = (name: string, count: number) => command(name, { create: kubeadm({ members: members(count) }) });
 
 describe("odd-etcd", () => {
-    it("finds an even number, once for a cluster, however many hosts are told", () => {
+    it("finds an even number once per cluster, however many hosts get the list", () => {
         assertFindings(
             oddEtcd,
             [founding("cp1", 4), founding("cp2", 4)],
@@ -63,7 +63,7 @@ describe("two-load-balancers", () => {
         assertFindings(twoLoadBalancers, [command("w1", { create: "true" })], []);
     });
 
-    it("does not count a balancer that only its own host can dial", () => {
+    it("does not count a node-local load balancer", () => {
         const local = `frontend k8s-api\n    bind 127.0.0.1:7443\n    default_backend k8s-api\n${haproxy()}`;
         const one = file("lb1", haproxy());
         assertFindings(twoLoadBalancers, [file("w1", local), one, file("w2", local)], [/lb1: .* on 1 host;/]);
@@ -129,12 +129,12 @@ describe("shutdown-outlasts-checks", () => {
         );
     });
 
-    it("leaves a host alone where kubeadm makes certificates and starts nothing", () => {
+    it("ignores a host where kubeadm only creates certificates", () => {
         const member = `kubeadm init phase certs etcd-server --config - <<END\n${kubeadm({ delay: "" })}END`;
         assertFindings(shutdownOutlastsChecks, [file("lb1", haproxy()), command("e1", { create: member })], []);
     });
 
-    it("tells a script that reads the manifest from one that writes it", () => {
+    it("distinguishes a script that reads the manifest from one that writes it", () => {
         const path = "/etc/kubernetes/manifests/kube-apiserver.yaml";
         const running = (create) => [file("lb1", haproxy()), command("cp1", { create })];
         assertFindings(shutdownOutlastsChecks, running(`cat ${path} | grep -- --etcd-servers`), []);
@@ -159,7 +159,7 @@ describe("node-patience", () => {
             stdin: `Environment=HTTP2_READ_IDLE_TIMEOUT_SECONDS=${silence} HTTP2_PING_TIMEOUT_SECONDS="${answer}"`,
         });
 
-    it("finds a node given up while its kubelet may hold a dead connection", () => {
+    it("finds a node that is declared dead while its kubelet may still hold a dead connection", () => {
         assertFindings(
             nodePatience,
             [manager("45s")],
@@ -169,7 +169,7 @@ describe("node-patience", () => {
         assertFindings(nodePatience, [manager("20s"), kubelet(8, 4), kubelet(30, 15)], [/for 45s/]);
     });
 
-    it("accepts a longer time, quicker kubelets, and a cluster that says nothing of it", () => {
+    it("accepts a longer grace period, faster kubelets, and a cluster that sets neither", () => {
         assertFindings(nodePatience, [manager("46s")], []);
         assertFindings(nodePatience, [manager("20s"), kubelet(8, 4)], []);
         assertFindings(nodePatience, [command("cp1", { create: "kube-controller-manager" })], []);

@@ -79,7 +79,7 @@ describe("no-secret-in-command-text", () => {
         assert.ok(hostTexts(step).some(({ text }) => text === script));
     });
 
-    it("looks into update, delete, files given as text, and local commands", () => {
+    it("checks update, delete, text assets and local commands", () => {
         const text = "password=hunter2hunter2";
         assertFindings(commandSecrets, [command("w1", { update: text, delete: text })], [/update/, /delete/]);
         assertFindings(commandSecrets, [file("w1", text)], [/CopyToRemote w1: source, line 1/]);
@@ -90,7 +90,7 @@ describe("no-secret-in-command-text", () => {
         );
     });
 
-    it("finds variables of the environment by their names, but for paths and what is not known yet", () => {
+    it("finds environment variables by name, except for paths and unknown values", () => {
         const environment = { DB_PASSWORD: "x", JOIN_TOKEN: "y", LANG: "C", TOKEN_FILE: "/run/t", API_KEY: UNKNOWN };
         assertFindings(
             commandSecrets,
@@ -99,7 +99,7 @@ describe("no-secret-in-command-text", () => {
         );
     });
 
-    it("takes names by their last whole words", () => {
+    it("matches names by their last whole word", () => {
         const secret = ["DB_PASS", "db-passphrase", "clientSecret", "AWS_SECRET_ACCESS_KEY", "PGPASSWORD", "MYSQL_PWD"];
         const none = ["SECRET_NAME", "TOKEN_TTL", "MAX_TOKENS", "BYPASS", "IMAGE_PULL_SECRET", "GIT_ASKPASS"];
         const names = ["TLS_SECRET", "existingSecret", "INGRESS_TLS_SECRET"];
@@ -143,7 +143,7 @@ describe("no-secret-in-command-text", () => {
 });
 
 describe("scripts that quorate's steps have on standard input", () => {
-    it("are looked into for secrets, and what the script reads is not", () => {
+    it("are checked for secrets, but the script's own input is not", () => {
         const stdin = remoteInput("set -eu\npassword=hunter2hunter2", "auth_pass hunter22");
         assertFindings(
             commandSecrets,
@@ -207,7 +207,7 @@ describe("etcd-protected", () => {
         });
     }
 
-    it("accepts steps that can be done again", () => {
+    it("accepts steps that can be repeated", () => {
         const again = [
             "kubeadm join cp1:6443",
             "kubeadm init phase control-plane all",

@@ -23,7 +23,7 @@ describe("image-tag", () => {
         ]);
     });
 
-    it("looks into jobs and pods as well", () => {
+    it("also checks Jobs and Pods", () => {
         const template = { spec: { containers: [{ name: "job", image: "job" }] } };
         assertFindings(imageTag, [object("batch/v1:Job", "job", { template })], [/Job shop\/job, container job/]);
         assertFindings(
@@ -57,7 +57,7 @@ describe("readiness-probe", () => {
 describe("liveness-patience", () => {
     const probe = { httpGet: { path: "/ready", port: 8080 } };
 
-    it("finds the same question asked as often", () => {
+    it("finds the same check failing as soon as readiness", () => {
         assertFindings(
             livenessPatience,
             web({ readinessProbe: { ...probe, periodSeconds: 20 }, livenessProbe: probe }),
@@ -65,7 +65,7 @@ describe("liveness-patience", () => {
         );
     });
 
-    it("accepts more patience, another question, and none", () => {
+    it("accepts a slower probe, a different check, and none", () => {
         assertFindings(livenessPatience, web({ livenessProbe: { ...probe, failureThreshold: 4 } }), []);
         assertFindings(livenessPatience, web({ livenessProbe: { httpGet: { path: "/live", port: 8080 } } }), []);
         assertFindings(livenessPatience, web({ livenessProbe: { ...probe, periodSeconds: UNKNOWN } }), []);
@@ -86,7 +86,7 @@ describe("pre-stop", () => {
         assertFindings(preStop, waits("/bin/sleep", "8"), [/waits 8 s; write 10 s/], { seconds: 10 });
     });
 
-    it("accepts long ones, those whose length cannot be read, and pods that nobody dials", () => {
+    it("accepts long ones, those of unknown length, and pods without ports", () => {
         for (const resources of [waits("sleep", "5"), waits("/drain"), web({ lifecycle: { preStop: UNKNOWN } })]) {
             assertFindings(preStop, resources, []);
         }
@@ -97,7 +97,7 @@ describe("pre-stop", () => {
 });
 
 describe("pre-stop-fits-grace", () => {
-    it("finds a preStop as long as the pod has, by itself 30 s", () => {
+    it("finds a preStop as long as the grace period, 30 s by default", () => {
         const long = { lifecycle: { preStop: { sleep: { seconds: 30 } } } };
         assertFindings(preStopFitsGrace, web(long), [
             /container app: preStop waits 30 s, but Deployment shop\/web is killed after 30 s; write .*: 60/,
@@ -111,7 +111,7 @@ describe("pre-stop-fits-grace", () => {
         assertFindings(preStopFitsGrace, web({}, { terminationGracePeriodSeconds: UNKNOWN }), []);
     });
 
-    it("remedies by giving more time, and only then", () => {
+    it("remediates by raising the grace period, and only if needed", () => {
         const remedy = (grace: number | typeof UNKNOWN) => {
             const [{ properties } = deployment("none")] = web({}, { terminationGracePeriodSeconds: grace });
             return preStopFitsGrace.remedy?.(properties).map(({ path, value }) => [path.at(-1), value]);
@@ -135,7 +135,7 @@ describe("requests-and-limits", () => {
         assertFindings(requestsAndLimits, [deployment("web", {}, { containers: [UNKNOWN, container] })], []);
     });
 
-    it("accepts what the pod says for all of its containers", () => {
+    it("accepts pod-level resources", () => {
         const resources = { requests: { cpu: "1" }, limits: { memory: "1Gi" } };
         assertFindings(requestsAndLimits, web({ resources: undefined }, { resources }), []);
     });

@@ -22,7 +22,7 @@ import {
 const single = deployment("web", { replicas: 1 });
 
 describe("replicas", () => {
-    it("finds one replica, said or not", () => {
+    it("finds one replica, explicit or by default", () => {
         assertFindings(replicas, [single], [/Deployment shop\/web: has 1 replica; write 2 or more/]);
         assertFindings(replicas, [statefulSet("db", { replicas: undefined })], [/StatefulSet shop\/db: has 1 replica/]);
         assertFindings(replicas, [deployment("web")], [/has 3 replicas; write 5/], { minimum: 5 });
@@ -34,7 +34,7 @@ describe("replicas", () => {
         }
     });
 
-    it("accepts one that must be alone", () => {
+    it("accepts one with the strategy Recreate", () => {
         assertFindings(replicas, [deployment("web", { replicas: 1, strategy: { type: "Recreate" } })], []);
     });
 
@@ -80,7 +80,7 @@ describe("ingress-replicas", () => {
 });
 
 describe("autoscaler-minimum", () => {
-    it("finds a minimum of one, said or not", () => {
+    it("finds a minimum of one, explicit or by default", () => {
         assertFindings(autoscalerMinimum, [autoscaler("web", { minReplicas: 1 })], [/minReplicas is 1; write 2/]);
         assertFindings(autoscalerMinimum, [autoscaler("web", {})], [/minReplicas is 1/]);
     });
@@ -109,7 +109,7 @@ describe("spread-over-nodes", () => {
         assertFindings(spreadOverNodes, [deployment("web", {}, byZone)], [/shop\/web/]);
     });
 
-    it("accepts anti-affinity, a single replica, and pods that nobody dials", () => {
+    it("accepts anti-affinity, a single replica, and pods without ports", () => {
         const term = { topologyKey: "kubernetes.io/hostname" };
         const required = { requiredDuringSchedulingIgnoredDuringExecution: [term] };
         const preferred = { preferredDuringSchedulingIgnoredDuringExecution: [{ podAffinityTerm: term }] };
@@ -121,7 +121,7 @@ describe("spread-over-nodes", () => {
     });
 });
 
-describe("a number of replicas that somebody else owns", () => {
+describe("a number of replicas that a scaler controls", () => {
     const unsaid = deployment("web", { replicas: undefined });
     const scaler = (type: string, spec: Fields) => object(type, "web", spec);
     const target = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
@@ -156,7 +156,7 @@ describe("a number of replicas that somebody else owns", () => {
         }
     });
 
-    it("counts with the fewest that KEDA keeps", () => {
+    it("uses KEDA's minimum", () => {
         const keeps = (minReplicaCount: number) =>
             scaler("keda.sh/v1alpha1:ScaledObject", { scaleTargetRef: { name: "web" }, minReplicaCount });
         const tight = budget("web", { minAvailable: 3 });
@@ -179,7 +179,7 @@ describe("workloads of one name, which are in different clusters", () => {
             inBothOrders(ingressReplicas, [web(1), web(elsewhere), ...front], [/may have 1 replica/]);
     });
 
-    it("are no finding where a canary may stand beside the single one", () => {
+    it("are no finding if a canary may run next to the single one", () => {
         inBothOrders(ingressReplicas, [web(1), web(0), canary("web"), ...front], []);
         inBothOrders(ingressReplicas, [web(1), web(3), canary("web"), canary("web", 0), ...front], []);
     });

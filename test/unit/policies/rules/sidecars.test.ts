@@ -8,7 +8,7 @@ import { requestsAndLimits } from "../../../../policies/rules/requestsAndLimits"
 import { spreadOverNodes } from "../../../../policies/rules/spreadOverNodes";
 import { assertFindings, container, deployment, podSpec } from "../sample";
 
-/** A Deployment whose pods have a proxy beside the application. */
+/** A Deployment whose pods have a sidecar proxy. */
 function beside(sidecar: Fields, application: Fields = {}, pod: Fields = {}) {
     const proxy = { ...container, name: "proxy", restartPolicy: "Always", ...sidecar };
     return [deployment("web", {}, podSpec(application, { initContainers: [proxy], ...pod }))];
@@ -34,7 +34,7 @@ describe("rules on sidecars", () => {
         assertFindings(spreadOverNodes, beside({}, silent, anywhere), [/may all be on one node/]);
     });
 
-    it("find one that stops at once with the application, and none that outlives an application that waits", () => {
+    it("find one that stops as soon as the application, but not if the application has a preStop delay", () => {
         assertFindings(preStop, beside({ lifecycle: undefined }, silent), [
             /container proxy: listens but has no preStop/,
         ]);
@@ -45,7 +45,7 @@ describe("rules on sidecars", () => {
         assertFindings(preStop, beside({ lifecycle: undefined }, { ...silent, ...drains }), []);
     });
 
-    it("find nothing in containers that end before the others start, or that may do so", () => {
+    it("find nothing in init containers, or in containers that may be such", () => {
         for (const restartPolicy of [undefined, UNKNOWN]) {
             const once = { restartPolicy, readinessProbe: undefined, lifecycle: undefined, resources: undefined };
             for (const rule of [readinessProbe, preStop, requestsAndLimits]) assertFindings(rule, beside(once), []);

@@ -31,7 +31,7 @@ describe("the downloads of a node", () => {
         assert.deepEqual(names, ["kubeadm", "kubelet", "kubectl", "etcd", "containerd", "runc", "cni-plugins"]);
     });
 
-    it("come from the projects' own sites over TLS, one address for each machine", () => {
+    it("come from the projects' own sites over TLS, one URL for each architecture", () => {
         const urls = releaseDownloads(versions).map(({ url }) => url);
         for (const url of urls) {
             assert.match(url, /^https:\/\/(dl\.k8s\.io|github\.com)\//);
@@ -53,7 +53,7 @@ describe("the downloads of a node", () => {
         assert.deepEqual(urls("http://m.example/x/"), urls("http://m.example/x"));
     });
 
-    it("bring every program, together with runc, and etcd for hosts of its own", () => {
+    it("include every binary, with runc, and etcd for external hosts", () => {
         const brought = releaseDownloads(versions).flatMap(({ name, members }) => {
             const inside = Object.keys(members);
             return inside.length === 0 ? [name] : inside;

@@ -18,7 +18,7 @@ describe("the table of digests", () => {
         assert.equal(new Set(all).size, all.length);
     });
 
-    it("has all of Kubernetes' images in the same versions, of which the programs are known, too", () => {
+    it("has all Kubernetes images in the same versions, whose binaries are known too", () => {
         const [first, ...others] = NAMES.map((name) =>
             Object.keys(known[`registry.k8s.io/${name}` as keyof typeof known]),
         );
@@ -60,7 +60,7 @@ describe("an image from a registry", () => {
     });
 
     for (const source of ["release", "mirror"] as const) {
-        it(`of any version is taken by a digest that the user gives, ${source}`, () => {
+        it(`of any version is accepted with a configured digest, ${source}`, () => {
             const mirror = { url: "https://m.example", imageRegistry: "r.example" };
             const config = configWith((input) => {
                 unknownVersion(input);
@@ -73,7 +73,7 @@ describe("an image from a registry", () => {
         });
     }
 
-    it("that the cluster has not is none to give a digest for", () => {
+    it("that the cluster does not run cannot be given a digest", () => {
         const config = configWith((input) => (input.artifacts = { source: "release", digests: given }));
         const problems = digestProblems(config);
         assert.equal(problems.length, NAMES.length);

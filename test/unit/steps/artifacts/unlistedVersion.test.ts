@@ -28,7 +28,7 @@ function problemsOf(...settings: Parameters<typeof configOf>): ConfigProblem[] {
     return [...releaseProblems(config), ...digestProblems(config)];
 }
 
-describe("a version that is not in the catalogue (H10)", () => {
+describe("a version that is not in the catalogue", () => {
     const unlisted = { kubernetes: "v1.36.99" };
     const withChecksums = (changed: Record<string, string>) =>
         problemsOf(unlisted, { source: "release", checksums: { ...checksums, ...changed }, digests });

@@ -6,7 +6,9 @@ import { configWith } from "../../model/sampleConfig";
 import { type BashHost, bashHost } from "../bashHost";
 import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
 
-/** kubectl with an API below /api: a node's taints one a line in NAME.taints, what quorate set last in NAME.before. */
+/**
+ * A fake kubectl with its state in /api: NAME.taints has a node's taints, and NAME.before those that quorate last set.
+ */
 function fakeApi(host: BashHost, taints: Readonly<Record<string, readonly string[]>> = {}): void {
     for (const name of ["cp1", "cp2", "cp3", "w1", "w2", "w3"]) {
         host.write(`/api/${name}.taints`, (taints[name] ?? []).map((taint) => `${taint}\n`).join(""));
@@ -46,7 +48,7 @@ describe("the step of labels and taints", () => {
     const taints = (name: string) => host().read(`/api/${name}.taints`).trimEnd().split("\n").filter(Boolean).sort();
     const given = { w1: ["old=x:NoSchedule", "theirs=:NoExecute"], w2: ["spot=yes:NoSchedule"] };
 
-    it("takes away what quorate set before and no longer wants, and leaves what others set", () => {
+    it("removes what quorate set earlier and no longer wants, and keeps what others set", () => {
         fakeApi(host(), given);
         host().changes(renderNodes(configWith(spot)));
         assert.deepEqual(taints("w1"), ["spot=yes:NoSchedule", "theirs=:NoExecute"]);
@@ -54,14 +56,14 @@ describe("the step of labels and taints", () => {
         assert.equal(host().read("/api/w1.before"), "spot=yes:NoSchedule");
     });
 
-    it("does not forget a taint that the API did not take away", () => {
+    it("does not forget a taint whose removal failed", () => {
         fakeApi(host(), given);
         host().write("/api/refuses", "once");
         host().changes(renderNodes(configWith()));
         assert.deepEqual(taints("w1"), ["theirs=:NoExecute"]);
     });
 
-    it("ends alike when it is killed at any line @simulation", () => {
+    it("reaches the same end state when it is killed at any line @simulation", () => {
         fakeApi(host(), given);
         assertSameEndWhenKilled(host(), renderNodes(configWith(spot)));
     }).timeout(KILL_TIMEOUT_MS);
@@ -70,7 +72,7 @@ describe("the step of labels and taints", () => {
 describe("the step of the add-ons", () => {
     const host = bashHost();
 
-    it("ends alike when it is killed at any line @simulation", () => {
+    it("reaches the same end state when it is killed at any line @simulation", () => {
         fakeApi(host());
         assertSameEndWhenKilled(host(), renderAddons(configWith()));
         assert.match(host().read("/api/applied"), /name: coredns/);

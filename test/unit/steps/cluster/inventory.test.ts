@@ -50,7 +50,7 @@ describe("the inventory of a configuration", () => {
         assert.equal(inventory().etcd.members.length, 3);
     });
 
-    it("has every balancer with what HAProxy is configured with", () => {
+    it("has every load balancer with its HAProxy configuration", () => {
         const [lb1, lb2] = inventory().loadBalancers;
         assert.deepEqual([lb1?.host, lb2?.host], ["lb1", "lb2"]);
         assert.equal(lb1?.adminSocket, "/run/haproxy/admin.sock");
@@ -66,7 +66,7 @@ describe("the inventory of a configuration", () => {
         assert.deepEqual(lb1?.backends[0]?.servers[0], { name: "cp1", address: "10.89.0.21", port: 6443 });
     });
 
-    it("says where Pound is asked, beside HAProxy", () => {
+    it("has Pound's control socket, next to HAProxy's", () => {
         const [lb1] = clusterInventory(
             configWith((input) => (input.endpoint.kind = "pound")),
             "",
@@ -75,7 +75,7 @@ describe("the inventory of a configuration", () => {
         assert.deepEqual([lb1.controlSocket, lb1.adminSocket], ["/run/poundctl.socket", "/run/haproxy/admin.sock"]);
     });
 
-    it("has the hook of the user's own balancer with what HAProxy would be configured with, and otherwise none", () => {
+    it("has an external load balancer's hook with the backends that HAProxy would have, and otherwise none", () => {
         const backends = inventory().loadBalancers[0]?.backends;
         assert.deepEqual(inventory(hooked).balancerHook, { program: "/usr/local/bin/own-balancer", backends });
         assert.ok(!("balancerHook" in inventory()));
@@ -88,7 +88,7 @@ describe("the inventory of a configuration", () => {
         assert.equal(inventory(rich).proxy?.host, "bastion");
     });
 
-    it("says which hosts carry ingress and which pool a worker is of", () => {
+    it("has the ingress hosts and each worker's pool", () => {
         const by = (name: string, change?: (input: ClusterConfigInput) => void) =>
             inventory(change).hosts.find((host) => host.name === name);
         assert.deepEqual([by("cp1")?.ingress, by("w1")?.ingress, by("w1")?.pool], [true, false, "default"]);

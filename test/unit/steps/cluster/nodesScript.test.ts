@@ -59,7 +59,7 @@ describe("labels and taints of nodes", () => {
         assert.equal(taints.get("w1"), "");
     });
 
-    it("tell zones and who carries the ingress proxy", () => {
+    it("mark zones and ingress hosts", () => {
         const { labels } = nodes((input) => {
             for (const host of input.hosts) host.zone = host.name.endsWith("1") ? "a" : "b";
             input.endpoint.ingressHosts = ["w1"];

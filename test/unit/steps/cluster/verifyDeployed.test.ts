@@ -7,16 +7,16 @@ import { configWith, OTHER_HOST_KEY } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 
 const whole = renderVerify(configWith((input) => (input.hosts.at(-1).instanceId = "pve/vm-2")));
-/** The step's functions, and of its questions the one about what is rolled out. */
+/** The step's functions, and its check of the add-ons' rollout. */
 const [functions] = whole.body.split("\nwait_for 120 ");
 const step = { ...whole, body: `${functions ?? ""}\ndeployed`, bringsLibrary: true };
 
 const NODES = ["cp1", "cp2", "cp3", "w1", "w2", "w3"];
 
-describe("the verification of what is rolled out @slow", () => {
+describe("the verification of the add-ons' rollout @slow", () => {
     const host = bashHost();
 
-    /** Says what `kubectl` tells of nodes and of available pods: of CoreDNS, kube-proxy and flannel. */
+    /** Fakes kubectl's output for nodes and for the available pods of CoreDNS, kube-proxy and flannel. */
     function cluster(
         notReady: readonly string[],
         nodes: readonly string[],
@@ -45,12 +45,12 @@ describe("the verification of what is rolled out @slow", () => {
         );
     }
 
-    it("is over when all of it is available", () => {
+    it("finishes when all of them are available", () => {
         cluster([], NODES, 2, 6);
         assert.equal(host().step(step).code, 0);
     });
 
-    it("does not wait for a dead node that leaves with this very up", () => {
+    it("does not wait for a dead node that this same up removes", () => {
         cluster(["cp9"], [...NODES, "cp9"], 2, 6);
         assert.equal(host().step(step).code, 0);
         cluster(["w9"], [...NODES, "w9"], 1, 6);
@@ -90,7 +90,7 @@ describe("the verification of what is rolled out @slow", () => {
             assert.equal(host().step({ ...step, body }).code, 0);
         });
 
-    it("wants one CoreDNS at least", () => {
+    it("requires at least one CoreDNS pod", () => {
         cluster(["w8", "w9"], [...NODES, "w8", "w9"], 0, 6);
         assert.notEqual(host().step(step).code, 0);
     });

@@ -6,7 +6,7 @@ import { bashHost } from "../bashHost";
 const whole = renderVerifyNode(configWith());
 const step = { ...whole, body: `${whole.body.split('\n[ "$pod_network"')[0]}\npods_reach_services` };
 
-describe("the verification from a pod (H5)", () => {
+describe("the verification from a pod", () => {
     const host = bashHost();
 
     it("fails if a query from the node's CoreDNS pod is lost, and enters no other pod", () => {

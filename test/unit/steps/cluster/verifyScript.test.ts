@@ -3,7 +3,7 @@ import { dnsQuestion, renderVerify, verifiedConfig } from "../../../../steps/clu
 import { OTHER_HOST_KEY, configWith } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 
-describe("the question for cluster DNS", () => {
+describe("the cluster DNS query", () => {
     const host = bashHost();
 
     it("is a query of RFC 1035, byte by byte, as the shell writes it", () => {
@@ -25,7 +25,7 @@ describe("the question for cluster DNS", () => {
 });
 
 describe("the verification", () => {
-    it("asks every member, every balancer for every API server, and every node", () => {
+    it("checks every member, every load balancer for every API server, and every node", () => {
         const settings = renderVerify(configWith()).settings ?? {};
         assert.equal(
             settings["etcd_endpoints"],
@@ -73,11 +73,11 @@ describe("the hosts that a verification has seen", () => {
         return host().run(`machines=(${list}); ${body.trimEnd().split("\n").at(-1)}`).stdout;
     };
 
-    it("are all that it was asked about", () => {
+    it("are all that it was given", () => {
         assert.deepEqual(names(saidOf(configWith())), ["lb1", "lb2", "cp1", "cp2", "cp3", "w1", "w2", "w3"]);
     });
 
-    it("are without one that pulumi up --target has left out, or that was installed anew since", () => {
+    it("exclude one that pulumi up --target left out, or that was reinstalled since", () => {
         const before = configWith((input) => {
             input.hosts = input.hosts.filter(({ name }) => name !== "w3");
             for (const known of input.hosts) if (known.name === "w1") known.hostKey = OTHER_HOST_KEY;
@@ -85,7 +85,7 @@ describe("the hosts that a verification has seen", () => {
         assert.deepEqual(names(saidOf(before)), ["lb1", "lb2", "cp1", "cp2", "cp3", "w2"]);
     });
 
-    it("are all that are configured when an earlier version was asked", () => {
+    it("are all configured hosts if an earlier version ran it", () => {
         assert.equal(names("").length, 8);
         assert.equal(names("no changes").length, 8);
     });

@@ -52,7 +52,7 @@ describe("the runtime step", () => {
         assert.ok(paths("host-gw").includes("/etc/systemd/system/containerd.service"));
     });
 
-    it("keeps a proxy of the host's own from containerd and kubelet, and the configured one from kubelet only", () => {
+    it("keeps an inherited proxy from containerd and kubelet, and the configured one from kubelet only", () => {
         const proxied = configWith((input) => (input.proxy = { http: "http://proxy.example:3128" }));
         for (const config of [configWith(), proxied]) {
             const content = (end: string) =>
@@ -63,7 +63,7 @@ describe("the runtime step", () => {
                 ...["HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy"],
                 ...["NO_PROXY", "no_proxy", "ALL_PROXY", "all_proxy"],
             ]);
-            // What is unset stays so, whatever a drop-in sets; what is empty does not.
+            // A drop-in can override an empty variable, but not an unset one.
             assert.doesNotMatch(unit, /UnsetEnvironment/);
             assert.deepEqual(
                 /^Environment=(.*)$/m.exec(unit)?.[1]?.split(" "),
@@ -99,7 +99,7 @@ describe("the runtime step", () => {
         }
     });
 
-    it("takes images from the bundle, from the mirror, or from where they are made", () => {
+    it("takes images from the bundle, the mirror or upstream", () => {
         const from = (artifacts: Parameters<typeof configWith>[0]) =>
             renderImages("worker", configWith(artifacts)).settings;
         const bundle = from(

@@ -111,7 +111,7 @@ describe("the images of a node", () => {
         );
     });
 
-    it("stop the step when a registry gives something else", () => {
+    it("stop the step if a registry returns another digest", () => {
         host().fake("ctr", '[ "$4" != pull ] || { echo "unexpected commit digest" >&2; exit 1; }');
         const { code, stderr } = host().step(step({ images: [`kube-proxy ${PROXY} ${DIGEST}`] }));
         assert.equal(code, 1);

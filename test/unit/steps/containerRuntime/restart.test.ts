@@ -142,7 +142,7 @@ describe("a change of containerd on a running node @slow", () => {
         assert.deepEqual([host().changes(step()), host().changes(withRegistry)], [[], [`${UNIT} restart`]]);
     });
 
-    it("ends alike when it is killed at any line @simulation", () => {
+    it("reaches the same end state when it is killed at any line @simulation", () => {
         host().changes(dropIn("# own"));
         assertSameEndWhenKilled(host(), step({ runtimes: { second: {} } }));
     }).timeout(KILL_TIMEOUT_MS);

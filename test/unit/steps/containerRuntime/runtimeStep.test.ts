@@ -9,7 +9,7 @@ import { withoutPacketFilter } from "../packetFilter/withoutPacketFilter";
 
 const CNI = "/usr/local/lib/quorate/cni";
 const step = withoutPacketFilter(renderRuntime("worker", configWith()));
-/** The same with another line in each of its files. */
+/** The same step with an extra line in each file. */
 const later: HostScript = {
     ...step,
     files: (step.files ?? []).map((file) => ({ ...file, content: `${file.content}# later\n` })),
@@ -43,7 +43,7 @@ describe("the step of the container runtime @slow", () => {
         assert.match(host().read("/services/units"), /^# later$/m);
     });
 
-    it("lets kubelet hold up a shutdown of the host for as long as its pods have, from now on", () => {
+    it("lets kubelet delay a shutdown for its pods' grace period, with immediate effect", () => {
         assert.equal(host().run("systemctl start systemd-logind.service").code, 0);
         host().changes(step);
         assert.equal(loaded(host(), "systemd-logind.service"), "[Login]\nInhibitDelayMaxSec=110\n");
@@ -55,7 +55,7 @@ describe("the step of the container runtime @slow", () => {
         );
     });
 
-    it("restarts containerd for a new unit of its own, and for no other's", () => {
+    it("restarts containerd only when its own unit changes", () => {
         const restarts = (changedPath: string) => {
             const before = host().calls().length;
             const files = (step.files ?? []).map((file) =>
@@ -70,10 +70,10 @@ describe("the step of the container runtime @slow", () => {
         assert.ok(!restarts("/kubelet.service"));
     });
 
-    it("ends alike when it is killed at any line of its first run @simulation", () =>
+    it("reaches the same end state when it is killed at any line of its first run @simulation", () =>
         assertSameEndWhenKilled(host(), step)).timeout(KILL_TIMEOUT_MS);
 
-    it("ends alike when it is killed at any line of a later change @simulation", () => {
+    it("reaches the same end state when it is killed at any line of a later change @simulation", () => {
         host().changes(step);
         assertSameEndWhenKilled(host(), later);
     }).timeout(KILL_TIMEOUT_MS);

@@ -40,7 +40,7 @@ describe("changed settings of a member @slow", () => {
         assert.equal(apply(host()).stdout, '{"changed":[]}\n');
     });
 
-    it("are refused with an address that the founding, which broke off, did not have", () => {
+    it("are refused with an address that the interrupted bootstrap did not have", () => {
         prepare(host(), {});
         host().run("rm /etc/kubernetes/quorate/formed");
         const admin = (address: string) =>
@@ -54,7 +54,7 @@ describe("changed settings of a member @slow", () => {
         assert.equal(apply(host()).code, 0);
     });
 
-    it("that a broken turn has written are waited for by the next one, before another control plane has its turn", () => {
+    it("that an interrupted step wrote are waited for by the next, before another control plane's step", () => {
         prepare(host(), { "kube-apiserver": "new" });
         host().write("/break-off", "");
         assert.notEqual(apply(host()).code, 0);
@@ -66,7 +66,7 @@ describe("changed settings of a member @slow", () => {
         assert.match(stdout, /"kube-apiserver settings"/);
     });
 
-    it("are waited for by the next turn also when it changes others", () => {
+    it("are waited for by the next step even if it changes others", () => {
         prepare(host(), { "kube-apiserver": "new" });
         host().write("/break-off", "");
         apply(host());
@@ -76,7 +76,7 @@ describe("changed settings of a member @slow", () => {
         assert.equal(running(host(), "kube-scheduler"), "newer\n");
     });
 
-    it("that a broken turn has written are taken back when nobody wants them any more", () => {
+    it("that an interrupted step wrote are reverted if they are no longer configured", () => {
         prepare(host(), {});
         assert.equal(apply(host()).code, 0);
         host().write("/wanted/kube-apiserver.yaml", "new\n");
@@ -215,7 +215,7 @@ describe("changed settings of a member @slow", () => {
             });
     });
 
-    it("come to the same end when their turn is killed @simulation", function () {
+    it("reach the same end state when their step is killed @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
         prepare(host(), { "kube-apiserver": "new", "kube-scheduler": "new" });
         const ignore = /^\/(running\/.*\/(stat|looked)|var\/lib\/quorate\/edits)/;

@@ -43,7 +43,7 @@ describe("the steps of a control plane", () => {
         assert.ok(skipped(settings?.["skipped_phases"]).includes("addon/coredns"));
     });
 
-    it("record all founding members by name and peer address", () => {
+    it("record all initial members by name and peer address", () => {
         const config = configWith();
         assert.equal(
             renderPki(config, first(config)).settings?.["members"],
@@ -51,7 +51,7 @@ describe("the steps of a control plane", () => {
         );
     });
 
-    it("hand the identity out again when a control plane is another machine by now", () => {
+    it("print the identity again if a control plane is a different machine now", () => {
         const config = configWith();
         const anew = configWith((input) => {
             const cp2 = input.hosts.find(({ name }) => name === "cp2");
@@ -61,7 +61,7 @@ describe("the steps of a control plane", () => {
         assert.notDeepEqual(renderPki(config, first(config)), renderPki(anew, first(anew)));
     });
 
-    it("change for no worker but in the steps that are about workers", () => {
+    it("do not change with the workers, except the steps that concern them", () => {
         const more = (input: ClusterConfigInput) => void input.hosts.push(hostInput("worker", "w4", 34));
         const [config, after] = [configWith(), configWith(more)];
         assert.deepEqual(renderPki(config, first(config)), renderPki(after, first(after)));
@@ -90,7 +90,7 @@ describe("the steps of a control plane", () => {
         );
     });
 
-    it("tell the secret ones apart: their output is their own", () => {
+    it("print their own output if they are secret", () => {
         const config = configWith();
         assert.equal(renderPki(config, first(config)).output, "own");
         assert.equal(renderInitialise(config, first(config)).output, "own");

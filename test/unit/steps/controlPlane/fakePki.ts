@@ -17,7 +17,7 @@ const PHASES = {
     sa: "sa.key sa.pub",
 };
 
-/** kubeadm and openssl as far as the identity needs them. Phases that are named in $broken end after half their files. */
+/** Fakes kubeadm and openssl for the PKI step. Phases named in $broken exit after half their files. */
 export function fakePki(host: BashHost, { broken = "" }: { broken?: string } = {}): void {
     const phases = Object.entries(PHASES).map(([phase, files]) => `"init phase certs ${phase} "*) made="${files}" ;;`);
     host.fake(
@@ -45,10 +45,10 @@ export function fakePki(host: BashHost, { broken = "" }: { broken?: string } = {
     host.fake("curl", "exit 7");
 }
 
-/** What the first control plane hands out, or how the step failed. */
+/** The PKI step's output, or its failure. */
 export const runPki = (host: BashHost) => host.step({ ...renderPki(config, cp1), bringsLibrary: true });
 
-/** The lines of what was handed out, by key. */
+/** The PKI step's output by key. */
 export const fields = (text: string) =>
     new Map(
         text

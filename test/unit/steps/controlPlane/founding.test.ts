@@ -16,7 +16,7 @@ const kubeadmCalls = (host: BashHost) => host.calls().filter((call) => call.star
 const run = (host: BashHost, script: HostScript, stdin?: string) =>
     host.step({ ...script, bringsLibrary: true }, stdin);
 
-/** What another control plane has handed out, on a host that has nothing yet. */
+/** Another control plane's PKI output, for a host that has nothing yet. */
 function handedOut(host: BashHost, founding = FOUNDING): string {
     fakePki(host);
     const { stdout } = runPki(host);
@@ -26,11 +26,11 @@ function handedOut(host: BashHost, founding = FOUNDING): string {
     return stdout.replace(/^founding .*$/m, `founding ${founding}`);
 }
 
-describe("giving a control plane the cluster's identity @slow", () => {
+describe("installing the cluster's identity on a control plane @slow", () => {
     const host = bashHost();
     const give = (secret: string) => run(host(), renderIdentity(), secret);
 
-    it("unpacks keys that only root reads, and what it is to found", () => {
+    it("unpacks keys that only root can read, and the initial members", () => {
         assert.equal(give(handedOut(host())).code, 0);
         assert.equal(host().read("/etc/kubernetes/pki/etcd/ca.key"), "etcd/ca.key\n");
         assert.equal(host().read("/etc/kubernetes/quorate/founding"), FOUNDING);
@@ -39,13 +39,13 @@ describe("giving a control plane the cluster's identity @slow", () => {
         }
     });
 
-    it("leaves no key elsewhere, in memory neither", () => {
+    it("leaves no key elsewhere, not even in memory", () => {
         give(handedOut(host()));
         assert.equal(host().run("grep -rlx ca.key /run/ /var/ || true").stdout, "");
         assert.equal(host().exists("/run/quorate-private"), false);
     });
 
-    it("changes nothing on the host that has made it", () => {
+    it("changes nothing on the host that created it", () => {
         fakePki(host());
         const { stdout } = runPki(host());
         assert.equal(give(stdout).stdout, '{"changed":[]}\n');
@@ -68,7 +68,7 @@ describe("giving a control plane the cluster's identity @slow", () => {
         assert.equal(host().read("/etc/kubernetes/pki/ca.crt"), "another\n");
     });
 
-    it("refuses a host whose clock is before the CA", () => {
+    it("refuses a host whose clock is earlier than the CA", () => {
         const secret = handedOut(host());
         host().fake("openssl", 'echo "notBefore=Jan  1 00:00:00 2099 GMT"');
         const { code, stderr } = give(secret);
@@ -76,23 +76,23 @@ describe("giving a control plane the cluster's identity @slow", () => {
         assert.match(stderr, /clock, \S+, is before the cluster's CA was created; set/);
     });
 
-    it("refuses when nothing came", () => {
+    it("refuses empty input", () => {
         assert.match(give("").stderr, /the cluster's identity did not come with this step; run pulumi up again/);
     });
 
-    it("comes to the same end when it is killed @simulation", function () {
+    it("reaches the same end state when it is killed @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
         const stdin = handedOut(host());
         assertSameEndWhenKilled(host(), renderIdentity(), { stdin });
     });
 });
 
-describe("founding a member @slow", () => {
+describe("bootstrapping a member @slow", () => {
     const host = bashHost();
     const found = () => run(host(), renderFound(config, cp1));
     const given = (founding?: string) => run(host(), renderIdentity(), handedOut(host(), founding));
 
-    it("starts it with the recorded members and the token of this creation, once", () => {
+    it("starts it once, with the recorded members and this bootstrap's token", () => {
         given();
         host().fake("kubeadm", 'case "$1 $2" in "init --config") grep -A1 "name: initial-cluster" "$3" ;; esac');
         assert.match(found().stdout, /"control plane founded"/);
@@ -104,7 +104,7 @@ describe("founding a member @slow", () => {
         assert.equal(kubeadmCalls(host()).length, calls);
     });
 
-    it("hands etcd's token to kubeadm in no argument, and writes it into no other file itself", () => {
+    it("passes etcd's token to kubeadm in no argument, and writes it into no other file", () => {
         given();
         found();
         for (const call of host().calls()) assert.ok(!call.includes("quorate-sample-"), call);
@@ -112,7 +112,7 @@ describe("founding a member @slow", () => {
         assert.equal(stdout.trim(), "/etc/kubernetes/quorate/etcd-token");
     });
 
-    it("does not start it without the token of this creation", () => {
+    it("does not start it without this bootstrap's token", () => {
         given();
         host().run("rm /etc/kubernetes/quorate/etcd-token");
         const { code, stderr } = found();
@@ -139,7 +139,7 @@ describe("founding a member @slow", () => {
         });
     }
 
-    it("comes to the same end when it is killed @simulation", function () {
+    it("reaches the same end state when it is killed @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
         given();
         assertSameEndWhenKilled(host(), renderFound(config, cp1));
@@ -189,13 +189,13 @@ describe("initialising a cluster", () => {
         assert.equal(kubeadmCalls(host()).length, calls);
     });
 
-    it("comes to the same end when it is killed @simulation", function () {
+    it("reaches the same end state when it is killed @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
         assertSameEndWhenKilled(host(), renderInitialise(config, cp1));
     });
 });
 
-describe("the last touch on a control plane", () => {
+describe("finalizing a control plane", () => {
     const host = bashHost();
     const finalize = () => run(host(), renderFinalize(configWith()));
     beforeEach(() => {
@@ -207,7 +207,7 @@ describe("the last touch on a control plane", () => {
         host().write("/etc/kubernetes/quorate/etcd-token", "quorate-sample-1");
     });
 
-    it("removes what only the founding needed, of a cluster of an older quorate too, and says so", () => {
+    it("removes what only the bootstrap needed, also for an older quorate's cluster, and says so", () => {
         const { stdout, stderr } = finalize();
         assert.match(stdout, /"super-admin\.conf removed"/, stderr);
         for (const name of ["super-admin.conf", "quorate/token", "quorate/etcd-token"]) {
@@ -216,7 +216,7 @@ describe("the last touch on a control plane", () => {
         assert.equal(finalize().stdout, '{"changed":[]}\n');
     });
 
-    it("keeps super-admin.conf until admin.conf has its rights", function () {
+    it("keeps super-admin.conf until admin.conf has its permissions", function () {
         this.timeout(120_000);
         host().fake("kubectl", "echo no; exit 1");
         const [script] = [renderFinalize(configWith())];
@@ -228,7 +228,7 @@ describe("the last touch on a control plane", () => {
         assert.equal(host().exists("/etc/kubernetes/super-admin.conf"), true);
     });
 
-    it("comes to the same end when it is killed @simulation", function () {
+    it("reaches the same end state when it is killed @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
         assertSameEndWhenKilled(host(), renderFinalize(configWith()));
     });

@@ -3,17 +3,17 @@ import { caHashOf, identityOf, onlyFields } from "../../../../steps/controlPlane
 
 const text = "founding cp1=x,cp2=y\netcd-token quorate-1\nca-hash sha256:0a\nauthority Y2E=\nidentity H4sI\n";
 
-describe("what the first control plane hands out", () => {
-    it("names founding members until the cluster is recorded, and never after", () => {
+describe("the PKI step's output", () => {
+    it("names the initial members until the cluster is recorded, and never after", () => {
         assert.equal(identityOf(text, undefined), "founding cp1=x,cp2=y\netcd-token quorate-1\nidentity H4sI\n");
         assert.equal(identityOf(text, "sha256:0a"), "founding none\netcd-token none\nidentity H4sI\n");
     });
 
-    it("names founding members as long as the record knows no CA, as after an up --target", () => {
+    it("names the initial members while the record has no CA, as after an up --target", () => {
         assert.equal(identityOf(text, ""), identityOf(text, undefined));
     });
 
-    it("goes to nobody when it is another identity than the recorded one", () => {
+    it("is refused if it has another identity than the recorded one", () => {
         assert.equal(caHashOf(text, undefined, "cp1"), "sha256:0a");
         assert.equal(caHashOf(text, "sha256:0a", "cp1"), "sha256:0a");
         assert.throws(
@@ -22,7 +22,7 @@ describe("what the first control plane hands out", () => {
         );
     });
 
-    it("is empty where the step was left out", () => {
+    it("is empty if the step was left out", () => {
         assert.equal(onlyFields("", ["authority"]), "authority \n");
         assert.equal(caHashOf("", "sha256:0a", "cp1"), "");
     });

@@ -64,7 +64,7 @@ describe("kubeadm's cluster configuration", () => {
         );
     });
 
-    it("points everybody at the endpoint, and the certificates cover all ways to it (TRAPS 54)", () => {
+    it("points everything at the endpoint, and the certificates cover every route to it (TRAPS 54)", () => {
         const document = cluster((input) => (input.endpoint.certificateNames = ["api.example", "10.89.0.10"]));
         assert.equal(document["controlPlaneEndpoint"], "10.89.0.10:6443");
         assert.deepEqual(at(document, "apiServer", "certSANs"), [
@@ -77,7 +77,7 @@ describe("kubeadm's cluster configuration", () => {
         ]);
     });
 
-    it("puts the endpoint's name into certificates, and nobody on a host dials it: DNS may be down (FAILURES F60)", () => {
+    it("puts the endpoint's name into certificates, but no host uses it, since DNS may be down (FAILURES F60)", () => {
         const document = cluster((input) => (input.endpoint.name = "k8s.example.org"));
         assert.equal(document["controlPlaneEndpoint"], "10.89.0.10:6443");
         assert.deepEqual((at(document, "apiServer", "certSANs") as string[]).slice(0, 2), [
@@ -104,7 +104,7 @@ describe("kubeadm's cluster configuration", () => {
         });
     });
 
-    it("lets API servers leave slowly enough for the balancers (TRAPS 18)", () => {
+    it("delays the API servers' shutdown long enough for the load balancers (TRAPS 18)", () => {
         const args = flags(
             cluster((input) => (input.apiServer = { shutdownDelay: "12s" })),
             "apiServer",
@@ -136,7 +136,7 @@ describe("kubeadm's cluster configuration", () => {
         assert.ok(!("goaway-chance" in flags(cluster(one), "apiServer")));
     });
 
-    it("says the lease times of both leader elections", () => {
+    it("sets the lease times of both leader elections", () => {
         const document = cluster(
             (input) => (input.leaderElection = { leaseDuration: "8s", renewDeadline: "5s", retryPeriod: "1s" }),
         );
@@ -149,7 +149,7 @@ describe("kubeadm's cluster configuration", () => {
         }
     });
 
-    it("says when a node counts as failed and when its pods go elsewhere, once the configuration names that", () => {
+    it("sets when a node counts as failed and its pods are evicted, if configured", () => {
         const named = cluster((input) => (input.failureDetection = { preset: "fast", evictAfter: "90s" }));
         const unnamed = cluster();
         const added = (...keys: readonly string[]) => {
@@ -182,7 +182,7 @@ describe("kubeadm's cluster configuration", () => {
         }
     });
 
-    it("tells kubelets about reservations, graceful shutdown and the cgroup version", () => {
+    it("configures kubelets' reservations, graceful shutdown and cgroup version", () => {
         const config = configWith((input) => (input.kubelet = { allowCgroupV1: true, kubeReserved: { cpu: "200m" } }));
         const kubelet = kind(renderClusterConfig(config, host(config, "cp1")), "KubeletConfiguration");
         assert.equal(kubelet["failCgroupV1"], false);
@@ -218,8 +218,8 @@ describe("kubeadm's cluster configuration", () => {
     });
 });
 
-describe("the founding configuration", () => {
-    it("alone has the list of members and their token, filled in on the host", () => {
+describe("the bootstrap configuration", () => {
+    it("is the only one with the member list and token, which are filled in on the host", () => {
         const config = configWith();
         const cp2 = host(config, "cp2");
         const founding = flags(kind(renderFoundingConfig(config, cp2), "ClusterConfiguration"), "etcd", "local");
@@ -255,7 +255,7 @@ describe("the founding configuration", () => {
 });
 
 describe("the initialising configuration", () => {
-    it("has a token that expires and stands in no file before its use", () => {
+    it("has a token that expires, and is in no file before its use", () => {
         const config = configWith();
         const init = kind(renderInitialiseConfig(config, host(config, "cp1")), "InitConfiguration");
         assert.deepEqual(init["bootstrapTokens"], [

@@ -25,10 +25,10 @@ const configured =
         input.hosts = [...others, ...indices.map((index) => hostInput("control-plane", `cp${index}`, 20 + index))];
     };
 
-/** Without long waits. */
+/** Settings without long waits. */
 const impatient = { patience: 1, settling: 3 };
 
-/** The turn of a control plane. */
+/** The member step of a control plane. */
 function turn(name: string, ...indices: readonly number[]) {
     const config = configWith(configured(...indices));
     const own = hostsWithRole(config, "control-plane").find((host) => host.name === name);
@@ -50,10 +50,10 @@ function prepare(host: BashHost, cluster: FakeCluster): void {
 const joinTurn = (host: BashHost, name: string, ...indices: readonly number[]) =>
     host.step({ ...turn(name, ...indices), bringsLibrary: true });
 
-describe("the turn of a control plane that joins @slow", () => {
+describe("the member step of a joining control plane @slow", () => {
     const host = bashHost();
 
-    it("asks only members that etcd lists: from 3 to 5 in one up", () => {
+    it("queries only members that etcd lists: from 3 to 5 in one up", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3)] });
         const { code, stderr } = joinTurn(host(), "cp4", 1, 2, 3, 4, 5);
         assert.equal(code, 0, stderr);
@@ -90,7 +90,7 @@ describe("the turn of a control plane that joins @slow", () => {
         assert.deepEqual(Object.keys(membersOf(host())), ["cp1", "cp2", "cp3", "cp6"]);
     });
 
-    it("refuses beside a dead member that is still configured, and names both ways out", () => {
+    it("refuses while a dead member is still configured, and names both fixes", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3, { dead: true })] });
         const { code, stderr } = joinTurn(host(), "cp4", 1, 2, 3, 4, 5);
         assert.equal(code, 1);
@@ -98,28 +98,28 @@ describe("the turn of a control plane that joins @slow", () => {
         assert.deepEqual(Object.keys(membersOf(host())), ["cp1", "cp2", "cp3"]);
     });
 
-    it("removes what its own broken join left", () => {
+    it("removes what its own interrupted join left", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3), cp(4, { learner: true, unstarted: true })] });
         const { code, stderr } = joinTurn(host(), "cp4", 1, 2, 3, 4, 5);
         assert.equal(code, 0, stderr);
         assert.equal(membersOf(host())["cp4"], "voter");
     });
 
-    it("names what the broken join of another host left", () => {
+    it("names what another host's interrupted join left", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3), cp(5, { learner: true, unstarted: true })] });
         const { code, stderr } = joinTurn(host(), "cp4", 1, 2, 3, 4, 5);
         assert.equal(code, 1);
         assert.match(stderr, /cp5 \(10\.89\.0\.25\) was added and has never started.*put cp5 before cp4 in hosts/);
     });
 
-    it("removes what a broken join left of a host that is not configured any more", () => {
+    it("removes what an interrupted join left of a host that is no longer configured", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3), cp(5, { learner: true, unstarted: true })] });
         const { code, stderr } = joinTurn(host(), "cp4", 1, 2, 3, 4, 6);
         assert.equal(code, 0, stderr);
         assert.deepEqual(Object.keys(membersOf(host())), ["cp1", "cp2", "cp3", "cp4"]);
     });
 
-    it("removes nobody from a cluster that has lost its quorum", () => {
+    it("removes no member from a cluster that has lost its quorum", () => {
         prepare(host(), { members: [cp(1), cp(2, { dead: true }), cp(3, { dead: true })] });
         const { code, stderr } = joinTurn(host(), "cp4", 1, 4, 5);
         assert.equal(code, 1);
@@ -130,7 +130,7 @@ describe("the turn of a control plane that joins @slow", () => {
 
 describe("the removal of a member", () => {
     const host = bashHost();
-    /** Removes cp1 on cp9, which has seen the named states of cp1, cp2 and so on at its last look; all of them live. */
+    /** Removes cp1 from cp9, whose last poll saw these states of cp1, cp2 and so on. All of them are alive. */
     function removal(...states: readonly string[]) {
         const members = states.map((_, index) => cp(index + 1));
         prepare(host(), { members });
@@ -166,7 +166,7 @@ describe("the removal of a member", () => {
         }
     });
 
-    it("is done when they are one", () => {
+    it("proceeds when they are a quorum", () => {
         for (const states of [
             ["silent", "healthy", "healthy"],
             ["silent", "healthy", "healthy", "healthy", "silent"],
@@ -179,10 +179,10 @@ describe("the removal of a member", () => {
     });
 });
 
-describe("the administrator of a turn", () => {
+describe("the temporary admin kubeconfig of a member step", () => {
     const host = bashHost();
 
-    it("is not kept when kubeadm breaks off while it writes the kubeconfig", () => {
+    it("is not kept if kubeadm is interrupted while writing it", () => {
         prepare(host(), { members: [cp(1)] });
         const once = host().at("/cluster/broke-off");
         host().run(`cp ${host().at("/fakes/kubeadm")} ${host().at("/cluster/kubeadm")}`);
@@ -206,7 +206,7 @@ describe("the administrator of a turn", () => {
     });
 });
 
-describe("the turn of a control plane that was installed anew under its old name @slow", () => {
+describe("the member step of a control plane that was reinstalled under its old name @slow", () => {
     const host = bashHost();
     const reinstalled: FakeCluster = {
         members: [cp(1), cp(2, { dead: true }), cp(3)],
@@ -239,10 +239,10 @@ describe("the turn of a control plane that was installed anew under its old name
     });
 });
 
-describe("the turn of a member", () => {
+describe("the member step of an existing member", () => {
     const host = bashHost();
 
-    it("takes dead members out that are not configured any more, before they leave: from 5 to 3", () => {
+    it("removes dead members that are no longer configured, before their hosts' removal: from 5 to 3", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3), cp(4, { dead: true }), cp(5, { dead: true })] });
         host().write("/etc/kubernetes/quorate/member", "");
         host().write("/etc/kubernetes/quorate/formed", "");
@@ -251,7 +251,7 @@ describe("the turn of a member", () => {
         assert.deepEqual(membersOf(host()), { cp1: "voter", cp2: "voter", cp3: "voter" });
     });
 
-    it("leaves members alone that answer or are configured", () => {
+    it("leaves members alone that are reachable or configured", () => {
         prepare(host(), { members: [cp(1), cp(2, { dead: true }), cp(3), cp(4), cp(5)] });
         host().write("/etc/kubernetes/quorate/member", "");
         host().write("/etc/kubernetes/quorate/formed", "");
@@ -263,7 +263,7 @@ describe("the turn of a member", () => {
 describe("the credentials of a join", () => {
     const host = bashHost();
 
-    it("are a token that is made for it and gone after it", () => {
+    it("are a token that is created for it and deleted afterwards", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3)] });
         assert.equal(joinTurn(host(), "cp4", 1, 2, 3, 4, 5).code, 0);
         assert.ok(
@@ -291,14 +291,14 @@ describe("the credentials of a join", () => {
     });
 });
 
-describe("a turn that is killed", function () {
+describe("a member step that is killed", function () {
     this.timeout(KILL_TIMEOUT_MS);
     const host = bashHost();
     // Each line is counted, which takes its time.
     const slowly = (script: HostScript) => ({ ...script, settings: { ...script.settings, patience: 0, settling: 60 } });
     const ignore = /^\/cluster\/tokens$/;
 
-    it("comes to the same end, whatever a control plane that was installed anew finds left @simulation", () => {
+    it("reaches the same end state, whatever a reinstalled control plane finds left over @simulation", () => {
         const members = [cp(1), cp(2, { dead: true }), cp(3), cp(4), cp(5, { dead: true })];
         const nodes = members.map(({ name, address }) => ({ name, address }));
         prepare(host(), { members, nodes });

@@ -6,12 +6,12 @@ const kubeconfig = (server: string) =>
     `apiVersion: v1\nclusters:\n- cluster:\n    certificate-authority-data: Y2E=\n    server: ${server}\n  name: sample\n`;
 const original = kubeconfig("https://10.89.0.10:6443");
 
-describe("the kubeconfig for people", () => {
-    it("is that of the host as long as the endpoint has no name", () => {
+describe("the operator's kubeconfig", () => {
+    it("is the host's own while the endpoint has no name", () => {
         assert.equal(operatorKubeconfig(original, configWith().endpoint), original);
     });
 
-    it("dials the endpoint's name and port, and is the same otherwise", () => {
+    it("uses the endpoint's name and port, and is otherwise the same", () => {
         const { endpoint } = configWith((input) =>
             Object.assign(input.endpoint, { name: "k8s.example.org", port: 7443 }),
         );

@@ -5,7 +5,7 @@ import { type BashHost, bashHost } from "../bashHost";
 import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
 import { config, cp1, fakePki, fields, runPki } from "./fakePki";
 
-/** What the first control plane hands out. */
+/** The PKI step's output on the first control plane. */
 function identity(host: BashHost): string {
     const { code, stdout, stderr } = runPki(host);
     assert.equal(code, 0, stderr);
@@ -16,7 +16,7 @@ describe("the identity of a cluster @slow", () => {
     const host = bashHost();
     beforeEach(() => fakePki(host()));
 
-    it("is handed out with the founding members and all keys, and without a token", () => {
+    it("is printed with the initial members and all keys, and without a token", () => {
         const handed = fields(identity(host()));
         assert.deepEqual([...handed.keys()], ["founding", "etcd-token", "ca-hash", "authority", "identity"]);
         assert.match(handed.get("founding") ?? "", /^cp1=https:\/\/10\.89\.0\.21:2380,cp2=/);
@@ -35,12 +35,12 @@ describe("the identity of a cluster @slow", () => {
         ]);
     });
 
-    it("is made once: an interrupted founding finds the same again", () => {
+    it("is created once, so an interrupted bootstrap finds it again", () => {
         assert.equal(identity(host()), identity(host()));
     });
 
     for (const phase of ["ca", "front-proxy-ca", "etcd-ca", "sa"]) {
-        it(`is made whole by the next run when the phase ${phase} has ended half-way`, () => {
+        it(`is completed by the next run if the phase ${phase} stopped half-way`, () => {
             fakePki(host(), { broken: phase });
             assert.notEqual(runPki(host()).code, 0);
             const before = host().exists("/etc/kubernetes/pki/ca.crt") ? host().read("/etc/kubernetes/pki/ca.crt") : "";
@@ -52,7 +52,7 @@ describe("the identity of a cluster @slow", () => {
         });
     }
 
-    it("does not take half a pair for its own that it did not begin", () => {
+    it("does not adopt half a key pair that it did not create", () => {
         host().write("/etc/kubernetes/pki/ca.crt", "somebody's\n");
         const { code, stderr } = runPki(host());
         assert.equal(code, 1);
@@ -60,7 +60,7 @@ describe("the identity of a cluster @slow", () => {
         assert.equal(host().read("/etc/kubernetes/pki/ca.crt"), "somebody's\n");
     });
 
-    it("is not made anew while another control plane serves a cluster: this host was installed anew", () => {
+    it("is not recreated on a reinstalled host while another control plane serves the cluster", () => {
         // So many headers that curl cannot write them all at once.
         const answer = 'printf "HTTP/2 401\\r\\nAudit-Id: 1\\r\\n"; yes "X-More: 1" | head -n 20000';
         host().fake("curl", `case "$*" in *10.89.0.23:6443*) ${answer} ;; *) exit 7 ;; esac`);
@@ -73,7 +73,7 @@ describe("the identity of a cluster @slow", () => {
         assert.equal(host().exists("/etc/kubernetes/pki"), false);
     });
 
-    it("asks nobody when it is there", () => {
+    it("contacts no other host if it exists", () => {
         identity(host());
         const asked = host()
             .calls()
@@ -87,7 +87,7 @@ describe("the identity of a cluster @slow", () => {
         );
     });
 
-    it("has its own token for etcd, kept for this creation and new for the next (TRAPS 5)", () => {
+    it("has its own etcd token, kept for this bootstrap and new for the next (TRAPS 5)", () => {
         host().fake("openssl", 'if [ "$1" = rand ]; then od -An -N "$3" -tx1 /dev/urandom | tr -d " "; fi');
         const token = () => fields(identity(host())).get("etcd-token") ?? "";
         const [first, again] = [token(), token()];
@@ -98,12 +98,12 @@ describe("the identity of a cluster @slow", () => {
         assert.notEqual(token(), first);
     });
 
-    it("keeps the token of a founding that an older quorate began", () => {
+    it("keeps the token of a bootstrap that an older quorate started", () => {
         host().write("/etc/kubernetes/quorate/founding", "cp1=https://10.89.0.21:2380");
         assert.equal(fields(identity(host())).get("etcd-token"), "quorate-sample");
     });
 
-    it("has no founding members and no token for etcd once the cluster is formed", () => {
+    it("has no initial members and no etcd token once the cluster is bootstrapped", () => {
         const before = fields(identity(host()));
         host().write("/etc/kubernetes/quorate/formed", "");
         const after = fields(identity(host()));
@@ -112,7 +112,7 @@ describe("the identity of a cluster @slow", () => {
     });
 
     for (const missing of ["pki/etcd/ca.key", "pki/sa.pub", "quorate/encryption.yaml"]) {
-        it(`is not mended behind the back of a formed cluster: without ${missing} it is refused`, () => {
+        it(`is not silently repaired in a bootstrapped cluster: without ${missing} it is refused`, () => {
             identity(host());
             host().write("/etc/kubernetes/quorate/formed", "");
             host().run(`rm /etc/kubernetes/${missing}`);
@@ -140,7 +140,7 @@ describe("the identity of a cluster @slow", () => {
         );
     });
 
-    it("is the same when its making is killed @simulation", function () {
+    it("is the same if its creation is killed @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
         assertSameEndWhenKilled(host(), renderPki(config, cp1), {
             normalise: (text) => text.replace(/secret: .*/, "secret: (random)").replace(/^identity .*$/m, "identity"),

@@ -44,7 +44,7 @@ describe("the certificate of an API server", () => {
         host().fake("openssl", `[ "$1" = s_client ] && exec cat "${host().at(CERTIFICATE)}"; exec ${openssl} "$@"`);
     });
 
-    it("is made anew when clients may dial a balancer that it does not name", () => {
+    it("is reissued if it lacks a load balancer that clients may connect to", () => {
         certificate(host(), "DNS:lb1,IP:10.89.0.10,IP:10.89.0.11");
         assert.deepEqual(host().changes(step), ["certificate of the API server"]);
         assert.equal(host().read(CERTIFICATE), host().read("/made/apiserver.crt"));
@@ -53,7 +53,7 @@ describe("the certificate of an API server", () => {
         assert.equal(host().exists("/run/quorate-private"), false);
     });
 
-    it("is made anew when the endpoint gets another name", () => {
+    it("is reissued if the endpoint gets another name", () => {
         certificate(host(), "DNS:lb1,DNS:lb3,DNS:old.example.org,IP:10.89.0.10,IP:10.89.0.11");
         certificate(host(), "DNS:lb1,DNS:lb3,DNS:k8s.example.org,IP:10.89.0.10,IP:10.89.0.11", "/made/apiserver.crt");
         assert.deepEqual(host().changes(step), ["certificate of the API server"]);
@@ -71,7 +71,7 @@ describe("the certificate of an API server", () => {
         assert.deepEqual(host().changes(step), []);
     });
 
-    it("ends alike when the step is killed at any line @simulation", () => {
+    it("reaches the same end state when the step is killed at any line @simulation", () => {
         certificate(host(), "DNS:lb1,IP:10.89.0.10");
         assertSameEndWhenKilled(host(), step, { ignore: /^\/(made|tmp)/ });
     }).timeout(KILL_TIMEOUT_MS);

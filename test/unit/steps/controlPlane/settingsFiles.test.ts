@@ -56,7 +56,7 @@ describe("a control plane's settings", () => {
     });
 
     for (const pod of ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"]) {
-        it(`have ${pod} asked every second whether it has started, for the four minutes that kubeadm gives it`, () => {
+        it(`give ${pod} a startup probe every second, for kubeadm's four minutes`, () => {
             const [container, ...others] = patch(pod).containers;
             assert.equal(container?.name, pod);
             assert.deepEqual(others, []);

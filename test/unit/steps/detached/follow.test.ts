@@ -5,16 +5,16 @@ import { Duration } from "../../../../model/duration";
 import { followCommand, forgetCommand, type DetachedRun } from "../../../../steps/detached/detachedScripts";
 import { bashHost } from "../bashHost";
 
-/** Leaves a line for each time it is run, also half. */
+/** Appends a line each time it starts. */
 const SCRIPT = `echo begun >>/var/steps; sleep 0.1; echo "it's done"; echo careful >&2; exit 3`;
-/** Goes on until a file is there. */
+/** Waits until a file exists. */
 const WAITING = "echo begun >>/var/steps; until [ -e /var/go ]; do sleep 0.02; done";
 
 function bootId(): string {
     return readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
 }
 
-describe("shell that follows a detached step", () => {
+describe("following a detached step", () => {
     const host = bashHost();
     const run = (change: Partial<DetachedRun> = {}): DetachedRun => ({
         unit: "quorate-test",
@@ -31,7 +31,7 @@ describe("shell that follows a detached step", () => {
 
     beforeEach(() => {
         host().write("/var/empty", "");
-        // As PID 1 does it: beside the session, and one unit of a name at a time.
+        // Like systemd: runs outside the session, and allows one unit of a name at a time.
         host().fake(
             "systemd-run",
             `mkdir "${host().at("/unit")}" 2>/dev/null || { echo "Unit was already loaded" >&2; exit 1; }
@@ -41,7 +41,7 @@ shift 3
         host().fake("systemctl", "echo running; exit 1");
     });
 
-    it("runs a script once, and hands over its outputs and exit status as often as it is asked", () => {
+    it("runs a script once, and returns its output and exit status as often as requested", () => {
         const first = host().run(command());
         assert.deepEqual(parseFollowed(first.stdout), { kind: "ended", status: 3, stdout: "it's done\n" });
         assert.equal(first.stderr, "careful\n");
@@ -57,14 +57,14 @@ shift 3
         assert.match(ended.stdout, /^HOME=\/root\nLC_ALL=C\nPATH=\S*\/usr\/local\/sbin\S*\n$/);
     });
 
-    it("runs it once when two sessions begin it at once", () => {
+    it("runs it once if two sessions start it at the same time", () => {
         const { stdout } = host().run(`( ${command()}\n) & ( ${command()}\n) & wait`);
         assert.equal(stdout.match(/^ended 3$/gm)?.length, 2, stdout);
         assert.equal(timesBegun(), 1);
     });
 
     for (const delay of ["0", "0.01", "0.02", "0.04", "0.08", "0.12"]) {
-        it(`runs it once when the session that begins it is killed after ${delay} s`, () => {
+        it(`runs it once if the session that starts it is killed after ${delay} s`, () => {
             const { stdout } = host().run(`( ${command()}
 ) >/dev/null 2>&1 &
 sleep ${delay}
@@ -75,7 +75,7 @@ ${command()}`);
         });
     }
 
-    it("joins a run of the same name that is under way, whoever began it", () => {
+    it("joins a run of the same name that is in progress, from any session", () => {
         assert.deepEqual(follow({ script: WAITING }, { seconds: 0 }), { kind: "running" });
         assert.deepEqual(follow({ attempt: "b2" }, { seconds: 0 }), { kind: "running" });
         host().write("/var/go", "");
@@ -83,19 +83,19 @@ ${command()}`);
         assert.equal(timesBegun(), 1);
     });
 
-    it("runs again for another attempt when the one before has ended", () => {
+    it("runs again for a new attempt once the previous one has finished", () => {
         follow();
         assert.deepEqual(follow({ attempt: "b2" }), { kind: "ended", status: 3, stdout: "it's done\n" });
         assert.equal(timesBegun(), 2);
     });
 
-    it("says so when the run is not there and may not be begun, or belongs to another boot", () => {
+    it("reports a run that does not exist and may not be started, or belongs to another boot", () => {
         assert.deepEqual(follow({}, { mayBegin: false }), { kind: "not begun" });
         assert.deepEqual(follow({ bootId: "another" }), { kind: "rebooted" });
         assert.equal(timesBegun(), 0);
     });
 
-    it("tells a run that was killed from one that its host took down", () => {
+    it("distinguishes a killed run from one that a reboot stopped", () => {
         const script = "kill -KILL $PPID";
         assert.deepEqual(follow({ script }), { kind: "killed" });
         host().fake("systemctl", "echo stopping");

@@ -11,11 +11,11 @@ const certificate = (host: { run(text: string): { stdout: string } }, at: string
          openssl x509 -in ${at} -noout -pubkey | openssl pkey -pubin -outform DER | sha256sum | cut -d' ' -f1`,
     );
 
-describe("a host that nothing speaks against", () => {
+describe("a host that passes the preflight checks", () => {
     const host = bashHost();
 
     for (const name of ["w1", "cp2", "lb1"]) {
-        it(`is taken: ${name} gets the mark, and nothing else`, () => {
+        it(`is accepted: ${name} gets the ownership marker, and nothing else`, () => {
             acceptable(host());
             const before = new Set(host().tree().keys());
             const { code, stdout, stderr } = accept(host(), { name });
@@ -34,7 +34,7 @@ describe("a host that nothing speaks against", () => {
         assert.equal(accept(host()).stdout, OURS);
     });
 
-    it("is not asked again once it has the mark, whatever it is like by then", () => {
+    it("is not checked again once it has the marker, whatever has changed", () => {
         acceptable(host(), { uname: "echo 4.18.0", ss: "echo 'LISTEN 0 128 *:10250 *:*'" });
         host().write(MARK, OURS);
         host().write("/etc/kubernetes/kubelet.conf", "");
@@ -43,17 +43,17 @@ describe("a host that nothing speaks against", () => {
         assert.equal(stdout, OURS);
     });
 
-    it("is taken in the end, wherever the step was killed before @simulation", function () {
+    it("is accepted by a rerun, wherever the step was killed @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
         acceptable(host());
         assertSameEndWhenKilled(host(), acceptText(), { ignore: /^\/run/ });
     });
 });
 
-describe("a host of somebody else @slow", () => {
+describe("a host that is already in use @slow", () => {
     const host = bashHost();
 
-    it("is refused with everything that speaks against it at once, and stays byte for byte as it was", () => {
+    it("is refused with all findings at once, and stays byte for byte as it was", () => {
         acceptable(host(), {
             ps: "echo containerd-shim; echo containerd-shim; echo dockerd",
             ss: `echo 'LISTEN 0 128 127.0.0.1:10248 0.0.0.0:* users:(("kubelet",pid=7,fd=3))'
@@ -101,7 +101,7 @@ describe("a host of somebody else @slow", () => {
         assertRefused(host(), [/\/var\/data\/etcd\/member exists/], { name: "cp1" });
     });
 
-    it("is refused when a folder of the cluster would be a link to somebody's files", () => {
+    it("is refused if a cluster directory is a link to other files", () => {
         acceptable(host()).write("/var/data/photos/1.jpg", "x");
         host().run(`ln -s ${host().at("/var/data")} ${host().at("/var/lib/kubelet")}`);
         assertRefused(host(), [/\/var\/lib\/kubelet is a link to \/var\/data, which contains photos: the directory/]);
@@ -135,7 +135,7 @@ describe("a host of somebody else @slow", () => {
         });
     }
 
-    it("is refused for links below /etc/kubernetes, even such as lead nowhere", () => {
+    it("is refused for links below /etc/kubernetes, even dangling ones", () => {
         acceptable(host()).write("/etc/kubernetes/pki/x", "");
         host().run(
             "rm /etc/kubernetes/pki/x; ln -s nowhere /etc/kubernetes/pki/x; ln -s nowhere /etc/kubernetes/kubelet.conf",
@@ -143,20 +143,20 @@ describe("a host of somebody else @slow", () => {
         assertRefused(host(), [/\/etc\/kubernetes contains pki\/x: /, /kubelet\.conf exists/]);
     });
 
-    it("is told the first three of many files, and that there are more", () => {
+    it("lists the first three of many files, and says that there are more", () => {
         acceptable(host());
         for (const name of ["a", "b", "c", "d"]) host().write(`/var/lib/kubelet/${name}`, "x");
         assertRefused(host(), [/\/var\/lib\/kubelet contains (\w ){3}and more: /]);
     });
 
-    it("may have empty folders, a file system's own, and images prepared for containerd", () => {
+    it("may have empty directories, lost+found, and images prepared for containerd", () => {
         acceptable(host()).write("/var/lib/containerd/io.containerd.content.v1.content/blobs/x", "x");
         host().run("mkdir -p /var/lib/etcd/lost+found /var/lib/kubelet/lost+found /etc/kubernetes/manifests");
         const { code, stderr } = accept(host());
         assert.equal(code, 0, stderr);
     });
 
-    it("keeps its own pod network of ours: that of an interrupted run", () => {
+    it("may have quorate's pod network from an interrupted run", () => {
         acceptable(host()).write("/etc/cni/net.d/10-quorate.conflist", "{}");
         assert.equal(accept(host()).code, 0);
     });
@@ -167,7 +167,7 @@ describe("a host of somebody else @slow", () => {
         lb1: [8404, 6443, 80, 443],
     };
     for (const [name, ports] of Object.entries(listeners)) {
-        it(`is refused for every port that ${name} listens on and somebody else has, ${ports.join(", ")}`, () => {
+        it(`is refused for every port that ${name} needs and another process has, ${ports.join(", ")}`, () => {
             const lines = ports.map((port) => `echo 'LISTEN 0 128 *:${port} *:* users:(("nginx",pid=7,fd=3))'`);
             acceptable(host(), { ss: lines.join("\n") });
             const objections = ports.map((port) => new RegExp(`port ${port} is in use by nginx`));
@@ -175,7 +175,7 @@ describe("a host of somebody else @slow", () => {
         });
     }
 
-    it("is refused as a balancer for an HAProxy that serves somebody, on whatever port", () => {
+    it("is refused as a load balancer if an HAProxy listens on any port", () => {
         acceptable(host(), {
             ss: `echo 'LISTEN 0 128 10.89.0.11:3306 0.0.0.0:* users:(("haproxy",pid=7,fd=3))'
                  echo 'LISTEN 0 128 [::]:3306 [::]:* users:(("haproxy",pid=7,fd=4))'
@@ -192,7 +192,7 @@ describe("a host of somebody else @slow", () => {
         assert.equal(accept(host(), { name: "lb1" }).code, 0);
     });
 
-    it("may have an HAProxy of its owner's where none of ours comes", () => {
+    it("may have its owner's HAProxy if quorate installs none there", () => {
         acceptable(host(), { ss: `echo 'LISTEN 0 128 *:3306 *:* users:(("haproxy",pid=7,fd=3))'` });
         assert.equal(accept(host(), { name: "w1" }).code, 0);
     });
@@ -203,7 +203,7 @@ describe("a host of somebody else @slow", () => {
     });
 });
 
-describe("the mark of a host", () => {
+describe("the ownership marker of a host", () => {
     const host = bashHost();
 
     it("of another cluster is named", () => {
@@ -211,19 +211,19 @@ describe("the mark of a host", () => {
         assertRefused(host(), [/belongs to cluster prod, as host node7/]);
     });
 
-    it("of this cluster under another name is named: the old one leaves first", () => {
+    it("of this cluster under another name is named, because the old host must be removed first", () => {
         acceptable(host()).write(MARK, `cluster=sample\nhost=w2\nfounding=${FOUNDING}\n`);
         assertRefused(host(), [/in this cluster, as w2/]);
     });
 
-    it("of another cluster of the same name, or an earlier one, is named, and its reset is no first advice", () => {
+    it("of another or earlier cluster of the same name is named, without first advising a reset", () => {
         acceptable(host()).write(MARK, "cluster=sample\nhost=w1\nfounding=ffff\n");
         assertRefused(host(), [
             /another cluster named sample, or an earlier one .*only if that cluster is abandoned, run \/usr\/local\/lib\/quorate\/reset/,
         ]);
     });
 
-    it("without a name is no mark", () => {
+    it("without a name is ignored", () => {
         acceptable(host()).write(MARK, "");
         assertRefused(host(), [/owner names no cluster/]);
     });
@@ -237,7 +237,7 @@ describe("the mark of a host", () => {
         assert.equal(host().read(MARK), OURS);
     });
 
-    it("is written anew when the cluster's id is another one and the node's CA is the recorded one", () => {
+    it("is rewritten if the cluster ID differs but the node's CA is the recorded one", () => {
         acceptable(host()).write(MARK, "cluster=sample\nhost=w1\nfounding=ffff\n");
         host().write("/etc/kubernetes/pki/x", "");
         const caHash = `sha256:${certificate(host(), host().at("/etc/kubernetes/pki/ca.crt")).stdout.trim()}`;
@@ -260,7 +260,7 @@ describe("the mark of a host", () => {
         assert.match(host().read(MARK), /^host=lb1$/m);
     });
 
-    it("is not written on a balancer of somebody else", () => {
+    it("is not written on another cluster's load balancer", () => {
         acceptable(host(), { ps: "echo keepalived", ss: "echo 'LISTEN 0 1 *:8404 *:*'" });
         host().write("/etc/haproxy/quorate/haproxy.cfg", OLD_BALANCER);
         const recorded = { caHash: "sha256:0a", servers: ["10.1.1.1:6443"] };

@@ -3,7 +3,7 @@ import type { ClusterConfigInput } from "../../../../model/clusterConfig";
 import { bashHost } from "../bashHost";
 import { SPACE, accept, acceptScript, acceptText, acceptable, assertRefused, doors } from "./acceptableHost";
 
-describe("the ground of a host @slow", () => {
+describe("the preflight checks of a host's operating system @slow", () => {
     const host = bashHost();
     const stat = (space: string) =>
         `case "$*" in *%T*) echo cgroup2fs ;; *%a*) echo ${space} ;; *) exec /usr/bin/stat "$@" ;; esac`;
@@ -70,25 +70,25 @@ describe("the ground of a host @slow", () => {
         ],
     ];
     for (const [what, name, answers, objection] of refusals) {
-        it(`is refused ${what}`, () => {
+        it(`refuse it ${what}`, () => {
             acceptable(host(), answers);
             assertRefused(host(), [objection], { name });
         });
     }
 
-    it("is refused without programs that no package of ours brings, which are named", () => {
+    it("refuse it, naming the missing commands that quorate does not install", () => {
         acceptable(host());
         const { code, stderr } = host().runWith(["cat"], acceptText());
         assert.equal(code, 1);
         assert.match(stderr, /these programs are missing: awk find findmnt flock .* sha256sum/);
     });
 
-    it("may have cgroup v1 when that is said", () => {
+    it("accept cgroup v1 if it is configured", () => {
         acceptable(host(), { stat: stat(SPACE).replace("cgroup2fs", "tmpfs") });
         assert.equal(accept(host(), { change: (input) => (input.kubelet = { allowCgroupV1: true }) }).code, 0);
     });
 
-    it("may have packet filters that trust the cluster's networks, or that are off", () => {
+    it("accept firewalls that trust the cluster's networks, or are off", () => {
         acceptable(host(), {
             systemctl: '[ "$3" = firewalld ]',
             "firewall-cmd": "exit 0",
@@ -97,7 +97,7 @@ describe("the ground of a host @slow", () => {
         assert.equal(accept(host()).code, 0);
     });
 
-    it("gets a warning if ufw limits the rate of connections", () => {
+    it("warn if ufw limits the rate of connections", () => {
         const stderrWith = (rule: string) => {
             host().run("rm -rf /var/lib/quorate");
             const rules = ["Status: active", rule, "Anywhere ALLOW 10.89.0.0/24", "Anywhere ALLOW 10.244.0.0/16"];
@@ -112,14 +112,14 @@ describe("the ground of a host @slow", () => {
         assert.doesNotMatch(stderrWith("22/tcp   ALLOW   Anywhere   # no LIMIT here"), /ufw/);
     });
 
-    it("is told that its clock is not synchronised, and taken", () => {
+    it("warn about a clock that is not synchronised", () => {
         acceptable(host(), { timedatectl: "echo no" });
         const { code, stderr } = accept(host());
         assert.equal(code, 0, stderr);
         assert.match(stderr, /warning: its clock is not synchronised/);
     });
 
-    it("gets a warning with the fix if AppArmor would deny signals in containers", () => {
+    it("warn, with the fix, if AppArmor would deny signals in containers", () => {
         const warnings = (kernel: string, restricted: string, name = "w1") => {
             host().run("rm -rf /var/lib/quorate");
             acceptable(host(), {
@@ -141,7 +141,7 @@ describe("the ground of a host @slow", () => {
         assert.equal(warnings("7.0.0-14-generic", "echo 1", "lb1"), "");
     });
 
-    it("may be full where a balancer needs little, and old where only nodes need nftables", () => {
+    it("accept a nearly full or older load balancer, which needs little space and no nftables", () => {
         acceptable(host(), { stat: stat("500000 10485760 4096 1 100"), uname: "echo 4.18.0" });
         assert.equal(accept(host(), { name: "lb1" }).code, 0);
     });
@@ -188,15 +188,15 @@ describe("the other hosts, as a host sees them", () => {
         assert.equal(stderr.trim().split("\n").length, 1);
     });
 
-    it("are really dialled: a port that listens and one that refuses are both good", function () {
+    it("are really contacted: both an open and a closed port pass", function () {
         acceptable(host(), { timeout: 'exec /usr/bin/timeout "$@"' });
-        // The configuration takes no loopback for a network of hosts.
+        // The configuration does not accept loopback as the hosts' network.
         const { code, stderr } = host().run(acceptText().replaceAll("10.89.0.", "127.0.0."));
         assert.equal(code, 0, stderr);
         assert.equal(stderr, "");
     });
 
-    it("are few to ask in a cluster of 300 hosts", () => {
+    it("are only sampled in a cluster of 300 hosts", () => {
         const change = (input: ClusterConfigInput) => {
             for (let index = 4; index < 296; index += 1)
                 input.hosts.push({

@@ -11,7 +11,7 @@ export const MARK = "/var/lib/quorate/owner";
 /** Blocks available, blocks, their size, inodes available, inodes: 40 GiB, half of it free. */
 export const SPACE = "5242880 10485760 4096 1300000 2600000";
 
-/** What a host is that nothing speaks against, in the answers of its own programs; each can be made another. */
+/** The fake commands of a host that passes the preflight checks. Each can be overridden. */
 const ANSWERS: Readonly<Record<string, string>> = {
     id: "echo 0",
     ss: ":",
@@ -32,8 +32,8 @@ const ANSWERS: Readonly<Record<string, string>> = {
 };
 
 /**
- * A `timeout` that knocks at no real door: `cases` of `ADDRESS PORT` say how some answer, all others refuse at once. Nobody has the
- * virtual address.
+ * A fake `timeout` that opens no real connection. `cases` of `ADDRESS PORT` define some results, and all others are
+ * refused. The VIP is unused.
  */
 export function doors(cases: string): string {
     return `shift
@@ -43,7 +43,7 @@ export function doors(cases: string): string {
         done`;
 }
 
-/** Makes a host acceptable but for the named programs, which answer as told. */
+/** Makes a host pass the preflight checks, with these commands overridden. */
 export function acceptable(host: BashHost, answers: Readonly<Record<string, string>> = {}): BashHost {
     host.write("/run/systemd/system/x", "");
     host.write("/var/lib/dpkg/status", "");
@@ -71,12 +71,12 @@ export function accept(host: BashHost, asked: Asked = {}): Finished {
     return host.run(acceptText(asked));
 }
 
-/** Everything on a host but what belongs to the tests. */
+/** All files on a host, except the tests' own. */
 export function contents(host: BashHost): Readonly<Record<string, string>> {
     return Object.fromEntries([...host.tree()].filter(([path]) => path !== "/calls").sort());
 }
 
-/** Refused, with these objections and no other, and the host is byte for byte as it was. */
+/** Asserts a refusal with exactly these findings, and that the host is unchanged. */
 export function assertRefused(host: BashHost, objections: readonly RegExp[], asked: Asked = {}): void {
     const before = contents(host);
     const { code, stdout, stderr } = accept(host, asked);

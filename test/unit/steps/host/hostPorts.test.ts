@@ -11,12 +11,12 @@ function portsOf(to: string, from: string, change?: Change): readonly number[] {
 }
 
 describe("the ports of etcd that a host must reach", () => {
-    it("are both where it has a member itself", () => {
+    it("are the peer and client ports if it has a member itself", () => {
         assert.deepEqual(portsOf("cp2", "cp1"), [2379, 2380, 6443, 10250]);
         assert.deepEqual(portsOf("e2", "e1", withExternalEtcd), [2379, 2380]);
     });
 
-    it("are that of clients for a control plane whose etcd has hosts of its own, and none for others", () => {
+    it("are the client port for a control plane with external etcd, and none for other hosts", () => {
         assert.deepEqual(portsOf("e1", "cp1", withExternalEtcd), [2379]);
         assert.deepEqual(portsOf("e1", "w1", withExternalEtcd), []);
     });

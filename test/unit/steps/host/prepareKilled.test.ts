@@ -7,7 +7,7 @@ import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
 describe("the step that prepares a host", () => {
     const host = bashHost();
 
-    it("ends alike when it is killed at any line @simulation", () => {
+    it("reaches the same end state when it is killed at any line @simulation", () => {
         const config = configWith();
         const worker = config.hosts.find(({ role }) => role === "worker");
         assert.ok(worker);

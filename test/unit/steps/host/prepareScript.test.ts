@@ -16,7 +16,7 @@ function prepare(name: string, change?: (input: ClusterConfigInput) => void) {
 const file = (name: string, path: string) => prepare(name).files?.find((item) => item.path === path);
 
 describe("the step that prepares an accepted host", () => {
-    it("brings the functions and the reset of all later ones", () => {
+    it("installs the shell library and the reset script", () => {
         assert.equal(prepare("w1").bringsLibrary, true);
         assert.match(file("w1", "/usr/local/lib/quorate/steps.sh")?.content ?? "", /^put_file\(\)/m);
         assert.equal(file("w1", "/usr/local/lib/quorate/reset")?.mode, "0755");
@@ -29,14 +29,14 @@ describe("the step that prepares an accepted host", () => {
         assert.doesNotMatch(sysctls("lb1"), /ip_forward/);
     });
 
-    it("lets no connection of a balancer on a node take the port of a program there", () => {
+    it("keeps a load balancer's connections on a node from taking a component's port", () => {
         const files = prepare("cp1", onControlPlanes).files ?? [];
         const sysctls = files.find(({ path }) => path === "/etc/sysctl.d/90-quorate.conf")?.content ?? "";
         assert.match(sysctls, /ip_forward/);
         assert.doesNotMatch(sysctls, /ip_local_port_range/);
     });
 
-    it("loads kernel modules on nodes, now and at every boot before the settings that they have", () => {
+    it("loads kernel modules on nodes, now and at every boot before their sysctls", () => {
         assert.match(
             file("cp1", "/etc/sysctl.d/90-quorate.conf")?.content ?? "",
             /^net\.netfilter\.nf_conntrack_max = /m,
@@ -46,7 +46,7 @@ describe("the step that prepares an accepted host", () => {
         assert.equal(file("lb1", "/etc/modules-load.d/quorate.conf"), undefined);
     });
 
-    it("installs what snapshots are made with on control planes, where any are taken", () => {
+    it("installs the snapshot tools on control planes, if snapshots are configured", () => {
         const packages = (name: string, change?: (input: ClusterConfigInput) => void) =>
             prepare(name, change).settings?.["packages"] as string[];
         const policy = (input: ClusterConfigInput) => (input.snapshots = { recipients: [RECIPIENTS[0]] });
@@ -60,7 +60,7 @@ describe("the step that prepares an accepted host", () => {
         assert.deepEqual(packages("e1", external), packages("e1", withExternalEtcd));
     });
 
-    it("installs Pound where it balances, and leaves its upgrades to people, as HAProxy's", () => {
+    it("installs Pound on load balancers, and holds its version like HAProxy's", () => {
         const { settings } = prepare("lb1", (input) => (input.endpoint.kind = "pound"));
         assert.deepEqual(settings?.["held"], ["haproxy", "keepalived", "pound"]);
         assert.ok((settings["packages"] as string[]).includes("pound"));
@@ -72,7 +72,7 @@ describe("the step that prepares an accepted host", () => {
         assert.ok((settings?.["packages"] as string[]).includes("openssl"));
     });
 
-    it("brings HAProxy to nodes with a load balancer of their own", () => {
+    it("installs HAProxy on nodes with a node-local load balancer", () => {
         const local = (input: ClusterConfigInput) => (input.endpoint.localBalancer = true);
         const added = (name: string) => {
             const before = prepare(name).settings?.["packages"] as string[];
@@ -81,7 +81,7 @@ describe("the step that prepares an accepted host", () => {
         assert.deepEqual([added("lb1"), added("cp1"), added("w1")], [[], ["haproxy"], ["haproxy"]]);
     });
 
-    it("brings a reset that ends every unit of quorate's own", () => {
+    it("installs a reset that stops every unit of quorate's", () => {
         const ended = /for unit in (.*); do\n *timeout 60 systemctl disable --now/.exec(
             file("w1", "/usr/local/lib/quorate/reset")?.content ?? "",
         );

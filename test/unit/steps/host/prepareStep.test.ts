@@ -20,7 +20,7 @@ const PROGRAMS =
 describe("packages of a host that is prepared @slow", () => {
     const host = bashHost();
 
-    /** A Debian host on which packages are what stands in /packages. */
+    /** A Debian host whose packages are listed in /packages. */
     function debian({ update = "", install = "" }: { update?: string; install?: string } = {}): void {
         host().write("/run/systemd/system/x", "");
         const installed = host().at("/packages");
@@ -42,7 +42,7 @@ describe("packages of a host that is prepared @slow", () => {
         assert.match(stdout, /"packages socat conntrack /);
     });
 
-    it("that are missing in the end are named, with the end of what apt-get said", () => {
+    it("that are still missing are named, with the tail of apt-get's output", () => {
         debian({
             update: "echo 'E: Failed to fetch http://repository.example'; exit 100",
             install: "echo 'E: Unable to locate package conntrack'; exit 100",
@@ -54,7 +54,7 @@ describe("packages of a host that is prepared @slow", () => {
         assert.match(stderr, /Unable to locate package conntrack/);
     });
 
-    it("that come with another name are there: iptables from iptables-nft", () => {
+    it("may come under another name: iptables from iptables-nft", () => {
         for (const name of ["modprobe", "sysctl"]) host().fake(name);
         host().fake("rpm", '[ "$1" = -q ] && { [ "$2" = --whatprovides ] || [ "$2" != iptables ]; }');
         const { code, stdout, stderr } = host().runWith(PROGRAMS, renderHostScript(prepare("w1")));
@@ -152,7 +152,7 @@ describe("packages of a host that is prepared @slow", () => {
         assert.equal(dropIn, "[Network]\nKeepConfiguration=static\n");
     });
 
-    it("bring a HAProxy that is new enough, or the step ends with a sentence", () => {
+    it("include a recent enough HAProxy, or the step fails with an explanation", () => {
         debian();
         host().fake("haproxy", "echo 'HA-Proxy version 2.4.22-f8e3218 2023/02/14 - https://haproxy.org/'");
         const { code, stderr } = run("lb1");

@@ -20,7 +20,7 @@ describe("the reset of a host", () => {
         assert.equal(host().exists("/etc/app/app.conf"), false);
     });
 
-    it("brings back what stood there before, however often quorate changed it", () => {
+    it("restores the original files, however often quorate changed them", () => {
         host().write("/etc/app/app.conf", "theirs\n");
         host().changes(file("ours"));
         host().changes(file("ours, later"));
@@ -62,7 +62,7 @@ describe("the reset of a host", () => {
         );
     });
 
-    it("empties a folder but keeps it, as it may be a mount point", () => {
+    it("empties a directory but keeps it, because it may be a mount point", () => {
         host().fake("findmnt", "echo /");
         host().write("/var/lib/kubelet/pods/a/b", "x");
         host().write("/var/lib/kubelet/.hidden", "x");
@@ -71,7 +71,7 @@ describe("the reset of a host", () => {
     });
 });
 
-describe("the reset of a host and the mark", () => {
+describe("the reset of a host and its ownership marker", () => {
     const host = bashHost();
     const reset = (cluster = "") => host().runWith(PROGRAMS, `set -- ${cluster}\n${script}`);
     const foreign = () => {
@@ -80,7 +80,7 @@ describe("the reset of a host and the mark", () => {
         host().write("/etc/kubernetes/pki/ca.key", "theirs");
     };
 
-    it("touches nothing on a host without a mark, and says so", () => {
+    it("touches nothing on a host without a marker, and says so", () => {
         foreign();
         const before = host().tree();
         const { code, stderr } = reset();
@@ -90,7 +90,7 @@ describe("the reset of a host and the mark", () => {
         assert.deepEqual(host().calls(), []);
     });
 
-    it("touches nothing on a host of another cluster than the one it is asked for", () => {
+    it("touches nothing on a host of another cluster", () => {
         foreign();
         host().write(MARK, OURS);
         const { code, stderr } = reset("prod");
@@ -110,7 +110,7 @@ describe("the reset of a host and the mark", () => {
         assert.deepEqual(host().calls(), []);
     });
 
-    it("works on a host whose mark has the name and the id it is asked for", () => {
+    it("works on a host whose marker has the requested name and ID", () => {
         foreign();
         host().write(MARK, OURS);
         const { stderr } = reset("sample 0f1e2d3c4b5a6978");
@@ -118,7 +118,7 @@ describe("the reset of a host and the mark", () => {
         assert.equal(host().exists("/etc/kubernetes/pki/ca.key"), false);
     });
 
-    it("cleans a host of the cluster that it is asked for", () => {
+    it("cleans a host of the requested cluster", () => {
         foreign();
         host().write(MARK, OURS);
         assert.equal(reset("sample").code, 0);
@@ -126,7 +126,7 @@ describe("the reset of a host and the mark", () => {
         assert.equal(host().exists("/var/lib/quorate"), false);
     });
 
-    it("keeps encrypted snapshots, and nothing that one has left in the clear", () => {
+    it("keeps encrypted snapshots, and no unencrypted leftovers", () => {
         foreign();
         const folder = "/var/backups/quorate";
         host().write(MARK, OURS);
@@ -136,7 +136,7 @@ describe("the reset of a host and the mark", () => {
     });
 });
 
-describe("the turn of a reset", () => {
+describe("the host lock of a reset", () => {
     const host = bashHost();
     const reset = () => host().runWith(PROGRAMS, script);
     beforeEach(() => {
@@ -145,7 +145,7 @@ describe("the turn of a reset", () => {
         host().write("/etc/kubernetes/pki/ca.key", "x");
     });
 
-    it("is the same as that of the steps, for as long as it works", () => {
+    it("is the steps' lock, and is held while the reset runs", () => {
         const lock = host().at("/run/quorate.lock");
         host().fake(
             "nft",
@@ -157,7 +157,7 @@ describe("the turn of a reset", () => {
         assert.equal(host().mode("/run/quorate.lock"), "0600");
     });
 
-    it("does not come while a step keeps it: nothing is changed then, and that is said", () => {
+    it("is refused, with no change, while a step holds it", () => {
         host().fake("flock", "exit 1");
         const { code, stderr } = reset();
         assert.equal(code, 1);
@@ -166,7 +166,7 @@ describe("the turn of a reset", () => {
         assert.deepEqual(host().calls(), ["flock -w 240 200"]);
     });
 
-    it("finds the host somebody else's by the time that it comes", () => {
+    it("is followed by a new check that the host is still this cluster's", () => {
         host().fake("flock", `rm ${host().at(MARK)}`);
         const { code, stderr } = reset();
         assert.equal(code, 1);
@@ -241,7 +241,7 @@ describe("a host after its reset @slow", () => {
         });
     }
 
-    it("is the same in the end wherever the reset was broken off and run again @simulation", function () {
+    it("has the same end state wherever the reset was interrupted and rerun @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
         host().write("/etc/containerd/config.toml", "theirs\n");
         install();
@@ -251,7 +251,7 @@ describe("a host after its reset @slow", () => {
         assert.equal(host().read("/etc/containerd/config.toml"), "theirs\n");
     });
 
-    it("has its reset until nothing else is left, and the mark even longer", () => {
+    it("keeps its reset script until nothing else is left, and its marker until last", () => {
         host().write("/usr/local/lib/quorate/reset", script);
         install();
         host().run("echo /usr/local/lib/quorate/reset >>/var/lib/quorate/files");

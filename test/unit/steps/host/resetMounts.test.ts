@@ -30,7 +30,7 @@ describe("the reset of a host with links and mounts", () => {
             assert.deepEqual([reset().code, host().exists("/etc/cni/net.d/05-cilium.conflist")], [0, stays]);
         });
 
-    it("empties the folder behind a link, and keeps both", () => {
+    it("empties the directory behind a link, and keeps both", () => {
         host().write("/var/data/etcd/member/snap/db", "x");
         host().run(`ln -s ${host().at("/var/data/etcd")} ${host().at("/var/lib/etcd")}`);
         const { code, stderr } = reset();
@@ -39,7 +39,7 @@ describe("the reset of a host with links and mounts", () => {
         assert.ok(host().exists("/var/lib/etcd"));
     });
 
-    it("empties the folders behind a link that is /var/lib itself, and unmounts what lies there", () => {
+    it("empties the directories if /var/lib itself is a link, and unmounts what is below", () => {
         host().run("mv /var/lib /var/elsewhere; ln -s elsewhere /var/lib");
         host().write("/var/lib/etcd/member/snap/db", "x");
         host().write(`${pod}/theirs`, "x");
@@ -68,7 +68,7 @@ describe("the reset of a host with links and mounts", () => {
         assert.ok(host().exists(MARK), "can be repeated");
     });
 
-    it("lets go lazily of a volume that is busy", () => {
+    it("lazily unmounts a busy volume", () => {
         resettable(host(), '[ "$1" = --lazy ] || exit 32');
         host().write("/var/lib/kubelet/config.yaml", "x");
         host().write("/mounts", `${host().at("/var/lib/kubelet/with\\x20space")}\n`);
@@ -85,7 +85,7 @@ describe("the reset of a host with links and mounts", () => {
         ["findmnt says nothing", () => host().fake("findmnt")],
     ];
     for (const [what, breaks] of untold) {
-        it(`deletes no data when nobody can tell what is mounted, as ${what}`, () => {
+        it(`deletes no data if the mounts are unknown, as ${what}`, () => {
             host().write(`${pod}/theirs`, "x");
             host().write("/etc/kubernetes/pki/ca.key", "x");
             breaks();
@@ -98,7 +98,7 @@ describe("the reset of a host with links and mounts", () => {
         });
     }
 
-    it("lets go of the networks of pods, and of no network namespace of the host's owner", () => {
+    it("unmounts the pods' network namespaces, but not the owner's", () => {
         const names = ["cni-0a1b", "theirs", "cni-2c3d"];
         host().write("/mounts", ["/", ...names.map((name) => host().at(`/run/netns/${name}`)), ""].join("\n"));
         const { code, stderr } = reset();
@@ -106,7 +106,7 @@ describe("the reset of a host with links and mounts", () => {
         assert.equal(host().read("/mounts"), "/\n/run/netns/theirs\n");
     });
 
-    it("goes on when what was left is let go", () => {
+    it("continues once the remaining mounts are gone", () => {
         resettable(host(), "exit 32");
         host().write("/mounts", `${host().at(pod)}\n`);
         host().write("/var/lib/kubelet/config.yaml", "x");
@@ -116,7 +116,7 @@ describe("the reset of a host with links and mounts", () => {
         assert.equal(host().run("ls -A /var/lib/kubelet").stdout, "");
     });
 
-    it("spares what is really mounted: another file system that is busy, and a folder of the same one @slow", function () {
+    it("spares real mounts: a busy file system, and a bind mount of the same one @slow", function () {
         if (process.getuid?.() !== 0 || !existsSync("/usr/bin/unshare")) this.skip();
         host().run("rm /fakes/findmnt /fakes/umount".replaceAll("/fakes", host().at("/fakes")));
         host().write("/var/theirs/photo.jpg", "theirs");
@@ -138,7 +138,7 @@ END
         assert.equal(host().run("ls -A /var/lib/kubelet").stdout, "");
     });
 
-    it("fails and names the folder when data cannot be deleted", () => {
+    it("fails and names the directory if data cannot be deleted", () => {
         host().write("/var/lib/etcd/member/snap/db", "x");
         host().fake("find", `case "$*" in *etcd*-delete*) exit 1 ;; esac; exec ${host().at("/programs/find")} "$@"`);
         const { code, stderr } = reset();

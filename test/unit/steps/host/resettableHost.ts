@@ -24,7 +24,7 @@ export const PROGRAMS = [
     "sort",
     "timeout",
 ];
-/** What the reset must never find the machine's own of. */
+/** The commands that must be faked, so that the reset never runs this machine's own. */
 const SERVICES = [
     ...["systemctl", "ctr", "pkill", "ip", "nft", "apt-mark", "hostname"],
     ...["iptables-save", "iptables-restore", "ip6tables-save", "ip6tables-restore"],

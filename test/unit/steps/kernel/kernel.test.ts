@@ -116,7 +116,7 @@ describe("a node's kernel modules and sysctls @slow", () => {
         assert.deepEqual(drift(), []);
     });
 
-    it("end alike when the step is killed at any line @simulation", () => {
+    it("reach the same end state when the step is killed at any line @simulation", () => {
         host().changes(stepWith({ sysctls: { "vm.b": 9 } }));
         assertSameEndWhenKilled(host(), stepWith({ ...both, sysctls: { "vm.a": 5 } }));
     }).timeout(KILL_TIMEOUT_MS);

@@ -11,8 +11,8 @@ const withPreset = (preset) => stepWith({ failureDetection: { preset } });
 const step = withPreset("fast");
 const [configuration, dropIn] = step.files ?? [];
 
-describe("the times of a kubelet", () => {
-    it("come on top of its configuration, and leave whole reports as rare as they are", () => {
+describe("kubelet's timing settings", () => {
+    it("override its configuration, and keep full status reports as rare as before", () => {
         assert.match(configuration?.path ?? "", /\.conf$/, "kubelet reads no others");
         assert.deepEqual(parse(configuration?.content ?? ""), {
             apiVersion: "kubelet.config.k8s.io/v1beta1",
@@ -23,21 +23,21 @@ describe("the times of a kubelet", () => {
         });
     });
 
-    it("are found by the arguments that the unit hands on, beside kubeadm's file", () => {
+    it("are passed by the unit's arguments, in addition to kubeadm's file", () => {
         const folder = configuration?.path.replace(/\/[^/]*$/, "");
         const said = /KUBELET_CONFIG_ARGS=([^"]*)"/.exec(dropIn?.content ?? "")?.[1];
         const before = /KUBELET_CONFIG_ARGS=([^"]*)"/.exec(KUBELET_DROP_IN)?.[1];
         assert.equal(said, `${before} --config-dir=${folder}`);
     });
 
-    it("end a dead connection in time: two thirds of silence and one for an answer, Kubernetes' own 30 s and 15 s by default", () => {
+    it("close a dead connection in time: two thirds idle and one third for the ping, 30 s and 15 s by default", () => {
         assert.match(dropIn?.content ?? "", /READ_IDLE_TIMEOUT_SECONDS=8 HTTP2_PING_TIMEOUT_SECONDS=4$/m);
         const usual = withPreset("default").files?.[1]?.content ?? "";
         assert.match(usual, /READ_IDLE_TIMEOUT_SECONDS=30 HTTP2_PING_TIMEOUT_SECONDS=15$/m);
     });
 });
 
-describe("the step that tells a kubelet its times @slow", () => {
+describe("the step that configures kubelet @slow", () => {
     const host = bashHost();
     const restarts = () => restartsOn(host());
     const joined = () => join(host());
@@ -54,7 +54,7 @@ describe("the step that tells a kubelet its times @slow", () => {
         assert.deepEqual([restarts(), host().exists(configuration.path)], [0, false]);
     });
 
-    it("restarts one that runs, waits until it is well, and nothing happens the second time", () => {
+    it("restarts a running kubelet, waits until it is healthy, and does nothing the second time", () => {
         joined();
         assert.ok(host().changes(step).includes("kubelet.service restart"));
         assert.match(loaded(host(), "kubelet.service"), /nodeLeaseDurationSeconds: 12/);
@@ -68,7 +68,7 @@ describe("the step that tells a kubelet its times @slow", () => {
         assert.equal(restarts(), 1);
     });
 
-    it("starts none on a host that has still to join, nor one that somebody has stopped", () => {
+    it("does not start kubelet on a host that has not joined, or where an operator has stopped it", () => {
         assert.equal(host().changes(step).length, 2);
         host().write("/etc/kubernetes/kubelet.conf", "server: x\n");
         host().changes(withPreset("default"));
@@ -137,7 +137,7 @@ describe("the step that tells a kubelet its times @slow", () => {
         });
     });
 
-    it("ends alike when it is killed at any line @simulation", () => {
+    it("reaches the same end state when it is killed at any line @simulation", () => {
         joined();
         assertSameEndWhenKilled(host(), step);
     }).timeout(KILL_TIMEOUT_MS);

@@ -174,7 +174,7 @@ describe("kubelet settings that can affect running pods @slow", function () {
         assert.deepEqual(drift(), []);
     });
 
-    it("end alike when staging, activation or rollback is killed at any line @simulation", () => {
+    it("reach the same end state when staging, activation or rollback is killed at any line @simulation", () => {
         nodeWith(OLD);
         const killing = { ignore: /^\/run\// };
         const step = withPool({ ...NEW, eventBurst: 2 });

@@ -14,7 +14,7 @@ const RESTART = "systemctl try-restart pound.service";
 const pound = configWith((input) => (input.endpoint.kind = "pound"));
 const take = renderTakeCertificates(pound);
 
-/** A control plane with both authorities, where kubeadm signs for a year. */
+/** A control plane with both CAs, where kubeadm signs for a year. */
 function controlPlane(host: BashHost): void {
     mkdirSync(host.at("/made"));
     const made = new UserCertificates(host.at("/made"));
@@ -34,7 +34,7 @@ function controlPlane(host: BashHost): void {
     );
 }
 
-describe("the certificates of load balancers that end TLS @slow", () => {
+describe("the certificates of load balancers that terminate TLS @slow", () => {
     const host = bashHost();
     beforeEach(() => controlPlane(host()));
 
@@ -50,7 +50,7 @@ describe("the certificates of load balancers that end TLS @slow", () => {
             .calls()
             .filter((call) => call.startsWith("kubeadm")).length;
 
-    it("are made once, and anew when they lack a name", () => {
+    it("are created once, and reissued if they lack a name", () => {
         const first = make();
         assert.equal(make(), first);
         assert.equal(signed(), 2);
@@ -59,7 +59,7 @@ describe("the certificates of load balancers that end TLS @slow", () => {
         assert.equal(host().exists("/run/quorate-private"), false);
     });
 
-    it("are reissued when a name is removed (H16)", () => {
+    it("are reissued when a name is removed", () => {
         make();
         make([]);
         assert.equal(signed(), 4);
@@ -67,7 +67,7 @@ describe("the certificates of load balancers that end TLS @slow", () => {
         assert.equal(signed(), 4);
     });
 
-    it("come to a load balancer with the keys that belong to them, for root alone", () => {
+    it("reach a load balancer with their keys, readable only by root", () => {
         host().fake("systemctl");
         const secret = make();
         const { authority, ...secrets } = CERTIFICATE_FILES;
@@ -92,7 +92,7 @@ describe("the certificates of load balancers that end TLS @slow", () => {
         );
     });
 
-    it("are loaded by programs that serve, and keep their seal when they are made anew", () => {
+    it("are loaded by the running proxies, and keep their seal when they are reissued", () => {
         fakeBalancer(host());
         host().changes(take, make());
         host().run("systemctl start pound.service; systemctl start haproxy.service");
@@ -129,11 +129,11 @@ describe("the certificates of load balancers that end TLS @slow", () => {
         assert.doesNotMatch(host().run(`ls -A ${CERTIFICATE_FOLDER}`).stdout, /^\./m);
     });
 
-    it("are loaded when another balancer has taken the virtual address", () => {
+    it("are loaded once another load balancer has taken the VIP", () => {
         fakeBalancer(host());
         host().write(PREFERENCE_FILE, "0\n");
         host().write("/etc/haproxy/quorate/pound.cfg", "");
-        // keepalived lets go of it at the second look.
+        // keepalived releases it at the second poll.
         const moved = `grep -q -- -1 "${host().at(PREFERENCE_FILE)}" && [ "$(grep -c ^ip "${host().at("/calls")}")" -gt 2 ]`;
         host().fake("ip", `${moved} || echo "2: eth0    inet 10.89.0.10/32 scope global eth0"`);
         host().changes(take, make());
@@ -159,7 +159,7 @@ describe("the certificates of load balancers that end TLS @slow", () => {
         assert.equal(host().read(CERTIFICATE_FILES.endpoint), cert + key);
     });
 
-    it("are made anew when they may end before anybody asks again", () => {
+    it("are reissued if they may expire before the next check", () => {
         const made = new UserCertificates(host().at("/made"));
         made.sign("apiserver", "ca", "/CN=kube-apiserver", "serverAuth", 304);
         const first = make();
@@ -169,14 +169,14 @@ describe("the certificates of load balancers that end TLS @slow", () => {
         assert.equal(make(), second);
     });
 
-    it("are missed when a step was left out", () => {
+    it("are reported missing if a step was left out", () => {
         const { code, stderr } = host().step(take, "");
         assert.equal(code, 1);
         assert.match(stderr, /certificates did not come with this step; run pulumi up again without --target/);
     });
 });
 
-/** kubeadm signs others from now on. */
+/** kubeadm signs different certificates from now on. */
 function controlPlaneAnew(host: BashHost): void {
     new UserCertificates(host.at("/made")).sign("apiserver", "ca", "/CN=kube-apiserver", "serverAuth", 365);
 }

@@ -1,15 +1,12 @@
 import type { BashHost } from "../bashHost";
 import { fakeSystemd } from "../fakeServices";
 
-/** HAProxy's configuration as it reads it. */
 export const HAPROXY = "/etc/haproxy/haproxy.cfg";
-/** keepalived's. */
 export const KEEPALIVED = "/etc/keepalived/keepalived.conf";
 
-/** Pound's. */
 export const POUND = "/etc/pound.cfg";
 
-/** A balancer's programs; each refuses a configuration that has a word `wrong`. */
+/** Fakes a load balancer's programs. Each rejects a configuration that contains the word `wrong`. */
 export function fakeBalancer(host: BashHost): void {
     fakeSystemd(host, {
         "haproxy.service": [HAPROXY],

@@ -20,20 +20,20 @@ const alone = step((input) => {
     input.endpoint.allowSingleLoadBalancer = true;
 });
 
-describe("a load balancer that the configuration names no more", () => {
+describe("a load balancer that is no longer configured", () => {
     const host = bashHost();
     beforeEach(() => {
         fakeBalancer(host());
         host().changes(step());
     });
-    /** Who hears from this balancer that it has the address. */
+    /** This load balancer's VRRP peers. */
     const told = () => {
         const blocks = loaded(host(), "keepalived.service").matchAll(/^ {4}unicast_peer \{([^}]*)\}$/gm);
         return [...blocks].flatMap(([, peers = ""]) => peers.trim().split(/\s+/));
     };
     const forget = (peer: string) => host().changes(renderForgetPeer(peer));
 
-    it("is told on who has the virtual address, until it has left", () => {
+    it("stays a VRRP peer until it is removed", () => {
         host().changes(replaced);
         assert.deepEqual(told(), ["10.89.0.13", "10.89.0.12"]);
         assert.deepEqual(host().changes(replaced), []);
@@ -42,7 +42,7 @@ describe("a load balancer that the configuration names no more", () => {
         assert.deepEqual(forget("10.89.0.12"), []);
     });
 
-    it("is told by one that stays alone, too", () => {
+    it("also stays the peer of a single remaining one", () => {
         host().changes(alone);
         assert.deepEqual(told(), ["10.89.0.11", "10.89.0.12"]);
         forget("10.89.0.12");
@@ -51,13 +51,13 @@ describe("a load balancer that the configuration names no more", () => {
         assert.deepEqual(told(), ["10.89.0.13"]);
     });
 
-    it("is told when the change after that comes before it has left", () => {
+    it("stays a peer if another change comes before its removal", () => {
         host().changes(replaced);
         host().changes(replacedAgain);
         assert.deepEqual(told(), ["10.89.0.14", "10.89.0.13", "10.89.0.12"]);
     });
 
-    it("is an ordinary one again when the configuration names it again", () => {
+    it("is an ordinary peer again if it is configured again", () => {
         host().changes(replaced);
         host().changes(step());
         assert.deepEqual(told(), ["10.89.0.12", "10.89.0.13"]);
@@ -65,13 +65,13 @@ describe("a load balancer that the configuration names no more", () => {
         assert.deepEqual(told(), ["10.89.0.13", "10.89.0.12"]);
     });
 
-    it("is not confused with another one when it has left", () => {
+    it("is not confused with another one after its removal", () => {
         host().changes(replaced);
         for (const other of ["10.89.0.1", "10.89.0.120", "10.89.0.13"]) assert.deepEqual(forget(other), []);
         assert.deepEqual(told(), ["10.89.0.13", "10.89.0.12"]);
     });
 
-    it("is told wherever the step is killed, and forgotten wherever that is @simulation", () => {
+    it("stays a peer, or is dropped, wherever either step is killed @simulation", () => {
         assertSameEndWhenKilled(host(), replaced);
         assertSameEndWhenKilled(host(), renderForgetPeer("10.89.0.12"));
         assert.deepEqual(told(), ["10.89.0.13"]);

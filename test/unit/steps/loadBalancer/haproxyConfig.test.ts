@@ -41,7 +41,7 @@ describe("HAProxy's configuration", () => {
         );
     });
 
-    it("asks every API server for /readyz over TLS and wants 200 (TRAPS 18)", () => {
+    it("checks every API server's /readyz over TLS, and expects 200 (TRAPS 18)", () => {
         assert.deepEqual(section("backend k8s-api"), [
             "balance leastconn",
             "option httpchk GET /readyz",
@@ -65,7 +65,7 @@ describe("HAProxy's configuration", () => {
         ]);
     });
 
-    it("sends on to all servers, unchecked, while none passes its checks", () => {
+    it("sends to all servers, unchecked, while none passes its checks", () => {
         for (const name of ["k8s-api", "ingress-http", "ingress-https"]) {
             const unchecked = section(`backend ${name}-unchecked`);
             assert.doesNotMatch(unchecked.join("\n"), /check/);
@@ -74,7 +74,7 @@ describe("HAProxy's configuration", () => {
         }
     });
 
-    it("lets idle streams live and dead ones be noticed (TRAPS 22)", () => {
+    it("keeps idle streams open, and detects dead ones (TRAPS 22)", () => {
         const defaults = section("defaults", (input) => (input.endpoint.streamTimeout = "2h"));
         for (const line of ["timeout client 7200s", "timeout server 7200s", "timeout tunnel 7200s"]) {
             assert.ok(defaults.includes(line), line);
@@ -111,7 +111,7 @@ describe("HAProxy's configuration", () => {
         assert.doesNotMatch(section("backend web", change).join("\n"), /check-ssl/);
     });
 
-    it("lets an ingress proxy that is leaving answer what it has accepted, and notices one that is dead", () => {
+    it("lets a terminating ingress controller finish its requests, and detects a dead one", () => {
         for (const backend of ["backend ingress-http", "backend ingress-https"]) {
             const lines = section(backend);
             assert.doesNotMatch(lines.join("\n"), /shutdown-sessions/);
@@ -119,7 +119,7 @@ describe("HAProxy's configuration", () => {
         }
     });
 
-    it("notices a dead server at once for requests that only read, whose connections no slow reader holds up", () => {
+    it("detects a dead server quickly for read-only requests, which no slow reader can hold up", () => {
         const reads = section("backend ingress-http-reads");
         assert.deepEqual(reads.slice(-3), [
             "server cp1 10.89.0.21:80 track ingress-http/cp1 tcp-ut 1500ms",
@@ -132,7 +132,7 @@ describe("HAProxy's configuration", () => {
             assert.doesNotMatch(section(`backend ${backend}`).join("\n"), /tcp-ut/);
     });
 
-    it("sends a request that is safe to send twice to another ingress proxy, and no other request", () => {
+    it("retries only safe requests on another ingress server", () => {
         const http = section("backend ingress-http");
         assert.ok(http.includes("mode http"));
         assert.ok(http.includes("retry-on conn-failure empty-response 502"));
@@ -141,7 +141,7 @@ describe("HAProxy's configuration", () => {
         assert.doesNotMatch(section("backend ingress-https").join("\n"), /mode http|retry-on/);
     });
 
-    it("waits for an answer as long as is configured", () => {
+    it("uses the configured response timeout", () => {
         const change = (input: ClusterConfigInput) =>
             (input.endpoint.ingress = [{ name: "web", port: 80, protocol: "http", responseTimeout: "5m" }]);
         assert.ok(section("backend web", change).includes("timeout server 300s"));
@@ -154,7 +154,7 @@ describe("HAProxy's configuration", () => {
         assert.equal(servers.filter((line) => line.startsWith("server ")).length, 2);
     });
 
-    it("asks each host once whether it is there at all, beside what runs on it", () => {
+    it("checks once per host whether it is up, separately from its services", () => {
         const hosts = section("backend hosts", (input) => (input.endpoint.ingressHosts = ["w1", "cp1"]));
         assert.deepEqual(
             hosts.filter((line) => line.startsWith("server ")),
@@ -167,7 +167,7 @@ describe("HAProxy's configuration", () => {
         );
     });
 
-    it("asks no name server at start (TRAPS 20)", () => {
+    it("needs no DNS at startup (TRAPS 20)", () => {
         const servers = [...sections().values()].flat().filter((line) => line.startsWith("server "));
         assert.equal(servers.length, 24);
         for (const line of servers)

@@ -20,7 +20,7 @@ const block = (text: string, name: string) =>
 const third = (input: ClusterConfigInput) => input.hosts.push(hostInput("load-balancer", "lb3", 13));
 
 describe("keepalived's configuration", () => {
-    it("moves the address alone, which makes no second route to the network", () => {
+    it("adds the VIP without a second route to the network", () => {
         assert.deepEqual(block(render("lb1"), "virtual_ipaddress"), ["10.89.0.10/32"]);
     });
 
@@ -29,7 +29,7 @@ describe("keepalived's configuration", () => {
         assert.deepEqual(block(render("lb2", third), "unicast_peer"), ["10.89.0.11", "10.89.0.13"]);
     });
 
-    it("believes the other balancers only (TRAPS 75)", () => {
+    it("accepts only the other load balancers (TRAPS 75)", () => {
         assert.match(render("lb1"), /^global_defs \{[^}]*^ {4}vrrp_check_unicast_src$[^}]*\}/m);
     });
 
@@ -49,12 +49,12 @@ describe("keepalived's configuration", () => {
         assert.ok(priority - weight >= 1 && priority + weight <= 254, `${priority} with ${weight} either way`);
     });
 
-    it("follows a HAProxy that answers, not one API server", () => {
+    it("follows a responding HAProxy, not one API server", () => {
         assert.match(setting(render("lb1"), "script") ?? "", /http:\/\/127\.0\.0\.1:8404\/healthz"$/);
         assert.match(render("lb1"), /track_script \{\n\s+haproxy_answers\n/);
     });
 
-    it("advertises below a second, which VRRP 3 can", () => {
+    it("advertises at sub-second intervals, with VRRP 3", () => {
         assert.equal(setting(render("lb1"), "vrrp_version"), "3");
         assert.equal(setting(render("lb1"), "advert_int"), "0.5");
         assert.equal(
@@ -72,7 +72,7 @@ describe("keepalived's configuration", () => {
         assert.equal(setting(text, "interface"), "@INTERFACE@");
     });
 
-    it("of a single balancer speaks unicast too, so that it keeps the address when another one comes", () => {
+    it("of a single load balancer also uses unicast, so that it keeps the VIP when another is added", () => {
         const text = render("lb1", (input) => {
             input.hosts = input.hosts.filter((host) => host.name !== "lb2");
             input.endpoint.allowSingleLoadBalancer = true;

@@ -36,7 +36,7 @@ describe("the step of a load balancer @slow", () => {
         assert.deepEqual(host().changes(step()), []);
     });
 
-    it("lets keepalived know of another interval between advertisements, and of other peers", () => {
+    it("reloads keepalived for a new advertisement interval or new peers", () => {
         host().changes(step());
         host().changes(slower);
         assert.match(loaded(host(), "keepalived.service"), /advert_int 2\n/);
@@ -86,7 +86,7 @@ esac`,
         assert.equal(sent(step()), ["cp1", "cp2", "cp3"].map(ready).join(""));
     });
 
-    it("has both started again after a crash, and restarts neither for that", () => {
+    it("makes systemd restart both after a crash, without restarting them now", () => {
         host().changes({
             ...step(),
             files: (step().files ?? []).filter(({ path }) => !path.endsWith(".d/quorate.conf")),
@@ -122,7 +122,7 @@ esac`,
         });
     }
 
-    it("puts Pound into service where it is configured, and starts it anew for changes of its own only", () => {
+    it("starts Pound if it is configured, and restarts it only for its own changes", () => {
         const pound = (change: (input: ClusterConfigInput) => void = () => undefined) =>
             step((input) => {
                 input.endpoint.kind = "pound";
@@ -202,11 +202,11 @@ esac`,
         assert.match(stderr, /Pound 3\.0\.2 is installed; 4\.16 or newer is needed/);
     });
 
-    it("ends alike when it is killed at any line of its first run, and the host boots @simulation", () => {
+    it("reaches the same end state when it is killed at any line of its first run, and the host boots @simulation", () => {
         assertSameEndWhenKilled(host(), step(), { between: reboot });
     }).timeout(KILL_TIMEOUT_MS);
 
-    it("ends alike when it is killed at any line of a later change @simulation", () => {
+    it("reaches the same end state when it is killed at any line of a later change @simulation", () => {
         host().changes(step());
         assertSameEndWhenKilled(host(), slower);
     }).timeout(KILL_TIMEOUT_MS);
@@ -214,7 +214,7 @@ esac`,
 
 describe("keepalived after a crash", () => {
     for (const advertInterval of ["100ms", "500ms", "2s"]) {
-        it(`comes back when others have had ${advertInterval} four times to take the address, and drops its own`, () => {
+        it(`restarts after others have had four times ${advertInterval} to take the VIP, and drops its own copy`, () => {
             const changed = step((input) => (input.endpoint.advertInterval = advertInterval));
             const content = changed.files?.find(({ path }) => path === dropIn("keepalived"))?.content ?? "";
             const delay = Duration.parse(/^RestartSec=(.*)$/m.exec(content)?.[1] ?? "");

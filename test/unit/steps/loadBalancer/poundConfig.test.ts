@@ -20,7 +20,7 @@ describe("Pound's configuration", () => {
         assert.doesNotMatch(haproxy, /ingress-http$|bind :(80|6443|8404)$/m);
     });
 
-    it("refuses headers that only Pound sets before it chooses where a request goes", () => {
+    it("rejects headers that only Pound may set, before it routes a request", () => {
         const text = renderPoundConfig(config());
         assert.ok(text.indexOf('Service "forged"') < text.indexOf('Service "k8s-api"'));
         assert.match(text, /Service "forged"\n\s+Header "\^X-SSL-"\n\s+Error 400\n/);
@@ -42,7 +42,7 @@ describe("Pound's configuration", () => {
         assert.match(text, /Port 80\n\s+TimeOut 300\n/);
     });
 
-    it("asks no name server at start (TRAPS 20)", () => {
+    it("needs no DNS at startup (TRAPS 20)", () => {
         const backends = renderPoundConfig(config())
             .split(/^ +Backend$/m)
             .slice(1);
@@ -53,13 +53,13 @@ describe("Pound's configuration", () => {
 });
 
 describe("HAProxy behind Pound", () => {
-    it("listens for Pound on sockets that are nobody else's", () => {
+    it("listens on sockets that only Pound may use", () => {
         const binds = renderHaproxyConfig(config()).match(/^ {4}bind unix.*$/gm);
         assert.equal(binds?.length, 2);
         for (const bind of binds) assert.match(bind, / user _pound mode 600 proto h1$/);
     });
 
-    it("verifies API servers, and shows its own certificate only where a client had one", () => {
+    it("verifies API servers, and presents its own certificate only if the client had one", () => {
         const text = renderHaproxyConfig(config());
         const backend = (name: string) => new RegExp(`^backend ${name}\\n[^]*?(?=\\n\\n)`, "m").exec(text)?.[0] ?? "";
         for (const name of ["k8s-api", "k8s-api-certified", "k8s-api-unchecked", "k8s-api-certified-unchecked"]) {

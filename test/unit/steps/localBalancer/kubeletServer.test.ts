@@ -42,7 +42,7 @@ users:
 `;
 const AFTER = BEFORE.replace("https://10.89.0.10:6443\n", "https://127.0.0.1:7443\n    tls-server-name: kubernetes\n");
 
-describe("the step that tells a kubelet of its node's load balancer", () => {
+describe("the step that points kubelet at its node-local load balancer", () => {
     const host = bashHost();
     const restarts = () =>
         host()
@@ -57,7 +57,7 @@ describe("the step that tells a kubelet of its node's load balancer", () => {
         assert.equal(host().run(`systemctl start ${UNIT}`).code, 0);
     });
 
-    it("changes the server and nothing else, has kubelet read it, and does nothing the second time", () => {
+    it("changes only the server, restarts kubelet, and does nothing the second time", () => {
         assert.deepEqual(host().changes(step), [FORMER, KUBECONFIG, "kubelet.service restart"]);
         assert.equal(host().read(KUBECONFIG), AFTER);
         assert.equal(host().mode(KUBECONFIG), "0600");
@@ -66,7 +66,7 @@ describe("the step that tells a kubelet of its node's load balancer", () => {
         assert.equal(restarts(), 1);
     });
 
-    it("asks the API by that way first, as kubelet will", () => {
+    it("first checks the API through that route", () => {
         host().changes(step);
         assert.match(
             host()
@@ -76,14 +76,14 @@ describe("the step that tells a kubelet of its node's load balancer", () => {
         );
     });
 
-    it("starts no kubelet that somebody has stopped", () => {
+    it("does not start a kubelet that an operator has stopped", () => {
         host().run(`systemctl stop ${UNIT}`);
         host().changes(step);
         assert.equal(host().read(KUBECONFIG), AFTER);
         assert.equal(restarts(), 0);
     });
 
-    it("keeps no copy of it, in which there may be a key", () => {
+    it("keeps no copy of the kubeconfig, which may contain a key", () => {
         host().changes(step);
         const copies = [...host().tree()].filter(([path, text]) => path !== KUBECONFIG && text.includes("Q0E="));
         assert.deepEqual(
@@ -92,18 +92,18 @@ describe("the step that tells a kubelet of its node's load balancer", () => {
         );
     });
 
-    it("ends alike when it is killed at any line @simulation", () => {
+    it("reaches the same end state when it is killed at any line @simulation", () => {
         assertSameEndWhenKilled(host(), step);
     }).timeout(KILL_TIMEOUT_MS);
 
-    describe("and the one that takes that away", () => {
+    describe("and the step that undoes it", () => {
         beforeEach(() => {
             host().fake("ss");
             host().write(BALANCER, "");
             host().changes(step);
         });
 
-        it("has the kubelet dial what it has dialled before, and then ends the load balancer", () => {
+        it("restores kubelet's previous server, and then stops the load balancer", () => {
             host().changes(end);
             assert.equal(host().read(KUBECONFIG), BEFORE);
             assert.equal(loaded(host(), UNIT), BEFORE);
@@ -115,7 +115,7 @@ describe("the step that tells a kubelet of its node's load balancer", () => {
             assert.deepEqual(host().changes(end), []);
         });
 
-        it("keeps it while somebody dials it still", () => {
+        it("keeps the load balancer while it is still in use", () => {
             host().fake(
                 "ss",
                 `[ -e "${host().at("/asked")}" ] || { touch "${host().at("/asked")}"; echo kube-proxy; }`,
@@ -127,20 +127,20 @@ describe("the step that tells a kubelet of its node's load balancer", () => {
             assert.equal(asked.length, 2);
         });
 
-        it("does nothing to a kubelet that was never told", () => {
+        it("does nothing to a kubelet that was never changed", () => {
             host().run(`rm ${FORMER}`);
             host().write(KUBECONFIG, BEFORE, 0o600);
             assert.deepEqual(host().changes(end), ["quorate-local-balancer.service ended"]);
             assert.equal(restarts(), 1);
         });
 
-        it("ends alike when it is killed at any line @simulation", () => {
+        it("reaches the same end state when it is killed at any line @simulation", () => {
             assertSameEndWhenKilled(host(), end);
         }).timeout(KILL_TIMEOUT_MS);
     });
 });
 
-describe("what kube-proxy is told", () => {
+describe("kube-proxy's server", () => {
     const authority = { "certificate-authority": "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt" };
     function told({ files }: HostScript): object | undefined {
         const [text = ""] = files?.[0]?.content.split(/^---$/m).filter((part) => part.includes("ConfigMap")) ?? [];
@@ -148,12 +148,12 @@ describe("what kube-proxy is told", () => {
         return (parse(data["kubeconfig.conf"] ?? "") as { clusters: { cluster: object }[] }).clusters[0]?.cluster;
     }
 
-    it("is the node's load balancer, by a name that API servers have in their certificates", () => {
+    it("is the node-local load balancer, under a name in the API servers' certificates", () => {
         const server = { server: "https://127.0.0.1:7443", "tls-server-name": "kubernetes" };
         assert.deepEqual(told(renderProxyServer(config)), { ...authority, ...server });
     });
 
-    it("is the endpoint when nodes are to have none any more", () => {
+    it("is the endpoint once node-local load balancers are disabled", () => {
         assert.deepEqual(told(renderFormerProxyServer(config)), { ...authority, server: "https://10.89.0.10:6443" });
     });
 });

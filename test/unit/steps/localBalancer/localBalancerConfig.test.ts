@@ -17,8 +17,8 @@ const servers = (text: string) =>
         ),
     ].map(([, server]) => server);
 
-describe("the configuration of a node's own load balancer", () => {
-    it("listens for the node alone, and for the API alone", () => {
+describe("the configuration of a node-local load balancer", () => {
+    it("listens only on loopback, and only for the API", () => {
         const binds = [...on("w1").matchAll(/^ {4}bind (.*)$/gm)].map(([, address]) => address);
         assert.deepEqual(binds, ["127.0.0.1:7443"]);
     });

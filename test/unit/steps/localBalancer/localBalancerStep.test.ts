@@ -22,7 +22,7 @@ const grown = step((input) => {
     input.hosts.push(hostInput("control-plane", "cp4", 24), hostInput("control-plane", "cp5", 25));
 });
 
-describe("the step of a node's own load balancer @slow", () => {
+describe("the step of a node-local load balancer @slow", () => {
     const host = bashHost();
     const calls = (verb: string) =>
         host()
@@ -48,7 +48,7 @@ describe("the step of a node's own load balancer @slow", () => {
         assert.deepEqual(host().changes(step()), []);
     });
 
-    it("learns of another control plane by a reload, which cuts no connection", () => {
+    it("adds a control plane by a reload, which cuts no connection", () => {
         host().changes(step());
         const restarts = calls("restart");
         host().changes(grown);
@@ -72,7 +72,7 @@ describe("the step of a node's own load balancer @slow", () => {
         assert.match(host().changes(grown).join(), /service reload/);
     });
 
-    it("goes on as it runs when HAProxy refuses the configuration", () => {
+    it("keeps running unchanged if HAProxy rejects the configuration", () => {
         host().changes(step());
         const before = host().read(CONFIG);
         host().fake("haproxy", "echo line 7 is wrong; exit 1");
@@ -95,11 +95,11 @@ describe("the step of a node's own load balancer @slow", () => {
         assert.equal(host().read(path), before);
     });
 
-    it("ends alike when it is killed at any line of its first run, and the host boots @simulation", () => {
+    it("reaches the same end state when it is killed at any line of its first run, and the host boots @simulation", () => {
         assertSameEndWhenKilled(host(), step(), { between: reboot });
     }).timeout(KILL_TIMEOUT_MS);
 
-    it("ends alike when it is killed at any line of a later change @simulation", () => {
+    it("reaches the same end state when it is killed at any line of a later change @simulation", () => {
         host().changes(step());
         assertSameEndWhenKilled(host(), grown);
     }).timeout(KILL_TIMEOUT_MS);

@@ -14,7 +14,7 @@ const MANIFEST = "/etc/kubernetes/manifests/etcd.yaml";
 const written = (...flags: readonly string[]) =>
     ["spec:", "  containers:", "  - command:", ...["etcd", ...flags].map((word) => `    - ${word}`), ""].join("\n");
 
-describe("the host of a member that is replaced", function () {
+describe("the host of a member that is being replaced", function () {
     this.timeout(KILL_TIMEOUT_MS);
     const host = bashHost();
     const stage = () => host().run(showReplacementScript(sampleInventory(), "0a")).stdout.split("\n").filter(Boolean);
@@ -38,7 +38,7 @@ describe("the host of a member that is replaced", function () {
         });
     });
 
-    it("needs room for a new one beside it", () => {
+    it("needs disk space for the new member's data", () => {
         host().write(`${DATA}/member/snap/db`, "x".repeat(100));
         const withFree = (bytes: number) => {
             host().fake("df", `printf 'Avail 1B-blocks\\n${bytes} 1000\\n'`);
@@ -51,7 +51,7 @@ describe("the host of a member that is replaced", function () {
         );
     });
 
-    it("starts the new one with the members that are there, wherever it was interrupted @simulation", () => {
+    it("starts the new member with the existing ones, wherever it was interrupted @simulation", () => {
         assert.equal(host().run(layAsideScript(sampleInventory(), "0a")).code, 0);
         const members = "cp1=https://a,cp2=https://b";
         assertSameEndWhenKilled(host(), beginMemberScript(sampleInventory(), members), {
@@ -63,7 +63,7 @@ describe("the host of a member that is replaced", function () {
         });
     });
 
-    it("is as it was while etcd runs", () => {
+    it("is not changed while etcd runs", () => {
         host().fake("pgrep", "echo 7");
         host().fake("ps", "echo 0::/kubepods.slice/kubepods-pod0b1c2d3e4f5061728394a5b6c7d8e9f0.slice/x");
         assert.match(

@@ -22,7 +22,7 @@ describe("a node's CNI configuration", () => {
         ["10.244.3.129/25", "10.244.3.128/25"],
         ["192.168.17.1/20", "192.168.16.0/20"],
     ] as const) {
-        it(`has the network ${network} when flannel says ${subnet}`, () => {
+        it(`has the network ${network} for flannel's subnet ${subnet}`, () => {
             given(subnet);
             const { code, stderr } = host().run(script);
             assert.equal(code, 0, stderr);
@@ -47,5 +47,5 @@ describe("a node's CNI configuration", () => {
         assertSameEndWhenKilled(host(), script);
     });
 
-    it("fails before flannel has spoken", () => assert.notEqual(host().run(script).code, 0));
+    it("fails before flannel has written its subnet", () => assert.notEqual(host().run(script).code, 0));
 });

@@ -53,7 +53,7 @@ describe("flannel", () => {
         return JSON.parse(data?.["net-conf.json"] ?? "") as unknown;
     };
 
-    it("spans the pod network by routes or by vxlan", () => {
+    it("uses routes or vxlan for the pod network", () => {
         const common = { Network: "10.244.0.0/16", EnableNFTables: true };
         assert.deepEqual(network("host-gw"), { ...common, Backend: { Type: "host-gw" } });
         assert.deepEqual(network("vxlan"), { ...common, Backend: { Type: "vxlan" } });
@@ -66,7 +66,7 @@ describe("flannel", () => {
         assert.equal(value("KUBERNETES_SERVICE_PORT"), "6443");
     });
 
-    it("dials the node's own load balancer where there is one", () => {
+    it("uses the node-local load balancer if there is one", () => {
         const local = (input: ClusterConfigInput) => (input.endpoint.localBalancer = true);
         const [container] = flannel("DaemonSet", local).spec?.template?.spec.containers ?? [];
         assert.ok(container?.args.includes("--kubeconfig-file=/etc/kube-flannel/kubeconfig.conf"));
@@ -96,7 +96,7 @@ describe("flannel", () => {
 });
 
 describe("cluster DNS", () => {
-    it("answers at the tenth service address, which kubelets tell their pods", () => {
+    it("has the tenth Service address, which kubelets give to their pods", () => {
         assert.equal(coredns("Service").spec?.clusterIP, "10.96.0.10");
         assert.equal(dnsAddress(configWith((input) => (input.network.services = "172.20.0.0/16"))), "172.20.0.10");
     });
@@ -122,7 +122,7 @@ describe("cluster DNS", () => {
         assert.deepEqual(coredns("Deployment").spec?.selector?.["matchLabels"], labels);
     });
 
-    it("serves the configured domain and goes on answering while it is forgotten", () => {
+    it("serves the configured domain, and keeps serving while it is removed from endpoints", () => {
         const corefile =
             coredns("ConfigMap", (input) => (input.network.domain = "site.local")).data?.["Corefile"] ?? "";
         assert.match(corefile, /kubernetes site\.local in-addr\.arpa ip6\.arpa \{/);

@@ -11,7 +11,7 @@ import { assertSameEndWhenKilled, KILL_TIMEOUT_MS, reboot } from "../killedAtEac
 
 const RULES = "/usr/local/lib/quorate/firewall.nft";
 const UNIT = "/etc/systemd/system/quorate-firewall.service";
-/** By what the unit is wanted since it was enabled last. */
+/** The unit's WantedBy as of when it was last enabled. */
 const WANTED = "/services/quorate-firewall.service.enabled";
 type Change = Parameters<typeof configWith>[0];
 
@@ -40,12 +40,12 @@ const rulesOf = (text: string) =>
         .filter((line) => /\b(accept|drop)$/.test(line));
 
 describe("the packet filter", () => {
-    it("is loaded before anything else of the steps that bring it", () => {
+    it("is loaded first in the steps that install it", () => {
         assert.ok(balancer("lb1").body.startsWith(packetFilterBody()));
         assert.ok(renderRuntime("worker", configWith()).body.startsWith(packetFilterBody()));
     });
 
-    it("of a balancer lets VRRP in from the other balancers only, and only what no router has passed on (TRAPS 75)", () => {
+    it("of a load balancer accepts VRRP only from its peers, and only unrouted (TRAPS 75)", () => {
         const three: Change = (input) => input.hosts.push(hostInput("load-balancer", "lb3", 13));
         assert.deepEqual(rulesOf(file(balancer("lb2", three), RULES)), [
             "ip protocol 112 ip saddr { 10.89.0.11, 10.89.0.13 } ip ttl 255 accept",
@@ -68,7 +68,7 @@ describe("the packet filter", () => {
         assert.match(node(), /hook output [^}]*?ip daddr/);
     });
 
-    it("of a node leaves the host's own VRRP alone where the balancers are the user's", () => {
+    it("of a node leaves the host's own VRRP alone with external load balancers", () => {
         const text = node((input) => {
             input.endpoint.kind = "external";
             input.hosts = input.hosts.filter((host) => host.role !== "load-balancer");
@@ -77,7 +77,7 @@ describe("the packet filter", () => {
         assert.match(text, /hook forward/);
     });
 
-    it("of a control plane that is a balancer, too, is the same from both steps, and does both", () => {
+    it("of a control plane that is also a load balancer is the same from both steps, and has both rule sets", () => {
         const config = configWith(onControlPlanes);
         const text = file(renderRuntime("control-plane", config), RULES);
         for (const host of config.hosts) assert.equal(file(renderLoadBalancer(host, config), RULES), text);
@@ -97,7 +97,7 @@ describe("the packet filter", () => {
         }
     });
 
-    it("is there before what it protects, at every boot, and again when nftables.service has emptied everything", () => {
+    it("is loaded before what it protects, at every boot, and again after nftables.service flushes the rules", () => {
         const unit = file(balancer("lb1"), UNIT);
         assert.equal(unit, file(renderRuntime("control-plane", configWith()), UNIT));
         const value = (name: string) => new RegExp(`^${name}=(.*)$`, "m").exec(unit)?.[1]?.split(" ") ?? [];
@@ -106,7 +106,7 @@ describe("the packet filter", () => {
         assert.ok(value("After").includes("nftables.service"));
         assert.deepEqual(value("PartOf"), ["nftables.service"]);
         assert.deepEqual(value("ReloadPropagatedFrom"), ["nftables.service"]);
-        // PartOf passes on a stop and a restart; what was stopped comes back with a start only when it is wanted.
+        // PartOf propagates a stop and a restart, but a start only through WantedBy.
         assert.deepEqual(value("WantedBy"), ["multi-user.target", "nftables.service"]);
         assert.deepEqual(value("ExecStart"), ["nft", "-f", RULES]);
         assert.deepEqual(value("ExecReload"), ["nft", "-f", RULES]);
@@ -135,7 +135,7 @@ describe("the step that loads the packet filter", () => {
         assert.deepEqual(host().changes(filter()), []);
     });
 
-    it("enables it again for what its unit says anew, on hosts of an earlier version", () => {
+    it("enables it again if its unit has changed, on hosts of an earlier version", () => {
         const { files = [], ...step } = filter();
         const wanting = (content: string) => content.replace(/^WantedBy=.*$/m, "WantedBy=multi-user.target");
         host().changes({ ...step, files: files.map((one) => ({ ...one, content: wanting(one.content) })) });
@@ -152,24 +152,24 @@ describe("the step that loads the packet filter", () => {
         );
     });
 
-    it("loads it anew for other peers", () => {
+    it("reloads it for new peers", () => {
         host().changes(filter());
         host().changes(filter((input) => (input.hosts[1]!.address = "10.89.0.13")));
         assert.match(loaded(host(), "quorate-firewall.service"), /ip saddr \{ 10\.89\.0\.13 \}/);
     });
 
-    it("loads it anew when somebody has taken the table away", () => {
+    it("reloads it if the table was deleted", () => {
         host().changes(filter());
         host().fake("nft", '[ "$1" != list ]');
         assert.deepEqual(host().changes(filter()), ["quorate-firewall.service reload"]);
     });
 
-    it("ends alike when it is killed at any line, and the host boots @simulation", function () {
+    it("reaches the same end state when it is killed at any line, and the host boots @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
         assertSameEndWhenKilled(host(), filter(), { between: reboot });
     });
 
-    it("ends alike when it is killed at any line of a later change @simulation", function () {
+    it("reaches the same end state when it is killed at any line of a later change @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
         host().changes(filter());
         assertSameEndWhenKilled(
@@ -178,7 +178,7 @@ describe("the step that loads the packet filter", () => {
         );
     });
 
-    it("refuses in words when the host cannot filter", () => {
+    it("refuses with an explanation if the host cannot filter", () => {
         host().fake("nft", "echo 'Could not process rule: Operation not supported'; exit 1");
         const { code, stderr } = host().step(filter());
         assert.equal(code, 1);

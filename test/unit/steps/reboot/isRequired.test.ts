@@ -43,14 +43,14 @@ describe("whether a host needs a reboot", () => {
         assert.equal(answer(), "yes");
     });
 
-    it("is told by the kernels on plain Debian, where packages do not ask", () => {
+    it("follows from the installed kernels on plain Debian, where packages set no flag", () => {
         put("/boot/vmlinuz-6.12.48+deb13-amd64");
         assert.equal(answer(), "yes", "installed since the boot");
         booted(NOW + 3600);
         assert.equal(answer(), "no", "the boot could take it");
     });
 
-    it("is told by needs-restarting where there is one", () => {
+    it("follows from needs-restarting if it is installed", () => {
         put("/boot/vmlinuz-5.14.0-427.el9.x86_64");
         program("needs-restarting", '[ "$1" = -r ] && exit 0');
         assert.equal(answer(), "no");
@@ -60,7 +60,7 @@ describe("whether a host needs a reboot", () => {
         assert.equal(answer(), "yes", "it failed, and a kernel is new");
     });
 
-    it("is told by dnf's plugin without that program, but not by dnf's own failure", () => {
+    it("follows from dnf's plugin otherwise, but not from a failure of dnf itself", () => {
         assert.equal(answer(), "unknown");
         program("dnf", "echo 'Reboot is required to fully utilize these updates.'; exit 1");
         assert.equal(answer(), "yes");
@@ -68,7 +68,7 @@ describe("whether a host needs a reboot", () => {
         assert.equal(answer(), "no");
     });
 
-    it("is a matter of packages alone in a container, which has no kernel of its own", () => {
+    it("depends only on packages in a container, which has no kernel of its own", () => {
         program("systemd-detect-virt", '[ "$*" = "--quiet --container" ]');
         assert.equal(answer(), "no");
         put("/run/reboot-required");

@@ -6,7 +6,7 @@ const INHIBITORS = `kubelet 0 root 412 kubelet         shutdown       Kubelet ne
 backup  0 root 812 systemd-inhibit shutdown:sleep nightly backup                             block
 player  0 root 813 systemd-inhibit idle           video                                      block`;
 
-describe("the order to reboot", () => {
+describe("the reboot request", () => {
     const host = bashHost();
     const order = (systemd: number, inhibitors: string) => {
         host().fake("systemctl", `[ "$1" = --version ] && echo 'systemd ${systemd} (${systemd}.8-1)'`);

@@ -14,7 +14,7 @@ import { assertSameEndWhenKilled, KILL_TIMEOUT_MS } from "../killedAtEachLine";
 
 const DATA = "/var/lib/etcd";
 
-describe("the host of the member that is left", function () {
+describe("the host of the surviving member", function () {
     this.timeout(KILL_TIMEOUT_MS);
     const host = bashHost();
     const topology = sampleInventory();
@@ -37,7 +37,7 @@ describe("the host of the member that is left", function () {
         host().write(`${DATA}/member/snap/db`, "all");
     });
 
-    it("gets new data of all that the member has, which stays as it is, wherever that was interrupted @simulation", () => {
+    it("gets new data from the member's, which stays unchanged, wherever that was interrupted @simulation", () => {
         assertSameEndWhenKilled(host(), script(5_000_000_007), {
             check: () => {
                 assert.equal(host().read(`${DATA}/restored-0a/member/db`), "all");
@@ -54,19 +54,19 @@ describe("the host of the member that is left", function () {
         assert.equal(host().read(`${DATA}/restored-0a/member/db`), "all");
     });
 
-    it("raises revisions above all that anybody may have seen", () => {
+    it("raises revisions above any that a client may have seen", () => {
         assert.equal(host().run(script(7)).code, 0);
         assert.match(host().read(`${DATA}/restored-0a/member/order`), /--bump-revision 1000000000 --mark-compacted/);
     });
 
-    it("is as it was while etcd runs", () => {
+    it("is not changed while etcd runs", () => {
         host().fake("pgrep", "echo 7");
         host().fake("ps", "echo 0::/kubepods.slice/kubepods-pod0b1c2d3e4f5061728394a5b6c7d8e9f0.slice/x");
         assert.match(host().run(script(7)).stderr, /etcd is running; expected it to be stopped/);
         assert.ok(!host().exists(`${DATA}/restored-0a`));
     });
 
-    it("tells what is left of the member, and nothing where the host was installed anew", () => {
+    it("reports what is left of the member, and nothing if the host was reinstalled", () => {
         const look = () => host().run(lookForDataScript(sampleInventory())).stdout;
         assert.equal(look(), "");
         host().write("/etc/kubernetes/manifests/etcd.yaml", "");
@@ -75,7 +75,7 @@ describe("the host of the member that is left", function () {
         assert.equal(look(), "member\n");
     });
 
-    it("tells the newest entry of its own log, not that of a member that asks for its vote", () => {
+    it("reports the newest entry of its own log, not that of a member that requests its vote", () => {
         assert.deepEqual(host().run(showLastEntryScript(topology)), { code: 0, stdout: "", stderr: "" });
         host().write("/var/log/pods/kube-system_etcd-cp1_0f1e/etcd/3.log", "");
         const lines = [
@@ -120,7 +120,7 @@ describe("the wait for the last entry of a member's log", () => {
     }
 });
 
-describe("a host of etcd alone, whose member a recovery has stopped before it broke off", () => {
+describe("an external etcd host whose member an interrupted recovery has stopped", () => {
     const host = bashHost();
     const held = "/etc/kubernetes/quorate/etcd-held";
     const wake = () => host().run(wakeMemberScript(inventoryWithExternalEtcd()));
@@ -130,14 +130,14 @@ describe("a host of etcd alone, whose member a recovery has stopped before it br
         host().write(held, "");
     });
 
-    it("has it run again", () => {
+    it("starts it again", () => {
         host().write(`${DATA}/member/snap/db`, "all");
         assert.equal(wake().code, 0);
         assert.ok(!host().exists(held));
         assert.deepEqual(host().calls(), ["systemctl start --no-block quorate-etcd"]);
     });
 
-    it("does not start one whose data is away: it would begin with nothing", () => {
+    it("does not start a member without data, which would start empty", () => {
         host().run(`mkdir -p ${DATA}/member`);
         assert.equal(wake().code, 0);
         assert.ok(host().exists(held));
@@ -145,7 +145,7 @@ describe("a host of etcd alone, whose member a recovery has stopped before it br
     });
 });
 
-describe("an API server whose members of etcd have hosts of their own", function () {
+describe("an API server with external etcd", function () {
     this.timeout(KILL_TIMEOUT_MS);
     const host = bashHost();
     const server = "/etc/kubernetes/manifests/kube-apiserver.yaml";

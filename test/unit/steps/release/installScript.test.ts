@@ -12,7 +12,7 @@ import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
 const sha256 = (content: string | Buffer) => createHash("sha256").update(content).digest("hex");
 const install = (body: string) => `${loadScript(`${__dirname}/../../../../steps/release`, "install.sh")}\n${body}`;
 
-/** Puts a whole bundle onto a host; answers the checksum of its SHA256SUMS. */
+/** Writes a complete bundle on a host, and returns the checksum of its SHA256SUMS. */
 function bundle(host: BashHost, change: Readonly<Record<string, string>> = {}): string {
     const files = [...programs().map(({ inBundle }) => inBundle), "bin/runc"];
     for (const file of files) host.write(`/opt/bundle/${file}`, change[file] ?? `program ${file}\n`);
@@ -28,10 +28,10 @@ function fromBundle(sha256sums: string) {
     );
 }
 
-describe("programs from a bundle", () => {
+describe("binaries from a bundle", () => {
     const host = bashHost();
 
-    it("are put into place, executable, and nothing happens the second time", () => {
+    it("are installed as executables, and nothing happens the second time", () => {
         const step = fromBundle(bundle(host()));
         const placed = host().changes({ ...step });
         const binaries = [...programs().map(({ destination }) => destination), "/usr/local/bin/runc"];
@@ -41,7 +41,7 @@ describe("programs from a bundle", () => {
         assert.deepEqual(host().changes({ ...step }), []);
     });
 
-    it("are refused when one is not what SHA256SUMS says, before it is in place", () => {
+    it("are refused before installation if one does not match SHA256SUMS", () => {
         const sums = bundle(host(), { "bin/kubelet": "something else\n" });
         const { code } = host().step({ ...fromBundle(sums) });
         assert.equal(code, 1);
@@ -70,7 +70,7 @@ describe("programs from a bundle", () => {
         );
     });
 
-    it("are exchanged on a host that is no node yet, and what stood there is kept", () => {
+    it("are replaced on a host that is no node yet, and the previous ones are kept", () => {
         const step = fromBundle(bundle(host()));
         host().write("/usr/local/bin/kubelet", "older\n", 0o755);
         assert.ok(
@@ -81,7 +81,7 @@ describe("programs from a bundle", () => {
         assert.equal(host().original("/usr/local/bin/kubelet"), "older\n");
     });
 
-    it("are never exchanged under a node: that is what upgrade does", () => {
+    it("are never replaced on a node, which is left to quorate upgrade", () => {
         const step = fromBundle(bundle(host()));
         host().write("/usr/local/bin/kubelet", "older\n", 0o755);
         host().write("/etc/kubernetes/kubelet.conf", "");
@@ -93,7 +93,7 @@ describe("programs from a bundle", () => {
         assert.equal(host().read("/usr/local/bin/kubelet"), "older\n");
     });
 
-    it("end alike when the step is killed at any line @simulation", () => {
+    it("reach the same end state when the step is killed at any line @simulation", () => {
         const step = fromBundle(bundle(host()));
         host().write("/usr/local/bin/kubelet", "older\n", 0o755);
         // Each program takes the same lines; two of them are enough.
@@ -103,18 +103,18 @@ describe("programs from a bundle", () => {
     }).timeout(KILL_TIMEOUT_MS);
 });
 
-describe("programs from a release site", () => {
+describe("binaries from a release site", () => {
     const host = bashHost();
     const content = "a program\n";
     const download = (sum: string) => `download tool 'https://example.com/$arch/tool' ${sum} ${sum}`;
-    /** A curl that answers with a file, and writes down what it was asked for. */
+    /** A fake curl that returns a file, and records its requests. */
     const curl = (file: string) =>
         host().fake(
             "curl",
             `while [ $# -gt 1 ]; do [ "$1" = --output ] && target=$2; shift; done; cp "${file}" "$target"`,
         );
 
-    it("are downloaded once, checked and put into place", () => {
+    it("are downloaded once, verified and installed", () => {
         host().write("/opt/site/tool", content);
         curl(host().at("/opt/site/tool"));
         const body = install(`${download(sha256(content))}\nplace /usr/local/bin/tool`);
@@ -125,7 +125,7 @@ describe("programs from a release site", () => {
         assert.match(host().calls()[0] ?? "", /https:\/\/example\.com\/(amd64|arm64)\/tool$/);
     });
 
-    it("are refused when the checksum is another, and nothing stays behind", () => {
+    it("are refused for a wrong checksum, and leave nothing behind", () => {
         host().write("/opt/site/tool", "malware\n");
         curl(host().at("/opt/site/tool"));
         const { code } = host().step({ body: install(`${download(sha256(content))}\nplace /usr/local/bin/tool`) });
@@ -147,7 +147,7 @@ describe("programs from a release site", () => {
         );
     });
 
-    it("are downloaded again after a cut connection, with growing pauses and not for ever", () => {
+    it("are retried after a cut connection, with a limited backoff", () => {
         const body = `sleep() { echo "sleep $1" >>${host().at("/calls")}; }\n${install(download(sha256(content)))}`;
         const cut = "{ echo 'curl: (18) transfer closed with 5 bytes remaining to read' >&2; exit 18; }";
         host().fake("curl", cut);
@@ -176,7 +176,7 @@ describe("programs from a release site", () => {
     });
 });
 
-describe("a program out of an archive", () => {
+describe("a binary from an archive", () => {
     const host = bashHost();
     const content = "a program\n".repeat(1000);
     let body = "";
@@ -224,7 +224,7 @@ describe("a program out of an archive", () => {
         assert.equal(host().read("/usr/local/bin/tool"), content);
     });
 
-    it("is healed where an earlier version has left it truncated, in the cache and in place", () => {
+    it("is repaired if an earlier version left it truncated, in the cache and in place", () => {
         host().changes({ body });
         const [archive] = host().run("ls /var/cache/quorate/downloads").stdout.split("\n");
         host().write(`/var/cache/quorate/downloads/${archive}`, "half an archive");
@@ -235,7 +235,7 @@ describe("a program out of an archive", () => {
         assert.equal(host().run("ls /var/cache/quorate/downloads").stdout, `${archive}\n${archive}.unpacked\n`);
     });
 
-    it("is named when it is damaged on a node, and not exchanged", () => {
+    it("is named, and not replaced, if it is damaged on a node", () => {
         host().write("/usr/local/bin/tool", "half", 0o755);
         host().write("/etc/kubernetes/kubelet.conf", "");
         const { code, stderr } = host().step({ body });
@@ -249,12 +249,12 @@ describe("a program out of an archive", () => {
         assert.match(host().calls()[0] ?? "", /--connect-timeout \d+ --speed-limit \d+ --speed-time \d+ /);
     });
 
-    it("ends alike when the step is killed at any line @simulation", () =>
+    it("reaches the same end state when the step is killed at any line @simulation", () =>
         assertSameEndWhenKilled(host(), { body })).timeout(KILL_TIMEOUT_MS);
 });
 
 describe("the install step", () => {
-    it("brings etcd itself to control planes without a member, for looks into snapshots, and to no worker", () => {
+    it("installs etcd on control planes without a member, to inspect snapshots, and on no worker", () => {
         const placed = (role: NodeRole, topology: "stacked" | "external") =>
             renderInstall(role, { ...configWith(), etcd: { ...configWith().etcd, topology } }).body.includes(
                 "place /usr/local/bin/etcd ",

@@ -16,7 +16,7 @@ const MANIFEST = "/etc/kubernetes/manifests/etcd.yaml";
 const API_SERVER = "/etc/kubernetes/manifests/kube-apiserver.yaml";
 const KEYS = "/etc/kubernetes/quorate/encryption.yaml";
 
-describe("a member whose data is exchanged", function () {
+describe("a member whose data is swapped", function () {
     this.timeout(KILL_TIMEOUT_MS);
     const host = bashHost();
 
@@ -29,7 +29,7 @@ describe("a member whose data is exchanged", function () {
     });
     const serves = () => host().read(`${DATA}/member/snap/db`);
 
-    it("gets the snapshot's, and keeps its own, wherever it was interrupted @simulation", () => {
+    it("gets the snapshot's data and keeps its own, wherever it was interrupted @simulation", () => {
         assertSameEndWhenKilled(host(), exchangeDataScript(sampleInventory(), "0a"), {
             check: () => {
                 assert.equal(serves(), "then");
@@ -89,7 +89,7 @@ describe("a member whose data is exchanged", function () {
         assert.equal(host().read(KEYS), "own");
     });
 
-    it("has no half of what was made for it, wherever giving its own back was interrupted", () => {
+    it("keeps no part of the new data, wherever its rollback was interrupted", () => {
         host().write(`${DATA}/restored-0a/member/wal/0.wal`, "then");
         const first =
             'for each in "$@"; do [ ! -d "$each/member/wal" ] || { /bin/rm -r "$each/member/wal"; kill -KILL $PPID; exit; }; done';
@@ -117,7 +117,7 @@ describe("a member whose data is exchanged", function () {
             assert.equal(host().read("/etc/kubernetes/quorate/etcd-manifest.yaml"), "kind: Pod\n");
         });
 
-    it("keeps what it has while it runs", () => {
+    it("keeps its data while it runs", () => {
         host().fake("pgrep", "echo 7");
         host().fake("ps", "echo 0::/kubepods.slice/kubepods-pod0b1c2d3e4f5061728394a5b6c7d8e9f0.slice/x");
         for (const script of [exchangeDataScript(sampleInventory(), "0a"), giveDataBackScript(sampleInventory(), "0a")])
@@ -130,18 +130,18 @@ describe("a member whose data is exchanged", function () {
         assert.equal(host().read(MANIFEST), "kind: Pod\n");
     });
 
-    it("is looked at when nothing can start it any more", () => {
+    it("is checked once nothing can start it any more", () => {
         host().fake("pgrep", `[ ! -e ${host().at(MANIFEST)} ] || echo "the kubelet may still start it" >&2; exit 1`);
         assert.doesNotMatch(host().run(exchangeDataScript(sampleInventory(), "0a")).stderr, /may still start it/);
         assert.doesNotMatch(host().run(giveDataBackScript(sampleInventory(), "0a")).stderr, /may still start it/);
     });
 });
 
-describe("the claim of a restore on a control plane", () => {
+describe("the host lock of a restore on a control plane", () => {
     const host = bashHost();
     const claim = (text: string, instead = "") => host().run(claimScript(text, instead)).stdout;
 
-    it("is the first one's until it is released, or taken over by name", () => {
+    it("stays with the first holder until it is released, or taken over by name", () => {
         assert.equal(claim("one"), "one");
         assert.equal(claim("two"), "one");
         assert.equal(claim("two", "zero"), "one");

@@ -17,7 +17,7 @@ describe("Secrets that another cluster's key has encrypted @slow", () => {
         host().fake("etcdctl", `cat "${host().at("/left")}"`);
     });
 
-    it("are written anew until none is left, and tokens are made anew", () => {
+    it("are rewritten until none is left, and tokens are reissued", () => {
         host().fake(
             "kubectl",
             `case "$*" in
@@ -32,7 +32,7 @@ describe("Secrets that another cluster's key has encrypted @slow", () => {
         assert.deepEqual(read, [200, 1]);
     });
 
-    it("are named when the API does not take them", () => {
+    it("are named if the API rejects them", () => {
         host().fake("kubectl", 'case "$*" in *replace*) cat >/dev/null; echo "a webhook is away" >&2; exit 1 ;; esac');
         const { code, stderr } = host().run(
             renewSecretsScript(sampleInventory(), 7).replace("seconds=600", "seconds=4"),
@@ -49,7 +49,7 @@ describe("waiting for new service account tokens @slow", () => {
     const host = bashHost();
     const waited = () => host().run(WAIT_FOR_TOKENS.replace("seconds=120", "seconds=4"));
 
-    it("ends when the controller has issued them, also after a failed request", () => {
+    it("finishes when the controller has issued them, also after a failed request", () => {
         const count = host().at("/count");
         host().fake("kubectl", `echo >>"${count}"; case $(wc -l <"${count}") in 1) echo "a/b " ;; 2) exit 1 ;; esac`);
         const { code, stdout, stderr } = waited();

@@ -9,7 +9,7 @@ describe("nodes of a restored cluster", function () {
     const host = bashHost();
     beforeEach(() => serve(["w1", "w9"]));
 
-    /** @param described labels and taints that nodes have now, as they are kept */
+    /** @param described the nodes' current labels and taints, in their stored form */
     const serve = (names: readonly string[], described = "") =>
         host().fake(
             "kubectl",
@@ -25,7 +25,7 @@ describe("nodes of a restored cluster", function () {
         return { changed, stdout };
     };
 
-    it("get the labels and taints that they had, whether the snapshot knows them or not", () => {
+    it("get their previous labels and taints, whether or not the snapshot has them", () => {
         host().write(
             KEPT,
             "label w1 a=b\nlabel w1 new=\nannotate w1 quorate.dev/taints=x=:NoSchedule y=:NoSchedule\nlabel w9 zone=z1\ntaint w9 key=:NoSchedule\n",
@@ -39,17 +39,17 @@ describe("nodes of a restored cluster", function () {
         ]);
     });
 
-    it("keep what the restored cluster says of their state", () => {
+    it("keep the status that the restored cluster has for them", () => {
         host().write(KEPT, "taint w1 node.kubernetes.io/unreachable=:NoExecute\nlabel w1 kubernetes.io/hostname=w1\n");
         assert.deepEqual(restored([]).changed, []);
     });
 
-    it("do not get the taint of a run back, which nobody would take off", () => {
+    it("do not get a run's taint back, which nothing would remove", () => {
         host().write(KEPT, "taint w1 quorate.dev/reboot-pending=run1:PreferNoSchedule\n");
         assert.deepEqual(restored([]).changed, []);
     });
 
-    it("are told of when they do not come, with what they had", () => {
+    it("are reported, with their labels and taints, if they do not register", () => {
         host().write(KEPT, "label w7 zone=z1\ntaint w7 key=:NoSchedule\nlabel w9 a=b\n");
         const { changed, stdout } = restored(["w8", "w9"], ["w7"]);
         assert.equal(stdout, "absent w7 zone=z1 key=:NoSchedule\nabsent w8\n");
@@ -64,5 +64,5 @@ describe("nodes of a restored cluster", function () {
         assert.ok(!host().exists(KEPT));
     });
 
-    it("go without them when no API server was there to tell them", () => assert.deepEqual(restored([]).changed, []));
+    it("get none if no API server could report them", () => assert.deepEqual(restored([]).changed, []));
 });

@@ -20,12 +20,12 @@ describe("a restored cluster", () => {
             .map((call) => / delete (\S+)/.exec(call)?.[1]);
     };
 
-    it("loses the lock and the notes of a run of back then", () => {
+    it("loses the lock and the records of a run from the time of the snapshot", () => {
         assert.deepEqual(deletedWhen("quorate-maintenance"), ["leases/quorate-maintenance"]);
         assert.deepEqual(deletedWhen("quorate-run"), ["leases/quorate-maintenance", "configmaps/quorate-run"]);
     });
 
-    it("loses nodes that had left, and none of the inventory", () => {
+    it("loses nodes that were removed since, but none of the inventory", () => {
         host().write("/var/lib/quorate/nodes-before-0a", "label cp1 a=b\n");
         host().fake("etcdctl");
         host().fake("kubectl", 'case "$*" in *"get nodes"*) printf "%s\\n" cp1 w1 gone ;; esac');
@@ -38,7 +38,7 @@ describe("a restored cluster", () => {
         );
     });
 
-    it("opens the nodes that a run of back then had closed, and no others", () => {
+    it("uncordons only the nodes that a run had cordoned at the time of the snapshot", () => {
         const marks = ["cordoned w1", "node.kubernetes.io/unschedulable w1", "quorate.dev/reboot-pending w2"];
         host().fake("etcdctl");
         const lines = [...marks, "node.kubernetes.io/unschedulable w3"].map((line) => `'${line}'`).join(" ");
@@ -75,7 +75,7 @@ describe("a restored cluster", () => {
         assert.deepEqual(deletedWhen("none"), []);
     });
 
-    it("is told again what kube-proxy and the pod network dial, where that was ever changed", () => {
+    it("gets the current API server address for kube-proxy and the pod network, if that was ever changed", () => {
         const applied = () => {
             deletedWhen("none");
             return host()

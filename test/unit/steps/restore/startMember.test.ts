@@ -14,7 +14,7 @@ describe("etcd with another cluster's data", () => {
         assert.equal(code, 0, stderr);
     };
 
-    it("begins without an API server, which comes back with the rest of the control plane", () => {
+    it("starts without an API server, which returns with the rest of the control plane", () => {
         host().write(AWAY, "kind: Pod\n");
         host().write("/etc/kubernetes/manifests/etcd.yaml", "");
         for (const program of ["systemctl", "etcdctl"]) host().fake(program);

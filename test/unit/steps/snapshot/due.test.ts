@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { bashHost } from "../bashHost";
 import { SERIES, snapshotFunctions } from "./program";
 
-describe("the moment of a snapshot", () => {
+describe("the time at which a snapshot is due", () => {
     const host = bashHost();
 
     /** Whether a control plane takes one at a time of 28 November 2026; `places[0]` is its own disk. */
@@ -22,7 +22,7 @@ describe("the moment of a snapshot", () => {
     }
     const at = (time: string, series = SERIES) => `${series}-20261128T${time}Z-cp2`;
 
-    it("is the first look after a full interval, and no other until the next", () => {
+    it("is the first check after a full interval, and no other until the next", () => {
         assert.equal(isDue("10:00:20", []), true);
         assert.equal(isDue("10:59:59", [at("100020")]), false);
         assert.equal(isDue("11:00:00", []), true);
@@ -33,7 +33,7 @@ describe("the moment of a snapshot", () => {
         assert.equal(isDue("12:00:01", [], { interval: "6h" }), true);
     });
 
-    it("comes later for the next control plane with the same store, which takes over when there is still none", () => {
+    it("is later for the next control plane with the same store, which takes over if there is still none", () => {
         const stagger = 300;
         assert.equal(isDue("10:04:59", [], { place: 1, stagger }), false);
         assert.equal(isDue("10:05:00", [], { place: 1, stagger }), true);
@@ -44,9 +44,10 @@ describe("the moment of a snapshot", () => {
 
     it("does not move for an on-demand snapshot", () => assert.ok(isDue("10:00:20", [`${at("100010")}.on-demand`])));
 
-    it("is the same for all that have disks of their own", () => assert.ok(isDue("10:00:20", [], { place: 2 })));
+    it("is the same for all control planes without a shared store", () =>
+        assert.ok(isDue("10:00:20", [], { place: 2 })));
 
-    it("does not count one without its manifest, of an earlier cluster, or from a time to come", () => {
+    it("ignores a snapshot without a manifest, of an earlier cluster, or from the future", () => {
         host().write(`/var/backups/quorate/${at("100001")}.tar.zst.age`, "");
         assert.equal(isDue("10:00:20", [at("100002", "sample-00000000"), at("120000")]), true);
     });

@@ -14,13 +14,13 @@ describe("the installation of snapshots", () => {
     const host = bashHost();
     beforeEach(() => fakeSystemd(host(), {}));
 
-    it("puts a timer into service, once", () => {
+    it("starts a timer, once", () => {
         assert.ok(host().changes(snapshotStep()).includes("quorate-snapshot.timer started"));
         assert.equal(host().mode(SNAPSHOT_PROGRAM), "0755");
         assert.deepEqual(host().changes(snapshotStep()), []);
     });
 
-    it("has control planes look one after the other", () => {
+    it("staggers the control planes' checks", () => {
         const firstLook = (place: number) => {
             const timer = snapshotStep({}, place).files?.find(({ path }) => path.endsWith("quorate-snapshot.timer"));
             return /^OnActiveSec=(.*)$/m.exec(timer?.content ?? "")?.[1];
@@ -28,7 +28,7 @@ describe("the installation of snapshots", () => {
         assert.deepEqual([0, 1, 2].map(firstLook), ["10s", "40s", "70s"]);
     });
 
-    it("keeps credentials from other users, and removes those that nobody asks for any more", () => {
+    it("keeps credentials from other users, and removes those that are no longer needed", () => {
         host().changes(renderSnapshotCredentials(), CREDENTIALS);
         assert.deepEqual([host().mode(`${STATE}/stores.conf`), host().mode(`${STATE}/webhook`)], ["0600", "0600"]);
         assert.equal(host().read(`${STATE}/stores.conf`), "[offsite]\nsecret_access_key = a\n");
@@ -37,7 +37,7 @@ describe("the installation of snapshots", () => {
         assert.deepEqual([host().exists(`${STATE}/stores.conf`), host().exists(`${STATE}/webhook`)], [false, false]);
     });
 
-    it("goes with the policy, and the snapshots stay", () => {
+    it("is removed with the settings, but the snapshots stay", () => {
         host().changes(renderSnapshotCredentials(), CREDENTIALS);
         host().changes(snapshotStep());
         const snapshot = "/var/backups/quorate/sample-0f1e2d3c-20261128T100000Z-cp1.json";

@@ -14,11 +14,11 @@ describe("the list of snapshots", () => {
         return host().run(snapshotFunctions("list; cat $aside/failures >&2 2>/dev/null", { stores }));
     };
 
-    it("says which store does not give its manifests, and goes on with the next", () => {
+    it("names a store whose manifests cannot be read, and continues with the next", () => {
         const { stdout, stderr } = list("printf '{\"na'; echo refused >&2; exit 1");
         assert.match(stderr, /^near did not return its manifests: refused$/m);
         assert.match(stdout, /^store far\nfile 5 a.json\n\{\}$/m);
     });
 
-    it("takes a folder that is not there yet for an empty one", () => assert.equal(list("exit 3").stderr, ""));
+    it("treats a missing directory as empty", () => assert.equal(list("exit 3").stderr, ""));
 });

@@ -20,7 +20,7 @@ export function snapshotStep(snapshots: Snapshots = {}, place = 0) {
     return renderSnapshots(config, host, { inventory, hasCredentials: (snapshots.stores ?? []).length > 0 });
 }
 
-/** Bash with the program's functions, and `commands` in place of what it would be asked for. */
+/** Bash with the snapshot script's functions, and `commands` in place of its main call. */
 export function snapshotFunctions(commands: string, snapshots?: Snapshots, place?: number): string {
     const program = snapshotStep(snapshots, place).files?.find(({ path }) => path === SNAPSHOT_PROGRAM)?.content;
     assert.match(program ?? "", /\nmain "\$@"\n$/);

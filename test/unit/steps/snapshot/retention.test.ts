@@ -8,7 +8,7 @@ type Keep = NonNullable<NonNullable<ClusterConfigInput["snapshots"]>["keep"]>;
 
 const HOUR = 3_600_000;
 const START = Date.parse("2026-01-01T00:30:00Z");
-/** When it is looked at. */
+/** The current time in these tests. */
 const NOW = Date.parse("2026-12-01T00:00:00Z");
 
 const nameAt = (time: number) => `${SERIES}-${new Date(time).toISOString().replace(/[-:]|\.\d+/g, "")}-cp1`;
@@ -58,7 +58,7 @@ describe("the retention of snapshots @slow", function () {
         assert.deepEqual(stays({ last: 3 }), [...times].reverse().slice(0, 3));
     });
 
-    it("lets none that a wrong clock has named for times to come take the place of others", () => {
+    it("lets no snapshot that is dated in the future displace others", () => {
         const right = nameAt(NOW - HOUR);
         const wrong = [1, 2, 3].map((day) => nameAt(NOW + day * 24 * HOUR));
         const keep = { last: 2, hourly: 1, daily: 1, weekly: 1 };
@@ -107,7 +107,7 @@ describe("the retention of snapshots @slow", function () {
         fc.assert(check, RUNS);
     });
 
-    it("comes to the same whether it is looked after at each snapshot or once in the end", () => {
+    it("gives the same result whether it runs after each snapshot or once at the end", () => {
         const eachTime =
             '{ all=; while read -r new; do all=$(printf "%s\\n" "$new" $all | stay); done; printf "%s\\n" "$all"; }';
         const check = fc.property(histories, wishes, (times, keep) => {

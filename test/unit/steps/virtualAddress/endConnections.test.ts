@@ -29,7 +29,7 @@ const CLIENTS = [
     { peer: "10.89.0.1:1009", what: "may still be opening it", sent: 200, received: 220, ends: "never", age: "2s" },
 ] as const;
 
-/** Programs of a load balancer that answer from these clients and note what HAProxy is told. */
+/** Fakes a load balancer's programs, with these clients, and records the commands to HAProxy. */
 function programs(folder: string, left = ""): void {
     const sockets = CLIENTS.map(
         ({ peer, sent, received }) =>
@@ -44,7 +44,7 @@ function programs(folder: string, left = ""): void {
 *-HtinO*) printf '%s\\n' ${sockets.map((line) => `"${line}"`).join(" ")} ;;
 *"established src 10.89.0.10 and ! dst 10.89.0.10") printf '${left}' ;;
 esac`,
-        // Each look takes a second.
+        // Each poll takes a second.
         date: `cat ${folder}/told 2>/dev/null | wc -l`,
         sleep: "",
         socat: `read -r command
@@ -61,7 +61,7 @@ esac`,
     }
 }
 
-describe("a balancer that has given the address away", () => {
+describe("a load balancer that has given up the VIP", () => {
     const folder = mkdtempSync(join(tmpdir(), "quorate-address-"));
     const moving = { address: "10.89.0.10", apiPort: 6443, adminSocket: "/run/x.sock", ingressPorts: [80] };
     let told: string[] = [];
@@ -78,17 +78,17 @@ describe("a balancer that has given the address away", () => {
     after(() => rmSync(folder, { recursive: true }));
 
     for (const [index, { what, ends }] of CLIENTS.entries()) {
-        it(`ends the API connection of a client that ${what}: ${ends}`, () => {
+        it(`closes the API connection of a client that ${what}: ${ends}`, () => {
             const look = told.findIndex((commands) => commands.includes(`shutdown session 0x7f${index};`));
             assert.equal(look, { "at once": 0, second: 1, late: 2, never: -1 }[ends], told.join("\n"));
         });
     }
 
-    it("lets ingress connections end by a reload", () => {
+    it("closes ingress connections by a reload", () => {
         assert.equal(readFileSync(join(folder, "units"), "utf8"), "reload haproxy\n");
     });
 
-    it("cuts what is left by a restart, and tells how many", () => {
+    it("cuts the remaining connections by a restart, and reports how many", () => {
         programs(folder, "0 0 10.89.0.10:80 10.89.0.1:1001\\n");
         assert.equal(end(), "1");
         assert.equal(readFileSync(join(folder, "units"), "utf8"), "reload haproxy\nreload haproxy\nrestart haproxy\n");
@@ -126,7 +126,7 @@ describe("a balancer with Pound that has given the VIP away", () => {
 });
 
 describe("the script for the previous owner of quorate's VIP", () => {
-    it("tells ingress ports in tcp mode from those in http mode", async () => {
+    it("distinguishes ingress ports in tcp mode from those in http mode", async () => {
         const inventory = structuredClone(sampleInventory());
         const [{ frontends, backends }] = inventory.loadBalancers;
         frontends.push({ name: "tls", port: 443, backend: "tls" });

@@ -17,7 +17,7 @@ const TOKEN = "abcdef.0123456789abcdef";
 const SECRET = `token ${TOKEN}\nauthority ${Buffer.from("ca\n").toString("base64")}\n`;
 const everywhere = (host: BashHost) => host.run(`grep -rl ${TOKEN} /etc/ /var/ /run/ || true`).stdout;
 
-/** An API that says of the node w1 what `answers` have, a status and a body; each is used once, the last one stays. */
+/** An API that returns these responses for the node w1, each a status and a body. The last one repeats. */
 function answersOfNode(host: BashHost, ...answers: readonly string[]): void {
     host.write("/answers", answers.join("\n"));
     host.fake(
@@ -59,7 +59,7 @@ describe("joining a worker @slow", () => {
         assert.equal(everywhere(host()), "");
     });
 
-    it("removes the token that a broken join has left to the kubelet", () => {
+    it("removes the token that an interrupted join left for kubelet", () => {
         host().write("/etc/kubernetes/kubelet.conf", "");
         host().write("/etc/kubernetes/bootstrap-kubelet.conf", `token: ${TOKEN}\n`);
         assert.equal(join("token none\n").code, 0);
@@ -91,7 +91,7 @@ describe("joining a worker @slow", () => {
         assert.deepEqual(nodesOf(host()), ["w1"]);
     });
 
-    it("refuses the name of a machine that lives", () => {
+    it("refuses the name of a live machine", () => {
         answersOfNode(host(), READY);
         const hasty = { ...script, body: script.body.replace("wait_for 120", "wait_for 1") };
         const { code, stderr } = host().step({ ...hasty, bringsLibrary: true }, SECRET);
@@ -99,7 +99,7 @@ describe("joining a worker @slow", () => {
         assert.match(stderr, /node w1 is Ready; if it stays so, another machine of this name is in the cluster/);
     });
 
-    it("waits while the API does not tell whether the name is free", () => {
+    it("waits while the API cannot say whether the name is free", () => {
         const untold = [403, 429, 500, 503].map((code) => `${code} {"kind":"Status","code":${code}}`);
         answersOfNode(host(), ...untold, READY, NONE);
         const { code, stderr } = join();
@@ -107,7 +107,7 @@ describe("joining a worker @slow", () => {
         assert.equal(host().read("/answers"), NONE);
     });
 
-    it("says what the API answered when it never tells", () => {
+    it("reports the API's response if it never can", () => {
         answersOfNode(host(), '403 {"kind":"Status"}');
         const hasty = { ...script, body: script.body.replace("wait_for 120", "wait_for 1") };
         const { code, stderr } = host().step({ ...hasty, bringsLibrary: true }, SECRET);
@@ -124,11 +124,11 @@ describe("joining a worker @slow", () => {
         assert.match(stderr, /last seen: .* error: 401; the token has expired, .* run pulumi up again/);
     });
 
-    it("says so when no token came", () => {
+    it("reports a missing token", () => {
         assert.match(join("token none\nauthority Y2E=\n").stderr, /no token came with this step; run pulumi up again/);
     });
 
-    it("comes to the same end when it is killed @simulation", function () {
+    it("reaches the same end state when it is killed @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
         assertSameEndWhenKilled(host(), script, { stdin: SECRET });
     });
@@ -140,7 +140,7 @@ describe("the tokens of workers", () => {
     const encoded = (text: string) => Buffer.from(text).toString("base64");
     beforeEach(() => fakeCluster(host(), {}));
 
-    it("are made for a run in which workers join, and for that one alone", () => {
+    it("are created only for a run in which workers join", () => {
         assert.equal(step(renderJoinToken("1")).stdout, "token abc001.0123456789abcdef\n");
         assert.equal(step(renderJoinToken("2")).stdout, "token abc002.0123456789abcdef\n");
         assert.equal(step(renderJoinToken("")).stdout, "token none\n");
@@ -148,12 +148,12 @@ describe("the tokens of workers", () => {
         assert.equal(host().run("grep -rl 0123456789abcdef /etc/ /var/ /run/ || true").stdout, "");
     });
 
-    it("live for two hours: those of an up that failed stay until then, or until workers join", () => {
+    it("live for two hours, so those of a failed up stay until then, or until workers join", () => {
         step(renderJoinToken("1"));
         assert.match(host().calls()[0] ?? "", / --ttl 2h --description quorate: workers joining by pulumi up$/);
     });
 
-    it("are withdrawn when the workers have joined, and nobody else's with them", () => {
+    it("are deleted once the workers have joined, and no others with them", () => {
         const listed = [
             `bootstrap-token-aaaaaa ${encoded("quorate: workers joining by pulumi up")}`,
             `bootstrap-token-bbbbbb ${encoded("somebody's own")}`,
@@ -171,7 +171,7 @@ describe("the tokens of workers", () => {
         assert.match(deleted[0] ?? "", /delete secret bootstrap-token-aaaaaa /);
     });
 
-    it("are not asked for when nobody joins", () => {
+    it("are not requested if no worker joins", () => {
         host().fake("kubectl");
         assert.equal(step(renderWithdrawTokens("")).code, 0);
         assert.deepEqual(host().calls(), []);

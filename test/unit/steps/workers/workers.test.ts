@@ -45,5 +45,5 @@ describe("the step that joins a worker", () => {
         assert.match(step.files?.[0]?.content ?? "", /gpu=:NoSchedule/);
     });
 
-    it("asks the endpoint", () => assert.equal(step.settings?.["endpoint"], "10.89.0.10:6443"));
+    it("uses the endpoint", () => assert.equal(step.settings?.["endpoint"], "10.89.0.10:6443"));
 });

@@ -47,7 +47,7 @@ describe("quorate certs", () => {
         assert.match(printed().out, /No certificate to renew\./);
     });
 
-    it("renew: goes on with a single control plane, and says before that the API will be away", async () => {
+    it("renew: proceeds with a single control plane, and warns first that the API will be down", async () => {
         const { world, cluster, io, printed } = setUp(sampleInventory({ isAlone: true }));
         assert.equal(await renewCerts(cluster, OPTIONS, io), EXIT.ok);
         assert.match(printed().err, /warning: cp1 is the only control plane: the API is down for about a/);
@@ -80,7 +80,7 @@ describe("quorate certs", () => {
         await assert.rejects(renewCerts(cluster, { ...OPTIONS, host: ["w1", "w2"] }, io), /w2: the node is not Ready/);
     });
 
-    it("list: shows when each ends and who renews it, the soonest first, and whom it could not ask", async () => {
+    it("list: shows each expiry and renewer, soonest first, and the unreachable hosts", async () => {
         const { world, ports, cluster, io, printed } = setUp();
         world.hosts.get("w1")!.certificatesEnd = world.now + 3 * 86_400_000;
         const { cert } = testAuthority().issue("127.0.0.1", new Date(world.now + 86_400_000));
@@ -103,7 +103,7 @@ describe("quorate certs", () => {
         );
     });
 
-    it("refuse an option that the other one has", async () => {
+    it("each subcommand refuses the other's options", async () => {
         const { io, printed } = fakeIo();
         assert.equal(await run(["certs", "list", "--within", "30d"], io), EXIT.usage);
         assert.match(printed().err, /unknown option '--within'/);

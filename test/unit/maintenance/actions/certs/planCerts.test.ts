@@ -35,7 +35,7 @@ const steps = (planned: ReturnType<typeof plan>) =>
     planned.kind === "plan" ? planned.plan.steps.flatMap(({ hosts }) => hosts) : planned.objections;
 
 describe("the plan of a certificate renewal", () => {
-    it("has every control plane, etcd's leader last, then every worker, one after the other", () => {
+    it("has every control plane, etcd's leader last, then every worker, one at a time", () => {
         const leader = (sampleDisruptionFacts().etcd as EtcdView).leader!;
         const names = steps(plan());
         assert.deepEqual(names.slice(0, 3).sort(), ["cp1", "cp2", "cp3"]);
@@ -43,17 +43,17 @@ describe("the plan of a certificate renewal", () => {
         assert.deepEqual(names.slice(3), ["w1", "w2", "w3"]);
     });
 
-    it("begins with the hosts of etcd, its leader last, where it has some", () => {
+    it("starts with the external etcd hosts, the leader last", () => {
         const facts = sampleDisruptionFacts({}, inventoryWithExternalEtcd());
         assert.deepEqual(steps(plan({}, undefined, [], facts)), ["e1", "e3", "e2", "cp1", "cp2", "w1", "w2", "w3"]);
     });
 
-    it("ends with load balancers that have certificates, the owner of the virtual address last", () => {
+    it("finishes with load balancers that have certificates, the VIP's owner last", () => {
         const change = { inventory: inventoryWithPound(), addressOwners: ["lb1"] };
         assert.deepEqual(steps(plan({}, undefined, [], change)).slice(-3), ["w3", "lb2", "lb1"]);
     });
 
-    it("has only hosts with a certificate that ends so soon, and says of the others why not", () => {
+    it("has only hosts with a certificate that expires soon enough, and explains the others", () => {
         const planned = plan({ cp2: 29, w3: -1 }, month);
         assert.deepEqual(steps(planned), ["cp2", "w3"]);
         assert.ok(planned.kind === "plan" && planned.plan.skipped.length === 4);
@@ -70,7 +70,7 @@ describe("the plan of a certificate renewal", () => {
         assert.match(reaching("w2").join(), /SSH reached the node w2 instead/);
     });
 
-    it("does not count authorities, which it cannot renew", () => {
+    it("ignores CAs, which it cannot renew", () => {
         const facts = {
             ...sampleDisruptionFacts(),
             certificates: {} as Record<string, CertsFacts["certificates"][string]>,
@@ -81,14 +81,14 @@ describe("the plan of a certificate renewal", () => {
         assert.deepEqual(steps(checkedRenewal(facts, options)), []);
     });
 
-    it("is refused while a host that is meant does not tell its certificates", () => {
+    it("is refused if a selected host's certificates cannot be read", () => {
         assert.deepEqual(steps(plan({ w1: "no SSH" })), [
             "the certificates of w1 cannot be read (no SSH): bring it back",
         ]);
         assert.deepEqual(steps(plan({ w1: "no SSH" }, undefined, ["w2"])), ["w2"]);
     });
 
-    it("has a host whose node is not ready, for its certificate may be why, and nobody else's then", () => {
+    it("includes a host whose node is not ready, since its certificate may be why, and then no other host", () => {
         const nodes = sampleDisruptionFacts().nodes.map((node) =>
             node.name === "w1" ? { ...node, ready: false } : node,
         );
@@ -96,7 +96,7 @@ describe("the plan of a certificate renewal", () => {
         assert.match(steps(plan({}, undefined, ["w2"], { nodes })).join(), /w1: the node is not Ready/);
     });
 
-    it("names hosts whose certificates have ended, which may be what speaks against the others", () => {
+    it("names hosts with expired certificates, which may be what blocks the others", () => {
         const apiServers = { ...sampleDisruptionFacts().apiServers, cp1: "etcd failed" };
         assert.match(
             steps(plan({ cp1: -1 }, undefined, [], { apiServers })).at(-1) ?? "",
@@ -105,7 +105,7 @@ describe("the plan of a certificate renewal", () => {
         assert.deepEqual(steps(plan({ cp1: -1 }, undefined, ["cp1"], { apiServers })), ["cp1"]);
     });
 
-    it("is refused for pods that a host's way back would wait for in vain", () => {
+    it("is refused for unready pods that a returning host would wait for", () => {
         const faults = [{ node: "w1", text: "DaemonSet gpu/exporter is not ready" }];
         assert.deepEqual(steps(plan({}, undefined, ["w1"], { faults })), [
             "DaemonSet gpu/exporter is not ready, and w1 would wait for that: fix it first",
@@ -154,6 +154,6 @@ describe("who renews a certificate", () => {
         ["/etc/haproxy/quorate/certificates/endpoint.pem", "quorate certs renew"],
         ["/etc/kubernetes/pki/etcd/backup-client.crt", "whoever made it"],
     ] as const) {
-        it(`is told by its file: ${path}`, () => assert.equal(renewerOf(path), who));
+        it(`follows from its file: ${path}`, () => assert.equal(renewerOf(path), who));
     }
 });

@@ -18,28 +18,28 @@ const dead = { unhealthy: "no answer" };
 const view = (...members: readonly EtcdMemberView[]): EtcdView => ({ members, leader: "cp1", alarms: [] });
 
 describe("the removal of an etcd member", () => {
-    it("takes a dead one out while the others are a quorum", () => {
+    it("removes a dead member while the others have quorum", () => {
         const three = view(member("cp1"), member("cp2"), member("cp3", dead));
         assert.equal(planRemoval(three, "cp3").id, "id-cp3");
         assert.equal(planRemoval(three, "ID-CP3").host, "cp3");
     });
 
-    it("takes one out that is on no host of the configuration", () => {
+    it("removes a member that is on no configured host", () => {
         const four = view(member("cp1"), member("cp2"), member("cp3"), member("", { id: "f00d" }));
         assert.equal(planRemoval(four, "f00d").id, "f00d");
     });
 
-    it("takes an empty argument for no member", () => {
+    it("matches no member for an empty argument", () => {
         const four = view(member("cp1"), member("cp2"), member("cp3"), member("", { id: "f00d" }));
         assert.throws(() => planRemoval(four, ""), /no member with that host or ID/);
     });
 
-    it("leaves one that answers to pulumi up", () => {
+    it("leaves a reachable member to pulumi up", () => {
         const three = view(member("cp1"), member("cp2"), member("cp3"));
         assert.throws(() => planRemoval(three, "cp3"), /remove the host from `hosts` and run `pulumi up`/);
     });
 
-    it("is refused where the others would be no quorum", () => {
+    it("is refused if the others would have no quorum", () => {
         const five = view(member("cp1"), member("cp2"), member("cp3", dead), member("cp4", dead), member("cp5", dead));
         assert.throws(() => planRemoval(five, "cp5"), /without it 2 of 5 voters are healthy, and quorum needs 3/);
     });
@@ -61,18 +61,18 @@ describe("the replacement of an etcd member", () => {
             });
         };
 
-    it("is for one that does not answer, or is none any more", () => {
+    it("is allowed for a member that is unreachable or already removed", () => {
         plan(view(member("cp1"), member("cp2"), member("cp3", dead)))();
         plan(view(member("cp1"), member("cp2")))();
     });
 
-    it("is for one that answers only when somebody says so", () => {
+    it("of a reachable member must be requested explicitly", () => {
         const whole = view(member("cp1"), member("cp2"), member("cp3"));
         assert.throws(plan(whole), /its member is healthy; nothing was changed/);
         plan(whole, { evenHealthy: true })();
     });
 
-    it("never ends one of two, which could not take it out alone", () => {
+    it("never stops one of two members, because the other could not remove it alone", () => {
         const two = view(member("cp1"), member("cp3"));
         assert.throws(plan(two, { evenHealthy: true }), /without it 1 of 2 voters are healthy, and quorum needs 2/);
         plan(two, { evenHealthy: true, hasNewMember: true })();

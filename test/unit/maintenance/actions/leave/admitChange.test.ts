@@ -15,18 +15,18 @@ import { simPorts } from "../../engine/simulation/simPorts";
 import { quietWorld } from "../../engine/simulation/world";
 
 const CONTROL_PLANES = ["cp1", "cp2", "cp3"];
-/** Above the greatest process id that Linux gives. */
+/** Above the highest PID that Linux assigns. */
 const DEAD = 2 ** 22 + 1;
 
 const RESTORE = { id: "0a", snapshot: "sample-1", holder: "ann@here", since: "2026-11-28T10:00:00.000Z" };
 
-/** A cluster of lb1 and lb2, and what a `pulumi up` does in it before anything else. */
+/** A cluster with lb1 and lb2, and the first step of a `pulumi up` on it. */
 class ChangedSample {
     readonly hosts = new LeaveCluster();
     readonly clock = this.hosts.clock;
-    /** What the virtual address was made ready for, with the lock's holder at that time. */
+    /** The load balancers that gave up the VIP, each with the lock's holder at that time. */
     readonly retired: string[] = [];
-    /** Control planes that keep the claim of a restore. */
+    /** The control planes that hold a restore's host lock. */
     readonly restoring = new Set<string>();
     /** How long the API is down once the VIP has moved. */
     outageMs = 0;
@@ -51,7 +51,7 @@ class ChangedSample {
         }),
     };
 
-    /** Each look finds it renewed, as long as its holder lives. */
+    /** The Lease, which is renewed between any two reads while its holder is alive. */
     private lease(): RunLease {
         const { lease } = simPorts(this.world, random(1), () => undefined);
         const read = () => {
@@ -68,7 +68,7 @@ class ChangedSample {
         return this.world.lease?.holder ?? "";
     }
 
-    /** A run of other maintenance has the lock and, where its process lives, renews it. */
+    /** Another maintenance run holds the lock, and renews it if its process is alive. */
     maintainedBy(runId: string, pid: number): void {
         this.isRenewed = pid !== DEAD;
         this.world.lease = leaseHeldBy({ pid, runId });
@@ -110,13 +110,13 @@ describe("before pulumi up changes balancers or control planes", () => {
         await cluster.admit(["lb1", "lb2"]);
     });
 
-    it("a balancer that is to leave gives the virtual address away, under the lock of all maintenance", async () => {
+    it("moves the VIP away from a load balancer that is being removed, under the cluster lock", async () => {
         await cluster.admit(["lb1", "lb3"]);
         assert.deepEqual(cluster.retired, ["lb2 by change"]);
         assert.equal(cluster.holder, "");
     });
 
-    it("the lock is released although the API is down for half a minute", async () => {
+    it("releases the lock although the API is down for half a minute", async () => {
         const real = { ...systemClock };
         const { now, monotonic, pause } = cluster.clock;
         Object.assign(systemClock, { now, monotonic, pause });
@@ -129,17 +129,17 @@ describe("before pulumi up changes balancers or control planes", () => {
         }
     });
 
-    it("the command's signal handlers stay, so that a second signal warns before a third exits", async () => {
+    it("keeps the command's signal handlers, so that a second signal warns before a third exits", async () => {
         await cluster.admit(["lb1", "lb3"], { onInterrupt: () => assert.fail("they were replaced") });
     });
 
-    it("nothing happens to balancers that stay, also beside a new one", async () => {
+    it("changes nothing on load balancers that stay, even if one is added", async () => {
         await cluster.admit(["lb1", "lb2"]);
         await cluster.admit(["lb1", "lb2", "lb3"]);
         assert.deepEqual(cluster.retired, []);
     });
 
-    it("a run of maintenance that is under way is named, and nothing is done", async () => {
+    it("names a maintenance run in progress, and changes nothing", async () => {
         cluster.maintainedBy("20261121-220000-9f3a", process.ppid);
         await assert.rejects(cluster.admit(["lb1"]), (error) => {
             assert.ok(error instanceof LockHeldError);
@@ -149,7 +149,7 @@ describe("before pulumi up changes balancers or control planes", () => {
         assert.deepEqual(cluster.retired, []);
     });
 
-    it("a restore is named while no API server could: etcd must not be started beside it", async () => {
+    it("names a restore while the API is down, because etcd must not be started during it", async () => {
         for (const name of CONTROL_PLANES) cluster.hosts.notServing.add(name);
         cluster.restoring.add("cp2");
         await assert.rejects(cluster.admit(["lb1"]), (error) => {
@@ -159,7 +159,7 @@ describe("before pulumi up changes balancers or control planes", () => {
         });
     });
 
-    it("a run that has stopped half-way is no hindrance, and has its lock again afterwards", async () => {
+    it("is not blocked by a stopped run, and gives it its lock back afterwards", async () => {
         cluster.maintainedBy("20261121-220000-9f3a", DEAD);
         const { holder } = cluster;
         await cluster.admit(["lb1"]);
@@ -167,7 +167,7 @@ describe("before pulumi up changes balancers or control planes", () => {
         assert.equal(cluster.holder, holder);
     });
 
-    it("a balancer that is dead, or somebody else's by now, is left alone", async () => {
+    it("skips a load balancer that is dead or now belongs to another cluster", async () => {
         cluster.hosts.unreachable.add("lb2");
         await cluster.admit(["lb1"]);
         cluster.hosts.unreachable.clear();
@@ -179,7 +179,7 @@ describe("before pulumi up changes balancers or control planes", () => {
         assert.deepEqual(cluster.retired, []);
     });
 
-    it("a replacement of all balancers at once is refused, unless none of them serves any more", async () => {
+    it("refuses to replace all load balancers at once, unless none of them serves", async () => {
         await assert.rejects(cluster.admit(["lb3", "lb4"]), (error) => {
             assert.ok(error instanceof RefusedError);
             assert.match(error.message, /lb1 and lb2 would keep .*keep one of them in `hosts`/);
@@ -191,7 +191,7 @@ describe("before pulumi up changes balancers or control planes", () => {
         assert.deepEqual(cluster.retired, []);
     });
 
-    it("a cluster that is not there yet is not waited for", async () => {
+    it("does not wait for a cluster that does not exist yet", async () => {
         for (const name of CONTROL_PLANES) {
             cluster.hosts.installed.delete(name);
             cluster.hosts.notServing.add(name);
@@ -202,14 +202,14 @@ describe("before pulumi up changes balancers or control planes", () => {
         assert.deepEqual(cluster.hosts.warnings, []);
     });
 
-    it("a cluster that was interrupted while it was founded is not asked: its administrators have no rights yet", async () => {
+    it("does not query a cluster whose bootstrap was interrupted, since its admins have no permissions yet", async () => {
         for (const name of CONTROL_PLANES) cluster.hosts.otherTraces.set(name, { isFormed: false });
         cluster.maintainedBy("20261121-220000-9f3a", process.ppid);
         await cluster.admit(["lb1"]);
         assert.deepEqual(cluster.retired, []);
     });
 
-    it("an API server is waited for, as the only one may just boot; without any the change goes on", async () => {
+    it("waits for an API server, which may be booting, and continues if none comes", async () => {
         for (const name of CONTROL_PLANES) cluster.hosts.notServing.add(name);
         await cluster.admit(["lb1"]);
         assert.match(

@@ -46,7 +46,7 @@ describe("destroying a cluster", () => {
         assert.match(cluster.warnings.join(), /^w3: out of service; skipped; .*quorate\/reset on it$/);
     });
 
-    it("skips hosts that are gone or other machines by now, with a warning each", async () => {
+    it("skips hosts that are gone or are other machines now, with a warning for each", async () => {
         const cluster = new LeaveCluster();
         cluster.unreachable.add("w1");
         cluster.otherKey.add("lb2");
@@ -57,7 +57,7 @@ describe("destroying a cluster", () => {
         ]);
     });
 
-    it("resets all others and fails when a host that answers cannot be reset", async () => {
+    it("resets all other hosts, then fails, if a reachable host cannot be reset", async () => {
         const cluster = new LeaveCluster();
         cluster.failAt = "reset w2";
         await assert.rejects(
@@ -81,7 +81,7 @@ describe("destroying a cluster", () => {
         }
     });
 
-    it("leaves hosts alone that are not this cluster's, and says whose they are", async () => {
+    it("leaves other clusters' hosts alone, and names their owner", async () => {
         const cluster = new LeaveCluster();
         cluster.otherTraces.set("w1", { mark: { cluster: "prod", host: "node7", founding: "ff" } });
         cluster.otherTraces.set("w2", { mark: undefined });
@@ -96,7 +96,7 @@ describe("destroying a cluster", () => {
         ]);
     });
 
-    it("leaves a whole other cluster of the same name alone, although its hosts agree about their CA", async () => {
+    it("leaves another cluster of the same name alone, although its hosts share a CA", async () => {
         const cluster = new LeaveCluster();
         for (const name of HOSTS)
             cluster.otherTraces.set(name, { mark: { cluster: "sample", host: name, founding: "ff" } });
@@ -106,7 +106,7 @@ describe("destroying a cluster", () => {
         assert.match(cluster.warnings[0] ?? "", /founded as ff and not as this one; nothing was done/);
     });
 
-    it("takes no mark without an id for its own when it has none itself", async () => {
+    it("does not match a marker without a cluster ID just because the request has none either", async () => {
         const cluster = new LeaveCluster();
         cluster.otherTraces.set("w1", { mark: { cluster: "sample", host: "w1", founding: "" } });
         const identity = { ...cluster.identity, foundingId: "" };
@@ -114,7 +114,7 @@ describe("destroying a cluster", () => {
         assert.deepEqual(cluster.changes, []);
     });
 
-    it("tells each host the name and the id of its cluster", async () => {
+    it("passes the cluster's name and ID to each reset", async () => {
         const cluster = new LeaveCluster();
         await destroying(cluster);
         assert.deepEqual([...new Set(cluster.askedFor)], [cluster.identity]);
@@ -128,14 +128,14 @@ describe("destroying a cluster", () => {
         assert.deepEqual(cluster.changes, []);
     });
 
-    it("knows a host that got its mark after the request by the CA of control planes without one", async () => {
+    it("recognizes a host that was marked after the request by the CA of unmarked control planes", async () => {
         const cluster = new LeaveCluster();
         for (const name of ["cp1", "cp2", "lb1"]) cluster.otherTraces.set(name, { mark: undefined });
         await destroying(cluster, { old: true });
         assert.deepEqual([...cluster.installed], []);
     });
 
-    it("knows hosts of an earlier version by the CA that most control planes have, and balancers by their servers", async () => {
+    it("recognizes an earlier version's hosts by the control planes' majority CA, and load balancers by their servers", async () => {
         const cluster = new LeaveCluster();
         for (const name of HOSTS) cluster.otherTraces.set(name, { mark: undefined });
         cluster.otherTraces.set("cp3", { mark: undefined, caHash: "sha256:ff" });
@@ -144,7 +144,7 @@ describe("destroying a cluster", () => {
         assert.deepEqual([...cluster.installed].sort(), ["cp3", "lb2"]);
     });
 
-    it("resets no single control plane of somebody else's by its own CA, onto which an earlier version had put its reset", async () => {
+    it("does not reset another cluster's single control plane, even if an earlier version put its reset script there", async () => {
         const cluster = new LeaveCluster();
         const found = ["/usr/local/lib/quorate/reset", "/etc/kubernetes/kubelet.conf", "/etc/kubernetes/pki/ca.key"];
         cluster.otherTraces.set("cp1", { mark: undefined, caHash: "sha256:ff", joinedAs: [], found });
@@ -153,14 +153,14 @@ describe("destroying a cluster", () => {
         assert.match(cluster.warnings[0] ?? "", /no control plane could tell this cluster's CA; nothing was done/);
     });
 
-    it("resets the single control plane that an earlier version has founded", async () => {
+    it("resets the single control plane that an earlier version bootstrapped", async () => {
         const cluster = new LeaveCluster();
         cluster.otherTraces.set("cp1", { mark: undefined });
         await destroyed({ purpose: "destroy", hosts: [cluster.host("cp1")] }, cluster);
         assert.deepEqual(cluster.changes, ["reset cp1"]);
     });
 
-    it("resets no host with the CA of an earlier version's cluster that never joined it in its role", async () => {
+    it("does not reset a host that has the cluster's CA but never joined it in its role", async () => {
         const cluster = new LeaveCluster();
         for (const name of HOSTS) cluster.otherTraces.set(name, { mark: undefined });
         cluster.otherTraces.set("w1", { mark: undefined, joinedAs: [] });
@@ -170,7 +170,7 @@ describe("destroying a cluster", () => {
         assert.match(cluster.warnings.join("\n"), /w1 .* quorate has not made it a worker; nothing was done/);
     });
 
-    it("resets no host of an earlier version by the word of one control plane of three", async () => {
+    it("does not reset an earlier version's host on the evidence of one control plane of three", async () => {
         const cluster = new LeaveCluster();
         for (const name of HOSTS) cluster.otherTraces.set(name, { mark: undefined });
         cluster.unreachable.add("cp1").add("cp2");

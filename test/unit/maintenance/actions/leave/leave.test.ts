@@ -22,8 +22,8 @@ const CONTROL_PLANE = [
 ];
 const DEAD_CONTROL_PLANE = ["gate", "move-leader", "gate-again", "remove-member", "move-leases", "delete-node"];
 
-describe("the phases of a departure", () => {
-    it("take out what is there, with the member of etcd gone before anything that ends it", async () => {
+describe("the phases of a host removal", () => {
+    it("remove what exists, and remove the etcd member before anything stops it", async () => {
         assert.deepEqual(await leaving(new LeaveCluster(), "w3"), WORKER);
         assert.deepEqual(await leaving(new LeaveCluster(), "cp3"), CONTROL_PLANE);
         assert.deepEqual(await leaving(new LeaveCluster(), "lb1"), ["hand-over-address", "reset", "forget-balancer"]);
@@ -59,7 +59,7 @@ describe("the phases of a departure", () => {
         assert.match(calls.join(), /lb2 is unreachable,close cp3,cp3 may stay drained.*lb2 is unreachable/);
     });
 
-    it("can be turned back until the first one that takes something away for good", () => {
+    it("can be rolled back until the first irreversible one", () => {
         const first = (role: Remains["role"]) => {
             const member = role === "control-plane";
             const balances = role === "load-balancer";
@@ -71,7 +71,7 @@ describe("the phases of a departure", () => {
         assert.equal(first("load-balancer"), "reset");
     });
 
-    it("take the member out of etcd before its own host is reset, and nothing else is there", () => {
+    it("remove an external etcd member before its host is reset, and do nothing else", () => {
         const phases = (onHost: boolean) => {
             const departure = departureOf({
                 role: "etcd",
@@ -89,7 +89,7 @@ describe("the phases of a departure", () => {
         assert.deepEqual(phases(false), taken);
     });
 
-    it("leave out what only a living host can do", async () => {
+    it("skip what needs a reachable host", async () => {
         const cluster = new LeaveCluster();
         cluster.unreachable.add("w3").add("cp3").add("lb1");
         cluster.notReady.add("w3").add("cp3");
@@ -103,7 +103,7 @@ describe("the phases of a departure", () => {
         );
     });
 
-    it("begin when a host answers again whose kubelet reports, as after a boot, or when that is silent, too", async () => {
+    it("start once a booting host is reachable again, or its kubelet stops reporting too", async () => {
         const cluster = new LeaveCluster();
         const pause = cluster.clock.pause.bind(cluster.clock);
         cluster.unreachable.add("w3").add("w2");
@@ -135,13 +135,13 @@ describe("the phases of a departure", () => {
         assert.deepEqual(await leaving(cluster, "w3"), WORKER);
     });
 
-    it("wait for no pod on a node whose kubelet is dead: it would never end", async () => {
+    it("wait for no pod on a node whose kubelet is dead, since it would never terminate", async () => {
         const cluster = new LeaveCluster();
         cluster.notReady.add("w3");
         assert.deepEqual(await leaving(cluster, "w3"), ["stop-kubelet", "delete-node", "reset"]);
     });
 
-    it("go on with what an earlier attempt, or a join, has left", async () => {
+    it("resume from the state that an earlier attempt or a join left", async () => {
         const cluster = new LeaveCluster();
         cluster.members?.delete("cp3");
         cluster.nodes.delete("cp3");
@@ -159,14 +159,14 @@ describe("the phases of a departure", () => {
     });
 });
 
-describe("a host that leaves", () => {
-    it("is not dialled when it is known to be gone", async () => {
+describe("a host that is being removed", () => {
+    it("is not contacted if it is known to be gone", async () => {
         const cluster = new LeaveCluster();
         cluster.otherKey.add("w3");
         assert.deepEqual(await leaving(cluster, "w3", { gone: true }), ["delete-node"]);
     });
 
-    it("is not dialled while it is out of service, and is refused while its node is Ready", async () => {
+    it("is not contacted while it is out of service, and is refused while its node is Ready", async () => {
         const cluster = new LeaveCluster();
         cluster.otherKey.add("w3");
         await assert.rejects(leaving(cluster, "w3", { outOfService: true }), /its node is Ready; turn it off/);
@@ -175,7 +175,7 @@ describe("a host that leaves", () => {
         assert.match(cluster.warnings.join(), /^w3: out of service; it is removed without drain and reset/);
     });
 
-    it("goes through every control plane that is ready, and never through itself", async () => {
+    it("is removed through any ready control plane, and never through itself", async () => {
         const cluster = new LeaveCluster();
         cluster.unreachable.add("cp1");
         cluster.notServing.add("cp2");
@@ -184,7 +184,7 @@ describe("a host that leaves", () => {
         await assert.rejects(leaving(cluster, "cp3"), /cp1: cannot connect to SSH at .*; cp2: \/readyz says 500/);
     });
 
-    it("is refused while no API server is ready, with what each said", async () => {
+    it("is refused while no API server is ready, with each one's error", async () => {
         const cluster = new LeaveCluster();
         cluster.notServing.add("cp1").add("cp2");
         cluster.unreachable.add("cp3");
@@ -200,7 +200,7 @@ describe("a host that leaves", () => {
         }
     });
 
-    it("waits for an API server, or a leader of etcd, that is away for a moment", async () => {
+    it("waits for an API server or etcd leader that is briefly unavailable", async () => {
         const cluster = new LeaveCluster();
         const { members } = cluster;
         const pause = cluster.clock.pause.bind(cluster.clock);
@@ -214,7 +214,7 @@ describe("a host that leaves", () => {
         assert.deepEqual(cluster.reached?.through, ["cp2"]);
     });
 
-    it("does not wait for control planes that are gone, or are somebody else's", async () => {
+    it("does not wait for control planes that are gone or belong to another cluster", async () => {
         const cluster = new LeaveCluster();
         cluster.unreachable.add("cp1");
         cluster.otherTraces.set("cp2", { mark: { cluster: "other", host: "cp2", founding: "1" } });
@@ -230,7 +230,7 @@ describe("a host that leaves", () => {
         await assert.rejects(leaving(cluster, "cp3"), /etcd does not list its members through consensus \(context/);
     });
 
-    it("has nothing to do after the whole cluster was destroyed, whether it answers or not", async () => {
+    it("needs nothing after the whole cluster was destroyed, whether it is reachable or not", async () => {
         for (const answers of [true, false]) {
             const cluster = new LeaveCluster();
             cluster.installed.clear();

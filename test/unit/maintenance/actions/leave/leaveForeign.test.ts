@@ -3,7 +3,7 @@ import type { HostTraces } from "../../../../../maintenance/adapters/host/hostTr
 import { LeaveCluster } from "../../../../fakes/leaveCluster";
 import { leaving } from "../../../../fakes/leaving";
 
-/** Somebody's host, taken into the configuration by mistake: it never became a part of this cluster. */
+/** A foreign host that was added to the configuration by mistake, and never joined this cluster. */
 function never(name: string, traces: Partial<HostTraces>): LeaveCluster {
     const cluster = new LeaveCluster();
     cluster.nodes.delete(name);
@@ -13,7 +13,7 @@ function never(name: string, traces: Partial<HostTraces>): LeaveCluster {
     return cluster;
 }
 
-describe("a host that leaves and is not this cluster's", () => {
+describe("the removal of a host that is not this cluster's", () => {
     const foreign: readonly (readonly [what: string, traces: (name: string) => Partial<HostTraces>, said: RegExp])[] = [
         [
             "without a mark",
@@ -33,7 +33,7 @@ describe("a host that leaves and is not this cluster's", () => {
     ];
     for (const [what, traces, said] of foreign) {
         for (const name of ["w3", "cp3", "lb2"]) {
-            it(`stays untouched ${what}, and it is said: ${name}`, async () => {
+            it(`leaves it untouched ${what}, and says so: ${name}`, async () => {
                 const cluster = never(name, traces(name));
                 assert.deepEqual(await leaving(cluster, name), []);
                 assert.equal(cluster.warnings.length, 1);
@@ -42,7 +42,7 @@ describe("a host that leaves and is not this cluster's", () => {
         }
     }
 
-    it("stays untouched although an earlier version had put its own files there", async () => {
+    it("leaves it untouched although an earlier version put files there", async () => {
         const cluster = never("w3", { found: ["/usr/local/lib/quorate/reset", "/var/lib/etcd/member"] });
         assert.deepEqual(await leaving(cluster, "w3", { old: true }), []);
         assert.match(
@@ -51,7 +51,7 @@ describe("a host that leaves and is not this cluster's", () => {
         );
     });
 
-    it("loses the node that it had as long as it was ours", async () => {
+    it("deletes the Node that it had while it was the cluster's", async () => {
         const cluster = new LeaveCluster();
         cluster.otherTraces.set("w3", { mark: { cluster: "prod", host: "node7", founding: "ff" } });
         assert.deepEqual(await leaving(cluster, "w3"), ["delete-node"]);
@@ -60,19 +60,19 @@ describe("a host that leaves and is not this cluster's", () => {
 });
 
 describe("a host that an earlier version has set up", () => {
-    it("leaves by the CA of the control plane through which it goes", async () => {
+    it("is identified by the CA of the control plane that removes it", async () => {
         const cluster = new LeaveCluster();
         cluster.otherTraces.set("w3", { mark: undefined });
         assert.equal((await leaving(cluster, "w3", { old: true })).at(-1), "reset");
     });
 
-    it("leaves as a balancer by the control planes that it sends to", async () => {
+    it("is identified as a load balancer by the control planes in its backends", async () => {
         const cluster = new LeaveCluster();
         cluster.otherTraces.set("lb1", { mark: undefined });
         assert.ok((await leaving(cluster, "lb1", { old: true })).includes("reset"));
     });
 
-    it("does not leave while no control plane can prove it", async () => {
+    it("is not removed while no control plane can identify it", async () => {
         const cluster = new LeaveCluster();
         cluster.otherTraces.set("w3", { mark: undefined });
         cluster.notServing.add("cp1").add("cp2").add("cp3");
@@ -80,8 +80,8 @@ describe("a host that an earlier version has set up", () => {
     });
 });
 
-describe("a host whose cluster has another id since its state was made anew", () => {
-    it("stays untouched, whatever its CA is, until an up has marked it anew", async () => {
+describe("a host whose cluster has a new ID because its state was recreated", () => {
+    it("stays untouched, whatever its CA, until an up has marked it again", async () => {
         const cluster = new LeaveCluster();
         cluster.otherTraces.set("w3", { mark: { cluster: "sample", host: "w3", founding: "ff" } });
         assert.deepEqual(await leaving(cluster, "w3"), ["delete-node"]);
@@ -95,7 +95,7 @@ describe("a control plane in the request that is not this cluster's", () => {
         ["without a mark", { mark: undefined }],
     ];
     for (const [what, traces] of marks) {
-        it(`is not worked through, though it answers first: ${what}`, async () => {
+        it(`is not used, although it responds first: ${what}`, async () => {
             const cluster = new LeaveCluster();
             cluster.otherTraces.set("cp1", traces);
             await leaving(cluster, "cp3");
@@ -103,7 +103,7 @@ describe("a control plane in the request that is not this cluster's", () => {
         });
     }
 
-    it("lets nothing be changed when no other one serves, and is named", async () => {
+    it("blocks all changes if no other one serves, and is named", async () => {
         const cluster = new LeaveCluster();
         cluster.otherTraces.set("cp1", { mark: THEIRS });
         cluster.notServing.add("cp2").add("cp3");
@@ -113,28 +113,28 @@ describe("a control plane in the request that is not this cluster's", () => {
         );
     });
 
-    it("is not taken for the end of the cluster by a host that is still ours", async () => {
+    it("does not count as a destroyed cluster for a host that is still ours", async () => {
         const cluster = new LeaveCluster();
         for (const name of ["cp1", "cp2", "cp3"]) cluster.otherTraces.set(name, { mark: { ...THEIRS, host: name } });
         await assert.rejects(leaving(cluster, "w3"), /cp1 .* is not this cluster's/);
         assert.ok(cluster.installed.has("w3"));
     });
 
-    it("is not taken for the end of the cluster while it has no mark yet", async () => {
+    it("does not count as a destroyed cluster while it has no marker yet", async () => {
         const cluster = new LeaveCluster();
         for (const name of ["cp1", "cp2", "cp3"]) cluster.otherTraces.set(name, { mark: undefined });
         cluster.unreachable.add("w3");
         await assert.rejects(leaving(cluster, "w3"), /without the mark of cluster sample/);
     });
 
-    it("is the end of the cluster for a host that is gone, when others have marked all control planes", async () => {
+    it("counts as a destroyed cluster for a lost host, if other clusters have marked all control planes", async () => {
         const cluster = new LeaveCluster();
         for (const name of ["cp1", "cp2", "cp3"]) cluster.otherTraces.set(name, { mark: { ...THEIRS, host: name } });
         cluster.unreachable.add("w3");
         assert.deepEqual(await leaving(cluster, "w3"), []);
     });
 
-    it("proves no host of an earlier version, when quorate has not made it a control plane", async () => {
+    it("identifies no earlier version's host, if quorate did not make it a control plane", async () => {
         const cluster = new LeaveCluster();
         cluster.otherTraces.set("w3", { mark: undefined, caHash: "sha256:ff" });
         cluster.otherTraces.set("cp1", { mark: undefined, caHash: "sha256:ff", joinedAs: [] });
@@ -142,7 +142,7 @@ describe("a control plane in the request that is not this cluster's", () => {
         assert.deepEqual(await leaving(cluster, "w3", { old: true }), []);
     });
 
-    it("proves no host of an earlier version, when its mark is another host's", async () => {
+    it("identifies no earlier version's host, if its marker is another host's", async () => {
         const cluster = new LeaveCluster();
         cluster.otherTraces.set("w3", { mark: undefined, caHash: "sha256:ff" });
         cluster.otherTraces.set("cp1", { mark: { ...THEIRS, host: "node7" }, caHash: "sha256:ff" });

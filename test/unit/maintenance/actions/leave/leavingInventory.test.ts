@@ -4,7 +4,7 @@ import type { ClusterInventory } from "../../../../../model/inventory";
 import { LeaveCluster } from "../../../../fakes/leaveCluster";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 
-/** What `pulumi up` has recorded by the time that the host goes: a cluster without it. */
+/** The inventory that `pulumi up` has recorded by the time of the removal: without the host. */
 function without(name: string): ClusterInventory {
     const { hosts, loadBalancers, ...rest } = sampleInventory();
     return {
@@ -25,8 +25,8 @@ function leaving(recorded: ClusterInventory, name: string): ClusterInventory {
     });
 }
 
-describe("the inventory of a cluster that a host leaves", () => {
-    it("has the host in it again, which no balancer sends anything", () => {
+describe("the inventory for a host removal", () => {
+    it("contains the host again, but in no load balancer's backends", () => {
         const { hosts, loadBalancers } = leaving(without("w3"), "w3");
         assert.deepEqual(
             hosts.map(({ name }) => name).sort(),
@@ -38,20 +38,20 @@ describe("the inventory of a cluster that a host leaves", () => {
         assert.deepEqual(loadBalancers, sampleInventory().loadBalancers);
     });
 
-    it("has a leaving balancer set up as the others are", () => {
+    it("configures a departing load balancer like the others", () => {
         const { loadBalancers } = leaving(without("lb1"), "lb1");
         const [first, second] = [...loadBalancers].sort((a, b) => a.host.localeCompare(b.host));
         assert.deepEqual(first, { ...second, host: "lb1" });
     });
 
-    it("has the member of a leaving control plane, which must not lead etcd when it goes", () => {
+    it("has the member of a departing control plane, so that leadership is moved off it", () => {
         const sample = sampleInventory();
         const members = sample.etcd.members.filter(({ host }) => host !== "cp3");
         const { etcd } = leaving({ ...without("cp3"), etcd: { ...sample.etcd, members } }, "cp3");
         assert.deepEqual(etcd, sample.etcd);
     });
 
-    it("has no member of a leaving control plane where etcd has hosts of its own", () => {
+    it("has no member for a departing control plane with external etcd", () => {
         const etcd: ClusterInventory["etcd"] = { topology: "external", members: [] };
         assert.deepEqual(leaving({ ...without("cp3"), etcd }, "cp3").etcd, etcd);
     });
@@ -70,7 +70,7 @@ describe("the inventory of a cluster that a host leaves", () => {
         assert.equal(hosts[0]?.ingress, true);
     });
 
-    it("has the host once, also where the record still names it", () => {
+    it("has the host only once, even if the record still names it", () => {
         const { hosts } = leaving(sampleInventory(), "cp2");
         assert.equal(hosts.filter(({ name }) => name === "cp2").length, 1);
     });

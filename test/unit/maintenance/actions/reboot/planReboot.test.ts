@@ -30,18 +30,18 @@ const steps = (facts: DisruptionFacts, given = options()) =>
     plan(facts, given).steps.map(({ hosts }) => hosts.join("+"));
 
 describe("the plan of a rolling reboot", () => {
-    it("takes workers, then control planes with etcd's leader last, then balancers with the address's owner last", () => {
+    it("has workers, then control planes with etcd's leader last, then load balancers with the VIP's owner last", () => {
         assert.deepEqual(steps(sampleDisruptionFacts()), ["w1", "w2", "w3", "cp1", "cp3", "cp2", "lb2", "lb1"]);
     });
 
-    it("takes hosts of etcd after the control planes, one by one and its leader last", () => {
+    it("has external etcd hosts after the control planes, one at a time, the leader last", () => {
         const facts = sampleDisruptionFacts({}, inventoryWithExternalEtcd());
         const order = ["w1", "w2", "w3", "cp1", "cp2", "e1", "e3", "e2", "lb2", "lb1"];
         assert.deepEqual(steps(facts, options({ maxParallelWorkers: 1 })), order);
         assert.deepEqual(steps(facts, options({}, { roles: ["etcd"] })), ["e1", "e3", "e2"]);
     });
 
-    it("takes those only that are asked for, by name, by role, or because they need it", () => {
+    it("has only the hosts selected by name, by role, or because they need a reboot", () => {
         const facts = sampleDisruptionFacts({ rebootRequired: ["cp1", "w2"] });
         assert.deepEqual(steps(facts, options({}, { hosts: ["cp2", "w3"] })), ["w3", "cp2"]);
         assert.deepEqual(steps(facts, options({}, { roles: ["load-balancer"] })), ["lb2", "lb1"]);
@@ -50,7 +50,7 @@ describe("the plan of a rolling reboot", () => {
         assert.equal(required.skipped.length, 6);
     });
 
-    it("is refused for a host that cannot say whether it needs a reboot, if that one is meant", () => {
+    it("is refused if a selected host cannot be asked whether it needs a reboot", () => {
         const facts = sampleDisruptionFacts({ unreachable: { w2: "no SSH" } });
         const planned = checkedReboot(facts, options({}, { onlyRequired: true }));
         assert.ok(planned.kind === "refused");
@@ -59,7 +59,7 @@ describe("the plan of a rolling reboot", () => {
         assert.deepEqual([plannedHosts(others), others.skipped.length], [[], 2]);
     });
 
-    it("is refused for a host without a way to tell that it needs a reboot, with the way out", () => {
+    it("is refused, with advice, for a host that has no way to detect a required reboot", () => {
         const facts = sampleDisruptionFacts({ rebootRequired: ["w1"], rebootUnknown: ["w2"] });
         const planned = checkedReboot(facts, options({}, { onlyRequired: true }));
         assert.ok(planned.kind === "refused");
@@ -71,19 +71,19 @@ describe("the plan of a rolling reboot", () => {
         assert.deepEqual(plannedHosts(others), ["w1"]);
     });
 
-    it("takes workers together where it may, never control planes or balancers", () => {
+    it("batches workers where allowed, but never control planes or load balancers", () => {
         const given = options({ maxParallelWorkers: 2 });
         assert.deepEqual(steps(sampleDisruptionFacts(), given), ["w1+w2", "w3", "cp1", "cp3", "cp2", "lb2", "lb1"]);
     });
 
-    it("keeps workers apart whose pods a budget does not let go together", () => {
+    it("does not batch workers whose pods a PDB does not let go together", () => {
         const pods = [samplePod("w1", "a"), samplePod("w2", "b"), samplePod("w3", "c", { owner: "Deployment/other" })];
         const budgets = [{ namespace: "shop", name: "shop", disruptionsAllowed: 1, pods: ["a", "b"] }];
         const given = options({ maxParallelWorkers: 3 }, { roles: ["worker"] });
         assert.deepEqual(steps(sampleDisruptionFacts({ pods, budgets }), given), ["w1", "w2+w3"]);
     });
 
-    it("keeps workers apart when the others have no room for the pods of both", () => {
+    it("does not batch workers if the others lack capacity for the pods of both", () => {
         const pods = [samplePod("w1", "a"), samplePod("w2", "b")].map((pod) => ({
             ...pod,
             requests: { cpu: 1000, memory: 0 },
@@ -92,13 +92,13 @@ describe("the plan of a rolling reboot", () => {
         assert.deepEqual(steps(sampleDisruptionFacts({ pods }), given), ["w1", "w2"]);
     });
 
-    it("never takes all workers together while there are pods: control planes are no place for them", () => {
+    it("never batches all workers while there are pods that control planes do not take", () => {
         const pods = ["w1", "w2", "w3"].map((node) => samplePod(node, `pod-${node}`));
         const given = options({ maxParallelWorkers: 3 }, { roles: ["worker"] });
         assert.deepEqual(steps(sampleDisruptionFacts({ pods }), given), ["w1+w2", "w3"]);
     });
 
-    it("counts on control planes as on workers where they take pods", () => {
+    it("counts the capacity of control planes that take pods", () => {
         const isFull = ({ name }: { readonly name: string }) => /^w[23]$/.test(name);
         const facts = (reserved: boolean) =>
             sampleDisruptionFacts({
@@ -112,7 +112,7 @@ describe("the plan of a rolling reboot", () => {
         assert.equal(checkedReboot(facts(true), given).kind, "refused");
     });
 
-    it("leaves out hosts whose pods are blocked when it is told to, and says so", () => {
+    it("skips hosts with blocked pods if the policy says so, and reports it", () => {
         const pod = samplePod("w2", "a");
         const facts = sampleDisruptionFacts({ blocked: [{ pod, budget: "shop/shop", reason: "0 allowed" }] });
         const { skipped } = plan(facts, options({ policy: "skip" }));
@@ -122,7 +122,7 @@ describe("the plan of a rolling reboot", () => {
         assert.ok(plannedHosts(plan(facts, options({ policy: "force" }))).includes("w2"));
     });
 
-    it("is refused for what a host's reboot would wait for in vain, by the policy for pods that block", () => {
+    it("is refused, according to the policy, for pods that would block a host's reboot", () => {
         const faults = [{ node: "w1", text: "kube-system/flannel-1 is not ready" }];
         const facts = sampleDisruptionFacts({ faults });
         const planned = checkedReboot(facts, options());
@@ -141,7 +141,7 @@ describe("the plan of a rolling reboot", () => {
         assert.match(forced.warnings.join(), /^kube-system\/flannel-1 is not ready, and w1 would wait/);
     });
 
-    it("is made of 300 hosts within a second of work, each host once, ingress hosts one at a time", () => {
+    it("takes under a second for 300 hosts, with each host once and ingress hosts one at a time", () => {
         fc.assert(
             fc.property(
                 fc.integer({ min: 1, max: 294 }),

@@ -14,12 +14,12 @@ import { quietWorld } from "../../engine/simulation/world";
 import { REBOOT_W1 } from "./sampleRebootOptions";
 import { openHookControl } from "../../../../fakes/endpoint";
 
-describe("a reboot behind a balancer of the user's own", () => {
+describe("a reboot behind an external load balancer", () => {
     let folder: string;
     beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "state-"))));
     afterEach(() => rmSync(folder, { recursive: true }));
 
-    /** The simulated balancers do what the hook is told, so that the simulation judges it. */
+    /** The simulated load balancers follow the hook's commands, so that the simulation checks them. */
     function setUp(program: string) {
         const world = quietWorld(sampleInventory());
         const ports = simPorts(world, random(1), () => undefined);
@@ -37,7 +37,7 @@ describe("a reboot behind a balancer of the user's own", () => {
         return { world, fake, reboot };
     }
 
-    it("drains the host by the hook before it goes, and puts it back when it serves", async () => {
+    it("drains the host through the hook before the reboot, and returns it once it serves", async () => {
         const { world, fake, reboot } = setUp(process.execPath);
         assert.equal(await reboot(), EXIT.ok);
         assert.equal(world.hosts.get("cp1")!.boots, 1);

@@ -56,7 +56,7 @@ describe("quorate reboot on the command line", () => {
             ["--min-rate", "0.5"],
             ["--max-stall", "1s"],
         ] as const) {
-            it(`refuses to ${command} with ${option} beside --no-probe, in whichever order`, async () => {
+            it(`refuses to ${command} with ${option} and --no-probe, in either order`, async () => {
                 for (const args of [
                     ["--no-probe", option, value],
                     [option, value, "--no-probe"],
@@ -75,16 +75,16 @@ describe("quorate reboot on the command line", () => {
         assert.match(err, /--run <id>/);
     });
 
-    it("ends with 75 when somebody else is at work, at the start or later", () => {
+    it("exits with 75 when another run holds the lock, at the start or later", () => {
         assert.equal(exitCodeOf(new LockHeldError("bob@laptop pid 1 run r", new Date(0), "wait")), 75);
         assert.equal(exitCodeOf(new LockLostError("it was deleted")), 75);
     });
 });
 
-describe("the prober beside a run", () => {
+describe("the prober of a run", () => {
     const options: RunOptions = { cwd: "/project", json: false, timeout: Duration.seconds(1), probe: true };
 
-    it("gets the cluster, the ingress, the run's events and a folder for its report", () => {
+    it("gets the cluster, the ingress, the run's events and a directory for its report", () => {
         const [main = "", ...args] = commandLine("/runs/1", "/runs/1/availability", {
             ...options,
             stack: "lab",
@@ -106,7 +106,7 @@ describe("the prober beside a run", () => {
         );
     });
 
-    it("is given options that it knows", async () => {
+    it("gets only options that it accepts", async () => {
         const { out } = await quorate("probe", "--help");
         const given = commandLine("/runs/1", "/runs/1/availability", {
             ...options,

@@ -19,7 +19,7 @@ import { simPorts } from "../../engine/simulation/simPorts";
 import { quietWorld } from "../../engine/simulation/world";
 import { REBOOT_W1 } from "./sampleRebootOptions";
 
-describe("a reboot from its first request on", () => {
+describe("a reboot from start to finish", () => {
     let folder: string;
     beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "state-"))));
     afterEach(() => rmSync(folder, { recursive: true }));
@@ -39,7 +39,7 @@ describe("a reboot from its first request on", () => {
         return { world, ports, reboot, printed, runs, interrupt: () => interrupt() };
     }
 
-    /** 130, and nothing is left: no run, no lock, no change. */
+    /** Asserts exit status 130, and that no run, lock or change is left. */
     async function assertInterrupted({ world, runs }: ReturnType<typeof setUp>, ended: Promise<number>) {
         const error: unknown = await ended.catch((thrown: unknown) => thrown);
         assert.equal(exitCodeOf(error), EXIT.interrupted, String(error));
@@ -49,7 +49,7 @@ describe("a reboot from its first request on", () => {
         assert.equal(world.hosts.get("w1")!.boots, 0);
     }
 
-    it("gives its lock up and ends with 130 at a signal while it plans, whatever does not answer", async () => {
+    it("releases its lock and exits with 130 at a signal while it plans, even if a query hangs", async () => {
         const run = setUp();
         run.ports.nodes.list = () => {
             assert.match(run.world.lease?.holder ?? "", /planning$/);
@@ -69,7 +69,7 @@ describe("a reboot from its first request on", () => {
         await assertInterrupted(run, run.reboot());
     });
 
-    it("gives its lock up when it is refused, and when there is nothing to reboot", async () => {
+    it("releases its lock when it is refused, and when there is nothing to reboot", async () => {
         const { world, ports, reboot, printed } = setUp();
         world.hosts.get("w2")!.upAt = Infinity;
         await assert.rejects(reboot({ strict: true }), /w2: no answer: check its power/);
@@ -93,7 +93,7 @@ describe("a reboot from its first request on", () => {
         assert.equal(await reboot({ host: ["w2"] }), EXIT.ok);
     });
 
-    it("waits before its plan for an API server that is away for a moment, and refuses for one that stays away", async () => {
+    it("waits before planning for an API server that is briefly down, and refuses if it stays down", async () => {
         const { world, ports, reboot, printed } = setUp();
         const { unreadyApiServer } = ports.hosts;
         const awayFor = (milliseconds: number) => {
@@ -112,7 +112,7 @@ describe("a reboot from its first request on", () => {
         assert.equal(world.hosts.get("w1")!.boots, 1);
     });
 
-    it("waits on while it cannot even ask, as when the API server that it asked is the one that goes", async () => {
+    it("keeps waiting while queries fail, as when the queried API server is the one that stops", async () => {
         const { world, ports, reboot, printed } = setUp();
         const { unreadyApiServer } = ports.hosts;
         const { list } = ports.nodes;
@@ -127,7 +127,7 @@ describe("a reboot from its first request on", () => {
         assert.match(printed().err, /waiting: it cannot be queried \(socket hang up\)/);
     });
 
-    it("refuses to begin while pulumi up is at work on a host that serves, also between two of its steps", async () => {
+    it("refuses to start while pulumi up is running on a serving host, even between two steps", async () => {
         const { world, ports, reboot } = setUp();
         const begin = world.now;
         ports.hosts.stepUnderWay = (name) =>
@@ -141,14 +141,14 @@ describe("a reboot from its first request on", () => {
         assert.equal(world.lease?.holder, "");
     });
 
-    it("refuses to begin where it could not keep its journal, before it takes the lock", async () => {
+    it("refuses to start if it cannot write its journal, before it takes the lock", async () => {
         const { world, reboot } = setUp();
         writeFileSync(join(folder, "quorate"), "a file where the folder should be");
         await assert.rejects(reboot(), /runs cannot be stored there: .*; set XDG_STATE_HOME to a persistent/);
         assert.equal(world.lease, undefined);
     });
 
-    it("heeds a signal between its plan and its first host", async () => {
+    it("stops at a signal between its plan and its first host", async () => {
         const { world, ports, reboot, interrupt } = setUp();
         const setAvoided = ports.nodes.setAvoided;
         ports.nodes.setAvoided = (names, avoided) => {
@@ -161,7 +161,7 @@ describe("a reboot from its first request on", () => {
     });
 
     describe("at a terminal", () => {
-        /** What is asked, each question with its plan, and how it is answered. */
+        /** Records each prompt with its plan, and answers it. */
         function answering(answer: (asked: number) => string) {
             const run = setUp();
             const questions: string[] = [];
@@ -176,7 +176,7 @@ describe("a reboot from its first request on", () => {
             };
         }
 
-        it("shows its plan and begins after a yes", async () => {
+        it("shows its plan and starts after a yes", async () => {
             const { world, reboot, questions } = answering(() => "yes");
             assert.equal(await reboot(), EXIT.ok);
             assert.match(questions.join(""), /1\. w1 \(worker\)\n[^]*Continue\? Only "yes" is accepted: $/);
@@ -193,7 +193,7 @@ describe("a reboot from its first request on", () => {
             }
         });
 
-        it("ends with 130 at a signal while nobody answers", async () => {
+        it("exits with 130 at a signal during the prompt", async () => {
             const run = setUp();
             const ask = () => {
                 run.interrupt();
@@ -211,7 +211,7 @@ describe("a reboot from its first request on", () => {
             assert.deepEqual(questions, []);
         });
 
-        it("plans again when the answer took its time, and asks again when the plan is another one", async () => {
+        it("plans again after a slow answer, and asks again if the plan has changed", async () => {
             const run = answering((asked) => {
                 run.world.now += 3_600_000;
                 if (asked === 1) run.ports.hosts.rebootRequired = (host) => Promise.resolve(host === "w2");
@@ -224,7 +224,7 @@ describe("a reboot from its first request on", () => {
         });
     });
 
-    it("ends with 6 outside its window, with nothing left behind", async () => {
+    it("exits with 6 outside its window, and leaves nothing behind", async () => {
         const { world, reboot } = setUp();
         assert.equal(await reboot({ window: "daily 01:00-01:01 UTC" }), EXIT.outsideWindow);
         assert.equal(world.hosts.get("w1")!.boots, 0);

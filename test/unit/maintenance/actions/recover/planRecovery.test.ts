@@ -12,8 +12,8 @@ const gone = (host: string): Remnant => ({ host, isGone: true, data: undefined }
 
 const planRecovery = (remnants: readonly Remnant[]) => planWith(remnants, "read its log");
 
-describe("what becomes of etcd when most members are gone", () => {
-    it("begins with the one that is left", () => {
+describe("the plan of a recovery from quorum loss", () => {
+    it("starts from the only survivor", () => {
         const plan = planRecovery([gone("cp1"), left("cp2"), gone("cp3")]);
         assert.deepEqual(plan, { survivor: "cp2", others: [], gone: ["cp1", "cp3"] });
     });
@@ -24,13 +24,13 @@ describe("what becomes of etcd when most members are gone", () => {
         assert.deepEqual(planRecovery([gone("cp1"), left("cp2"), learner]).others, ["cp3"]);
     });
 
-    it("begins with the newest log, and lets all others that live join", () => {
+    it("starts from the newest log, and lets all other survivors join", () => {
         const empty = left("cp4", undefined, { data: undefined });
         const plan = planRecovery([gone("cp1"), left("cp2", [3, 7]), left("cp3", [3, 9]), empty, gone("cp5")]);
         assert.deepEqual(plan, { survivor: "cp3", others: ["cp2", "cp4"], gone: ["cp1", "cp5"], hasAlternative: true });
     });
 
-    it("takes a log for newer that was written after a later election, as etcd does", () => {
+    it("treats a log with a later term as newer, as etcd does", () => {
         const plan = planRecovery([left("cp1", [3, 9]), left("cp2", [4, 8]), gone("cp3"), gone("cp4"), gone("cp5")]);
         assert.equal(plan.survivor, "cp2");
     });
@@ -43,12 +43,12 @@ describe("what becomes of etcd when most members are gone", () => {
         assert.throws(() => planRecovery([gone("cp1"), gone("cp2"), gone("cp3")]), /restore a snapshot/);
     });
 
-    it("is refused where nobody knows whose log is newer", () => {
+    it("is refused if the newest log cannot be determined", () => {
         const all = [left("cp1", [3, 7]), left("cp2"), gone("cp3"), gone("cp4"), gone("cp5")];
         assert.throws(() => planRecovery(all), /it is unknown how new the data of cp2 is/);
     });
 
-    it("is refused without room for what is made on the way", () => {
+    it("is refused without disk space for its temporary data", () => {
         const full = left("cp1", undefined, { data: { size: 2 ** 30, free: 2 ** 30 } });
         assert.throws(() => planRecovery([full, gone("cp2"), gone("cp3")]), /free up 3072 MiB/);
     });

@@ -34,7 +34,7 @@ describe("another cluster's state", () => {
         assert.equal(snapshotVersionProblems("v1.37.0", "v1.36.3").length, 1);
     });
 
-    it("names the nodes that are there again, and those that are not", () => {
+    it("names the nodes that exist in both clusters, and those that do not", () => {
         const hosts = own.hosts.filter(({ name }) => name !== "w3");
         assert.deepEqual(otherCluster(own, { ...own, hosts }), {
             cluster: "sample",

@@ -11,11 +11,11 @@ const refuse = (...members: readonly ReturnType<typeof member>[]) =>
     );
 
 describe("a restore of a cluster whose etcd has grown", () => {
-    it("is refused while a member is on no host of the inventory, for that would go on with the old data", async () => {
+    it("is refused while a member is on no host of the inventory, because it would keep the old data", async () => {
         await refuse(member("cp1", "a1"));
         await assert.rejects(refuse(member("cp1", "a1"), member("", "b2")), /member b2 .*quorate etcd remove b2/s);
     });
 
-    it("begins where etcd does not answer", () =>
+    it("starts if etcd is unreachable", () =>
         refuseUnknownMembers("restore of x", { view: () => Promise.reject(new Error("no quorum")) }, QUORATE_REMEDIES));
 });

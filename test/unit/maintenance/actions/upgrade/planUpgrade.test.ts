@@ -178,7 +178,7 @@ describe("the plan of an upgrade", () => {
             assert.match(objections[0], expected);
         });
 
-    it("is refused with every objection at once", async () => {
+    it("is refused with every problem at once", async () => {
         const to = { kubernetes: "1.37.1", containerd: "2.4.3" };
         const world = worldOf({ to, inventory: { ...STACKED, snapshotPolicy: null } });
         world.hosts.get("w3").upAt = Infinity;

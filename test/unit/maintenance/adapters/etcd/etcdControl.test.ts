@@ -16,7 +16,7 @@ const members = inventory.etcd.members.map(({ name, peerUrl, clientUrl }) => ({
     started: true,
 }));
 
-/** Three members; asked of hosts that are down it throws. */
+/** Three members. A query to a host that is down throws. */
 class FakeEtcd implements Etcd {
     leader = "id-cp1";
     readonly asked: string[] = [];
@@ -59,7 +59,7 @@ class FakeEtcd implements Etcd {
     disarm = this.removeMember;
 }
 
-describe("etcd as a whole", () => {
+describe("controlling etcd", () => {
     const open = (etcd: FakeEtcd) => openEtcdControl(etcd, inventory, fakeClock());
 
     it("names members, leader and alarms by their hosts", async () => {
@@ -77,7 +77,7 @@ describe("etcd as a whole", () => {
         assert.deepEqual([leader, alarms], ["cp1", [{ host: "cp3", alarm: "NOSPACE" }]]);
     });
 
-    it("is asked at the next member when one does not answer", async () => {
+    it("queries the next member if one is unreachable", async () => {
         const etcd = new FakeEtcd();
         etcd.down = ["cp1"];
         assert.equal((await open(etcd).view()).leader, "cp1");
@@ -85,20 +85,20 @@ describe("etcd as a whole", () => {
         await assert.rejects(open(etcd).view(), /no etcd member answers through consensus: cp1: no SSH; cp2: no SSH/);
     });
 
-    it("gives leadership to a voter that answers", async () => {
+    it("transfers leadership to a reachable voter", async () => {
         const etcd = new FakeEtcd();
         etcd.sick = "cp2";
         await open(etcd).moveLeaderAway("cp1");
         assert.equal(etcd.leader, "id-cp3");
     });
 
-    it("leaves leadership where it is when the host does not lead", async () => {
+    it("leaves leadership alone if the host is not the leader", async () => {
         const etcd = new FakeEtcd();
         await open(etcd).moveLeaderAway("cp2");
         assert.equal(etcd.leader, "id-cp1");
     });
 
-    it("knows the leader by what others say of it, and says why it does not hand over", async () => {
+    it("learns the leader from other members, and says why a transfer fails", async () => {
         const etcd = new FakeEtcd();
         etcd.sick = "cp1";
         await open(etcd).moveLeaderAway("cp2");

@@ -21,8 +21,8 @@ function open(leader: number | undefined, unreachable: readonly string[] = []) {
     return { remote, ask: openEtcdLeader(openEtcd(remote), sampleInventory()) };
 }
 
-describe("who leads etcd", () => {
-    it("costs one command, once the members' names are known", async () => {
+describe("finding etcd's leader", () => {
+    it("takes one command once the members' names are known", async () => {
         const { remote, ask } = open(22);
         assert.equal(await ask(), "cp2");
         assert.equal(await ask(), "cp2");
@@ -31,7 +31,7 @@ describe("who leads etcd", () => {
         assert.deepEqual(commands, ["status", "names", "status", "status"]);
     });
 
-    it("is asked of the control plane that answered last", async () => {
+    it("queries the control plane that responded last", async () => {
         const { remote, ask } = open(22, ["cp1"]);
         await ask();
         await ask();
@@ -41,12 +41,12 @@ describe("who leads etcd", () => {
         );
     });
 
-    it("is nobody while there is no leader, and a number where the host is not known", async () => {
+    it("returns nothing without a leader, and the member ID if its host is unknown", async () => {
         assert.equal(await open(undefined).ask(), undefined);
         assert.equal(await open(31).ask(), "member 1f");
     });
 
-    it("is not known when no control plane answers", async () => {
+    it("fails if no control plane responds", async () => {
         await assert.rejects(open(22, ["cp1", "cp2", "cp3"]).ask(), /no etcd member is reachable: cp1.*cp2.*cp3/);
     });
 });

@@ -21,7 +21,7 @@ describe("etcdctl's output", () => {
         assert.equal(started?.learner, false);
     });
 
-    it("knows a member that was added and never started", () => {
+    it("recognizes a member that was added but never started", () => {
         const ghost = parseMemberList(MEMBERS)[1];
         assert.deepEqual(ghost, {
             id: BigInt("14911322713731308501").toString(16),
@@ -61,12 +61,12 @@ describe("etcdctl's output", () => {
         assert.deepEqual(parseEndpointHealth(sick), { healthy: false, reason: "context deadline exceeded" });
     });
 
-    it("knows that a member answers which tells of an alarm instead", () => {
+    it("counts a member that reports an alarm as responding", () => {
         const full = `[{"endpoint":"http://127.0.0.1:23790","health":false,"took":"8.138751ms","error":"Active Alarm(s): NOSPACE "}]`;
         assert.deepEqual(parseEndpointHealth(full), { healthy: true, reason: "" });
     });
 
-    it("names alarms, and knows the absence of any", () => {
+    it("parses alarms, and their absence", () => {
         const none = `{"header":{"cluster_id":1544400459209151776,"member_id":14911322713731308501,"revision":2,"raft_term":2}}`;
         const noSpace = `{"header":{"raft_term":2},"alarms":[{"memberID":11334036390865092327,"alarm":1}]}`;
         assert.deepEqual(parseAlarms(none), []);
@@ -75,7 +75,7 @@ describe("etcdctl's output", () => {
         assert.deepEqual(parseAlarms(`{"alarms":[{"alarm":2}]}`), [{ memberId: "0", alarm: "CORRUPT" }]);
     });
 
-    it("names what it got when that is not etcdctl's JSON", () => {
+    it("quotes output that is not etcdctl's JSON", () => {
         assert.throws(() => parseEndpointStatus("null\n"), /endpoint status answered "null\\n"; expected/);
         assert.throws(() => parseMemberList("Error: context deadline exceeded"), /member list answered/);
     });

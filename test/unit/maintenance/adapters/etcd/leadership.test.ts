@@ -8,7 +8,7 @@ const said = (id: string, leaderId: string | undefined, raftIndex: number, learn
     ...{ databaseBytes: 0, databaseBytesInUse: 0, databaseQuotaBytes: 0 },
 });
 
-/** Who leads by what each host says; one without an answer is silent. */
+/** The leadership according to each host's status. A host without one is unreachable. */
 async function leadership(answers: Readonly<Record<string, EtcdStatus>>) {
     const status = ({ name }: { name: string }) => {
         const answer = answers[name];
@@ -17,22 +17,22 @@ async function leadership(answers: Readonly<Record<string, EtcdStatus>>) {
     return leadershipOf(await memberStatuses({ status }, sampleInventory()));
 }
 
-describe("who leads etcd, by what its members say of themselves", () => {
-    it("names those that could lead, the one with the newest data first", async () => {
+describe("etcd's leadership, from each member's own status", () => {
+    it("lists the candidates, the one with the newest data first", async () => {
         assert.deepEqual(await leadership({ cp1: said("a", "a", 9), cp2: said("b", "a", 7), cp3: said("c", "a", 8) }), {
             leader: "cp1",
             successors: ["cp3", "cp2"],
         });
     });
 
-    it("lets none lead that is silent, has no vote or follows nobody", async () => {
+    it("excludes members that are unreachable, are learners or have no leader", async () => {
         const two = { cp1: said("a", "a", 9), cp2: said("b", "a", 9, true) };
         assert.deepEqual(await leadership(two), { leader: "cp1", successors: [] });
         const cutOff = { cp1: said("a", "a", 9), cp2: said("b", undefined, 9) };
         assert.deepEqual(await leadership(cutOff), { leader: "cp1", successors: [] });
     });
 
-    it("has no leader while nobody says that it leads", async () => {
+    it("has no leader while no member reports being it", async () => {
         assert.equal((await leadership({ cp2: said("b", "a", 9) })).leader, undefined);
     });
 });

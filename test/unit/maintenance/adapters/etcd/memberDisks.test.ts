@@ -15,12 +15,12 @@ const metrics = (buckets: readonly number[], sum: number) =>
 const answer = (...looks: readonly string[]) => ["room  1000 4000", ...looks].join("\nlook\n");
 
 describe("the disk of an etcd member", () => {
-    it("is told by its room, by what writes usually take, and by those of now", () => {
+    it("has its free space, its usual write latency and its current one", () => {
         const disk = parseDisk(answer(metrics([980, 998, 998], 4), metrics([980, 1000, 1000], 5)));
         assert.deepEqual(disk, { freeBytes: 1000, totalBytes: 4000, usualSeconds: 0.012, nowSeconds: 0.5 });
     });
 
-    it("has no speed that anybody knows while nothing is written, after few writes, or when the member is down", () => {
+    it("has no known latency without writes, after few writes, or while the member is down", () => {
         const idle = metrics([1000, 1000, 1000], 2);
         assert.equal(parseDisk(answer(idle, idle)).nowSeconds, undefined);
         assert.equal(parseDisk(answer(idle, idle)).usualSeconds, 0.00792);
@@ -30,7 +30,7 @@ describe("the disk of an etcd member", () => {
         assert.deepEqual([down.usualSeconds, down.nowSeconds], [undefined, undefined]);
     });
 
-    it("is named when df has no answer", () => {
+    it("is named if df fails", () => {
         assert.throws(() => parseDisk("room \nlook\nlook\n"), /df reports nothing for etcd's data/);
     });
 

@@ -12,8 +12,8 @@ import { bashRemote } from "../bashRemote";
 const PKI = "/etc/kubernetes/pki";
 const IN_A_YEAR = new Date(Date.now() + 365 * 86_400_000);
 
-/** One folder stands for the control plane that signs and for the load balancer. */
-describe("new certificates of a load balancer that ends TLS", () => {
+/** One directory serves as both the signing control plane and the load balancer. */
+describe("new certificates of a load balancer that terminates TLS", () => {
     const host = bashHost();
     let authorities: Readonly<Record<"ca" | "front-proxy-ca", TestAuthority>>;
     const open = () => {
@@ -36,7 +36,7 @@ describe("new certificates of a load balancer that ends TLS", () => {
         host().fake("socat", 'echo "Pid: $$"');
     });
 
-    it("are signed by a control plane for keys made there, and loaded by Pound and HAProxy", async () => {
+    it("are signed by a control plane for keys generated on the host, and loaded by Pound and HAProxy", async () => {
         await open().prepare("lb1");
         assert.deepEqual(files(), ["old endpoint", "old client"]);
         assert.deepEqual(host().calls(), []);
@@ -63,23 +63,23 @@ describe("new certificates of a load balancer that ends TLS", () => {
         assert.equal(host().run(`ls ${CERTIFICATE_FOLDER}`).stdout, "endpoint.pem\nfront-proxy-client.pem\n");
     });
 
-    it("are listed with their end, and no key", async () => {
+    it("are listed with their expiry, and without a key", async () => {
         await open().prepare("lb1");
         await open().renewBalancer("lb1");
         const paths = (await open().onHost("lb1")).map(({ path }) => path);
         assert.deepEqual(paths.slice(-2), [CERTIFICATE_FILES.endpoint, CERTIFICATE_FILES.frontProxyClient]);
     });
 
-    it("give way to the old ones when the API is not served with them", async () => {
+    it("are rolled back if the API is not served with them", async () => {
         host().fake("curl", "exit 7");
-        // Time passes at every look at the clock.
+        // Each read of the clock advances it.
         host().fake("date", `echo $(($(wc -l <"${host().at("/calls")}") * 100))`);
         await open().prepare("lb1");
         await assert.rejects(open().renewBalancer("lb1"), /does not serve .* with its new certificates within 60 s/);
         assert.deepEqual(files(), ["old endpoint", "old client"]);
     });
 
-    it("give way to the old ones when HAProxy keeps its old process", async () => {
+    it("are rolled back if HAProxy keeps its old process", async () => {
         host().fake("socat", "echo 'Pid: 7'");
         host().fake("journalctl", "echo '[ALERT] unable to load certificate'");
         host().fake("date", `echo $(($(wc -l <"${host().at("/calls")}") * 100))`);
@@ -88,7 +88,7 @@ describe("new certificates of a load balancer that ends TLS", () => {
         assert.deepEqual(files(), ["old endpoint", "old client"]);
     });
 
-    it("are not made where an outside authority signs", async () => {
+    it("are not created with an external CA", async () => {
         host().run(`rm ${PKI}/front-proxy-ca.key`);
         await assert.rejects(
             open().prepare("lb1"),

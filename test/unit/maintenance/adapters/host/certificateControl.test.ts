@@ -32,7 +32,7 @@ class Signer {
         readCertificateSigningRequest: () => Promise.resolve(this.request),
         replaceCertificateSigningRequestApproval: ({ body }: { readonly body: V1CertificateSigningRequest }) => {
             this.done.push("approve");
-            // The cluster's own approver has looked at it meanwhile.
+            // The cluster's own approver has handled it meanwhile.
             if (this.done.filter((what) => what === "approve").length === 1)
                 return Promise.reject(new ApiError(409, "the object has been modified", []));
             const denied = [{ type: "Denied", status: "True", message: "not on my watch" }];
@@ -71,7 +71,7 @@ describe("a kubelet's new certificate", () => {
         for (const name of ["kubectl", "curl", "sleep"]) host().fake(name);
     });
 
-    it("is asked for with a key that stays on the host, approved, and used by kubelet after a restart", async () => {
+    it("is requested for a key that stays on the host, approved, and used after a kubelet restart", async () => {
         const signer = new Signer();
         await open(signer).prepare("w1");
         assert.equal(host().read(CURRENT), "old");
@@ -94,9 +94,9 @@ describe("a kubelet's new certificate", () => {
         ["the API does not accept it", "kubectl"],
         ["kubelet does not come up with it", "curl"],
     ] as const) {
-        it(`gives way to the old one when ${what}`, async () => {
+        it(`is rolled back when ${what}`, async () => {
             host().fake(program, "exit 1");
-            // Time passes at every look at the clock.
+            // Each read of the clock advances it.
             host().fake("date", `echo $(($(wc -l <"${host().at("/calls")}") * 100))`);
             const certificates = open(new Signer());
             await certificates.prepare("w1");
@@ -109,7 +109,7 @@ describe("a kubelet's new certificate", () => {
         });
     }
 
-    it("is not made when the cluster denies it, and the old one stays", async () => {
+    it("is not installed if the request is denied, and the old one stays", async () => {
         const signer = new Signer();
         signer.refuses = true;
         await assert.rejects(
@@ -119,7 +119,7 @@ describe("a kubelet's new certificate", () => {
         assert.equal(host().read(CURRENT), "old");
     });
 
-    it("does not need its request to be taken back", async () => {
+    it("does not need its request to be deleted", async () => {
         const signer = new Signer();
         signer.forgets = () => Promise.reject(new ApiError(404, "not found", []));
         await open(signer).prepare("w1");
@@ -127,7 +127,7 @@ describe("a kubelet's new certificate", () => {
         assert.match(host().read(CURRENT), /\nnew\n/);
     });
 
-    it("comes to its end after a restart that failed", async () => {
+    it("is installed by a retry after a failed restart", async () => {
         const certificates = open(new Signer());
         await certificates.prepare("w1");
         host().fake("systemctl", '[ "$1" != restart ]');
@@ -137,7 +137,7 @@ describe("a kubelet's new certificate", () => {
         assert.match(host().read(CURRENT), /\nnew\n/);
     });
 
-    it("begins with kubelet where that is stopped", async () => {
+    it("starts kubelet if it is stopped", async () => {
         host().fake("systemctl", '[ "$1" != is-active ]');
         const certificates = open(new Signer());
         await certificates.prepare("w1");
@@ -161,10 +161,10 @@ describe("a kubelet's new certificate", () => {
     });
 });
 
-describe("certificates that an outside authority signs", () => {
+describe("certificates of an external CA", () => {
     const host = bashHost();
 
-    it("are not renewed, and the host is told", async () => {
+    it("are not renewed, and the error names the host", async () => {
         const remote = bashRemote(host);
         const options = { inventory: sampleInventory(), api: new Signer().api, clock: fakeClock() };
         const certificates = openCertificateControl(remote, options);
@@ -183,7 +183,7 @@ describe("a control plane's new certificates", () => {
         return openCertificateControl(new DetachedHost(remote), options).renewServers("cp1");
     };
 
-    it("are kubeadm's, and end its etcd member, while kubelet is stopped", async () => {
+    it("are renewed by kubeadm, and stop its etcd member, while kubelet is stopped", async () => {
         host().fake("systemctl", "exit 3");
         for (const name of ["kubeadm", "kill"]) host().fake(name);
         host().fake("pgrep", `! grep -q "^kill" "${host().at("/calls")}" && echo 77`);
@@ -194,7 +194,7 @@ describe("a control plane's new certificates", () => {
         assert.deepEqual(calls.slice(2, 5), ["pgrep -f ^(etcd) ", calls[3], "kill -TERM 77"]);
     });
 
-    it("are not made while kubelet runs, which would start servers with half of them", async () => {
+    it("are not renewed while kubelet runs, which would start servers with half of them", async () => {
         host().fake("systemctl");
         host().fake("kubeadm");
         await assert.rejects(renew(), /kubelet is running; expected it to be stopped/);
@@ -213,7 +213,7 @@ describe("a renewal in place", () => {
     beforeEach(() => {
         writeAuthorities(host());
         host().write(CURRENT, "ended");
-        // Kubelet runs until it is stopped; its servers are there at the first look, and gone at the second.
+        // kubelet runs until it is stopped. Its servers exist at the first poll, and are gone at the second.
         const calls = host().at("/calls");
         host().fake("systemctl", `[ "$1" != is-active ] || ! grep -q "^systemctl stop kubelet" "${calls}"`);
         host().fake("pgrep", `[ "$(grep -cF "pgrep $*" "${calls}")" -lt 2 ] && echo 77`);
@@ -239,7 +239,7 @@ describe("a renewal in place", () => {
         assert.match(host().read(CURRENT), /^-+BEGIN CERTIFICATE-/);
     });
 
-    it("starts its servers again also when nothing could be renewed, and says why", async () => {
+    it("restarts its servers even if the renewal fails, and says why", async () => {
         host().fake("kubeadm", "echo 'no such configuration' >&2; exit 1");
         await open().prepare("cp1");
         await assert.rejects(open().renewInPlace("cp1"), /exit status 1:\n[^]*no such configuration/);
@@ -247,7 +247,7 @@ describe("a renewal in place", () => {
     });
 });
 
-describe("new certificates of an etcd member that has a host of its own", () => {
+describe("new certificates of an external etcd member", () => {
     const host = bashHost();
     const remote = bashRemote(host);
     const open = () => {
@@ -260,7 +260,7 @@ describe("new certificates of an etcd member that has a host of its own", () => 
     });
 
     for (const how of ["renewServers", "renewInPlace"] as const)
-        it(`are kubeadm's, and the member begins anew with them (${how})`, async () => {
+        it(`are renewed by kubeadm, and the member restarts with them (${how})`, async () => {
             host().write("/etc/kubernetes/pki/etcd/ca.key", "key");
             await open().prepare("e1");
             await open()[how]("e1");
@@ -270,7 +270,7 @@ describe("new certificates of an etcd member that has a host of its own", () => 
             ]);
         });
 
-    it("are refused where etcd's authority has no key here", async () => {
+    it("are refused if the host lacks the key of etcd's CA", async () => {
         await assert.rejects(
             open().prepare("e1"),
             /no \/etc\/kubernetes\/pki\/etcd\/ca\.key: this cluster uses an external CA/,

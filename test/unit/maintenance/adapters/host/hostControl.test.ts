@@ -23,7 +23,7 @@ import { bashHost } from "../../../steps/bashHost";
 import { bashRemote } from "../bashRemote";
 
 const inventory = sampleInventory();
-/** An API whose only answer is the list of these pods. */
+/** An API that only lists these pods. */
 const apiWith = (pods: readonly V1Pod[]) =>
     ({ call: () => Promise.resolve(Buffer.from(JSON.stringify({ items: pods }))) }) as unknown as ApiCaller;
 const open = (remote: Remote, pods: readonly V1Pod[] = []) =>
@@ -56,7 +56,7 @@ describe("hosts over SSH", () => {
         for (const boots of [true, false]) assert.deepEqual((await limits(100, boots)).problems, ["100", "300"]);
     });
 
-    it("tells warnings about the next boot from problems", async () => {
+    it("separates warnings about the next boot from problems", async () => {
         const exec = async () => ({ code: 0, stdout: "firewalld is stopped\nwarning br_netfilter is loaded\n" });
         const hosts = openHostControl({ exec }, { inventory, timeout: Duration.seconds(20) });
         assert.deepEqual(await hosts.rebootObstacles("w1", true), {
@@ -73,14 +73,14 @@ describe("hosts over SSH", () => {
         await assert.rejects(hosts.rebootObstacles("w1", true), /awaited/);
     });
 
-    it("tells whether a host needs a reboot, as far as the host can", async () => {
+    it("reports whether a host needs a reboot, if the host can detect that", async () => {
         const answers = ["yes\n", "no\n", "unknown\n"].map((stdout) =>
             scripted({ "reboot-required": { stdout } }).rebootRequired("w1"),
         );
         assert.deepEqual(await Promise.all(answers), [true, false, undefined]);
     });
 
-    it("asks an API server on its own host whether it is ready", async () => {
+    it("checks an API server's readiness from its own host", async () => {
         const answers = {
             "ok\n200": "",
             "\n401": "",
@@ -93,13 +93,13 @@ describe("hosts over SSH", () => {
         await assert.rejects(scripted({ readyz: refused }).unreadyApiServer("cp1"), /Failed to connect to 127/);
     });
 
-    it("orders a reboot that does not need the connection", async () => {
+    it("requests a reboot that survives the connection", async () => {
         const remote = new FakeRemote({ "systemctl reboot": {} });
         assert.equal(await open(remote).reboot("w1"), true);
         assert.match(remote.asked[0]?.command ?? "", /^systemd-run .*--no-block .* systemctl reboot$/m);
     });
 
-    it("takes a connection that breaks under the order for what may be the reboot, and nothing else", async () => {
+    it("treats a connection that breaks during the request as a possible reboot, but no other error", async () => {
         const failing = (error: Error): Remote => ({ exec: () => Promise.reject(error), close: () => undefined });
         assert.equal(
             await open(failing(new RemoteError("w1", "the connection was lost during: x"))).reboot("w1"),
@@ -110,7 +110,7 @@ describe("hosts over SSH", () => {
         await assert.rejects(scripted({ reboot: { code: 1, stderr: "denied" } }).reboot("w1"), /denied/);
     });
 
-    it("stops and starts the API server in units of the host, once, also over a connection that breaks", async () => {
+    it("stops and starts the API server in systemd units, once, even if the connection breaks", async () => {
         const inner = new FakeRemote({ "end_servers kube-apiserver": {}, readyz: {} });
         const detached = new DetachedHost(inner, { clock: fakeClock(), faults: ["answer", "during"] });
         await open(detached).stopApiServer("cp1", { withIngress: true });
@@ -119,7 +119,7 @@ describe("hosts over SSH", () => {
         assert.equal(inner.asked.length, 2);
     });
 
-    it("tells what it sees when the host dies while its API server is stopped or started", async () => {
+    it("reports its last observation if the host dies while the API server stops or starts", async () => {
         const inner = new FakeRemote({ "end_servers kube-apiserver": {}, readyz: {} });
         const dying = () => open(new DetachedHost(inner, { clock: fakeClock(), faults: ["unreachable"] }));
         const reports: string[] = [];
@@ -132,7 +132,7 @@ describe("hosts over SSH", () => {
         ]);
     });
 
-    it("tells the pods behind the balancers' ingress servers to end with the API server, and no others", async () => {
+    it("stops the pods behind the ingress backends together with the API server, and no others", async () => {
         const pod = (uid: string, spec: Partial<V1Pod["spec"]>): V1Pod => ({
             metadata: { uid },
             spec: { nodeName: "cp1", containers: [], ...spec },
@@ -149,7 +149,7 @@ describe("hosts over SSH", () => {
         assert.match(inner.asked[0]?.command ?? "", /^ingress_pods=\(by-host-port in-host-network\)$/m);
     });
 
-    it("knows no host that is not in the inventory", async () => {
+    it("rejects a host that is not in the inventory", async () => {
         await assert.rejects(scripted({}).bootId("w9"), /no host w9 in the inventory; expected one of lb1, lb2/);
     });
 });
@@ -157,7 +157,7 @@ describe("hosts over SSH", () => {
 describe("the start and the stop of an API server", () => {
     const host = bashHost();
 
-    it("end each other first: an abort after a killed driver finds it under way", async () => {
+    it("stop each other first, because an abort after a killed run may find the other in progress", async () => {
         const programs = { systemctl: "", "systemd-run": "", pkill: "", pgrep: "exit 1", curl: "echo 200" };
         for (const [name, says] of Object.entries(programs)) host().fake(name, says);
         const hosts = open(new DetachedHost(bashRemote(host)));
@@ -177,8 +177,8 @@ describe("the start and the stop of an API server", () => {
     });
 });
 
-describe("what a host is asked to prove", () => {
-    it("asks one ready pod on each other node, one with a port if there is one", () => {
+describe("a host's connectivity checks", () => {
+    it("probe one ready pod on each other node, preferring one with a port", () => {
         const pod = (
             name: string,
             node: string,
@@ -212,7 +212,7 @@ describe("what a host is asked to prove", () => {
         ]);
     });
 
-    it("asks the ingress of this very host, and another one what the answer should be", () => {
+    it("probe this host's ingress, and get the expected response from another host", () => {
         const route = { hostHeader: "web.lab.test", path: "/hostname" };
         assert.deepEqual(ingressTargets(inventory, "cp2", [route], false), [
             {
@@ -227,14 +227,14 @@ describe("what a host is asked to prove", () => {
         assert.deepEqual(ingressTargets(inventory, "w1", [route], true), []);
     });
 
-    it("asks DNS in its own format", () => {
+    it("send a valid DNS query", () => {
         const expected = "717501000001000000000000" + "0a6b756265726e65746573" + "056c6f63616c" + "00" + "00010001";
         assert.equal(dnsQuery("kubernetes.local").toString("hex"), expected);
     });
 });
 
 describe("the requests of a pod", () => {
-    it("are what the scheduler counts: sidecars run on, init containers one after the other", () => {
+    it("are counted as by the scheduler: sidecars keep running, and init containers run one at a time", () => {
         const container = (cpu: string, restartPolicy?: string) => ({
             name: "c",
             resources: { requests: { cpu, memory: "1Mi" } },
@@ -247,7 +247,7 @@ describe("the requests of a pod", () => {
         assert.equal(requestsOf(pod([container("50m", "Always"), container("1")])).cpu, 1060);
     });
 
-    it("are those of the pod as a whole where it says them, beside what its runtime takes", () => {
+    it("are the pod-level requests if it has any, plus its runtime's overhead", () => {
         const containers = [{ name: "c", resources: { requests: { cpu: "100m", memory: "1Mi" } } }];
         const spec = { containers, resources: { requests: { cpu: "2" } }, overhead: { cpu: "10m" } };
         assert.deepEqual(requestsOf({ spec }), { cpu: 2010, memory: 2 ** 20 });

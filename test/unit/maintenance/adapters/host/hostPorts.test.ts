@@ -21,7 +21,7 @@ function remote(script: Script) {
 }
 
 describe("etcd over SSH", () => {
-    it("asks the member on its own host, with bounded time and the probes' certificate", async () => {
+    it("queries the member on its own host, with a timeout and the health check certificate", async () => {
         const hosts = remote({ "member list": { stdout: `{"members":[]}` } });
         await openEtcd(hosts).members(cp1, { consistent: true });
         assert.equal(
@@ -48,7 +48,7 @@ describe("etcd over SSH", () => {
         assert.deepEqual(health, { healthy: false, reason: "context deadline exceeded" });
     });
 
-    it("fails when etcdctl has no answer at all", async () => {
+    it("fails when etcdctl prints nothing", async () => {
         const none = openEtcd(remote({ "endpoint health": { code: 127, stderr: "bash: etcdctl: command not found" } }));
         await assert.rejects(
             none.health(cp1),
@@ -56,7 +56,7 @@ describe("etcd over SSH", () => {
         );
     });
 
-    it("takes the removal of a member that is gone for success", async () => {
+    it("treats the removal of a missing member as success", async () => {
         const gone = remote({ "member remove": { code: 1, stderr: "Error: etcdserver: member not found" } });
         await openEtcd(gone).removeMember(cp1, "c3");
         const refused = remote({ "member remove": { code: 1, stderr: "Error: etcdserver: unhealthy cluster" } });
@@ -66,7 +66,7 @@ describe("etcd over SSH", () => {
         );
     });
 
-    it("moves the leader beside hosts that are silent or have no API server, and lets API servers go on when it fails", async () => {
+    it("moves the leader despite hosts that are unreachable or have no API server, and resumes API servers after a failure", async () => {
         const script = {
             pgrep: { stdout: "12\nuptime 70\n" },
             "systemd-run": {},
@@ -87,7 +87,7 @@ describe("etcd over SSH", () => {
 });
 
 describe("HAProxy over SSH", () => {
-    it("sends both questions at once to the admin socket's standard input", async () => {
+    it("sends both queries at once to the admin socket's standard input", async () => {
         const hosts = remote({
             "show servers state": { stdout: "1\n# be_id be_name\n\n# pxname,svname,\n" },
         });
@@ -114,7 +114,7 @@ describe("the teardown over SSH", () => {
     const detached = (script: Script, faults: readonly Fault[] = []) =>
         new DetachedHost(remote(script), { clock: fakeClock(), faults });
 
-    it("knows the mark of a host, its CA and what is there", async () => {
+    it("reads a host's ownership marker, CA and installed parts", async () => {
         const stdout = [
             ...["mark", "mark cluster=sample", "mark host=w3", "mark founding=0f", "ca sha256:0a"],
             ...["server 10.89.0.21", "server 10.89.0.22", "joined worker", "found /etc/kubernetes/kubelet.conf", ""],
@@ -129,14 +129,14 @@ describe("the teardown over SSH", () => {
         });
     });
 
-    it("knows a host with nothing on it, and a mark that says nothing", async () => {
+    it("recognizes a clean host, and an empty marker", async () => {
         const traces = (stdout: string) => openHostTeardown(remote({ "for path": { stdout } })).traces(w3);
         const nothing = { mark: undefined, caHash: "", servers: [], joinedAs: [], isFormed: false, found: [] };
         assert.deepEqual(await traces(""), nothing);
         assert.deepEqual((await traces("mark\n")).mark, { cluster: "", host: "", founding: "" });
     });
 
-    it("fails with the end of what the reset said", async () => {
+    it("fails with the tail of the reset's output", async () => {
         const failing = openHostTeardown(detached({ reset: { code: 1, stderr: "umount: busy\n" } }));
         await assert.rejects(
             failing.reset(w3, { name: "sample", foundingId: "0f1e" }),
@@ -144,13 +144,13 @@ describe("the teardown over SSH", () => {
         );
     });
 
-    it("is not repeated, and goes on, when the connection breaks in the middle", async () => {
+    it("continues, and is not repeated, if the connection breaks", async () => {
         const host = detached({ reset: { stdout: "reset\n" } }, ["during"]);
         await openHostTeardown(host).reset(w3, { name: "sample", foundingId: "0f1e" });
         assert.deepEqual([host.ran.length, host.units], [1, ["quorate-leave-reset"]]);
     });
 
-    it("tells which host does not answer while it waits for it", async () => {
+    it("names the unreachable host while it waits", async () => {
         const reports: string[] = [];
         const host = detached({ "unit=kubelet": {}, reset: { stdout: "reset\n" } }, ["during", "unreachable"]);
         const teardown = openHostTeardown(host, (line) => void reports.push(line));

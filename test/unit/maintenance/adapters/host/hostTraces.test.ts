@@ -9,13 +9,13 @@ const MARK = "/var/lib/quorate/owner";
 const CLUSTER = { name: "sample", foundingId: "0f1e" };
 const RESET = "/usr/local/lib/quorate/reset";
 
-describe("what quorate leave finds and does on a host", () => {
+describe("quorate leave on a host", () => {
     const host = bashHost();
     const remote = bashRemote(host);
     const w3 = new LeaveCluster().host("w3");
     const teardown = () => openHostTeardown(new DetachedHost(remote));
 
-    it("is nothing on a clean host", async () => {
+    it("finds nothing on a clean host", async () => {
         assert.deepEqual(await teardown().traces(w3), {
             mark: undefined,
             caHash: "",
@@ -26,7 +26,7 @@ describe("what quorate leave finds and does on a host", () => {
         });
     });
 
-    it("is the mark, the CA in kubeadm's notation, and what is there", async () => {
+    it("finds the marker, the CA's hash in kubeadm's notation, and the installed parts", async () => {
         host().write(MARK, "cluster=sample\nhost=w3\nfounding=0f\n");
         host().write("/etc/kubernetes/kubelet.conf", "");
         host().write("/etc/kubernetes/pki/x", "");
@@ -40,7 +40,7 @@ describe("what quorate leave finds and does on a host", () => {
         assert.deepEqual(found, ["/etc/kubernetes/kubelet.conf"]);
     });
 
-    it("is where a balancer sends to", async () => {
+    it("finds a load balancer's backend servers", async () => {
         host().write(
             "/etc/haproxy/quorate/haproxy.cfg",
             "backend k8s-api\n    server cp1 10.89.0.21:6443\nbackend ingress\n    server cp1 10.89.0.21:80\n",
@@ -63,7 +63,7 @@ describe("what quorate leave finds and does on a host", () => {
         });
     }
 
-    it("is a cluster that was brought up, once its administrators have their rights", async () => {
+    it("finds a bootstrapped cluster once its administrators have their permissions", async () => {
         host().write("/etc/kubernetes/quorate/member", "");
         assert.equal((await teardown().traces(w3)).isFormed, false);
         host().write("/etc/kubernetes/quorate/formed", "");
@@ -73,7 +73,7 @@ describe("what quorate leave finds and does on a host", () => {
     const OLD_RESET = `#!/bin/bash\nrm -rf /etc/kubernetes\n`;
     const oldReset = () => host().write(RESET, OLD_RESET.replace("/etc", host().at("/etc")), 0o755);
 
-    it("is no reset without a look at marks on a host without one, when nothing proves the host quorate's", async () => {
+    it("does not run an older reset, which ignores markers, without evidence that the host is quorate's", async () => {
         oldReset();
         host().write("/etc/kubernetes/kubelet.conf", "");
         for (const cluster of [CLUSTER, undefined])
@@ -84,7 +84,7 @@ describe("what quorate leave finds and does on a host", () => {
         assert.ok(host().exists("/etc/kubernetes/kubelet.conf"));
     });
 
-    it("is no such reset for a cluster that knows marks, even where quorate has made a member once", async () => {
+    it("does not run such a reset for a cluster that uses markers, even on a former member", async () => {
         oldReset();
         host().write("/etc/kubernetes/quorate/member", "");
         await assert.rejects(teardown().reset(w3, CLUSTER), /that checks no ownership marker/);
@@ -92,7 +92,7 @@ describe("what quorate leave finds and does on a host", () => {
     });
 
     for (const path of ["/etc/kubernetes/quorate/member", "/etc/haproxy/quorate/haproxy.cfg"]) {
-        it(`is an earlier version's reset for a request of that version, by ${path}`, async () => {
+        it(`runs an earlier version's reset for a request of that version, by ${path}`, async () => {
             host().write("/etc/kubernetes/x", "");
             host().write(path, "");
             oldReset();
@@ -101,7 +101,7 @@ describe("what quorate leave finds and does on a host", () => {
         });
     }
 
-    it("is the host's own reset, for the cluster that asks", async () => {
+    it("runs the host's own reset script for the requesting cluster", async () => {
         host().write(MARK, "cluster=sample\n");
         host().write(RESET, `#!/bin/bash\necho "$*" >${host().at("/run/asked")}\n`, 0o755);
         await teardown().reset(w3, CLUSTER);
@@ -110,13 +110,13 @@ describe("what quorate leave finds and does on a host", () => {
         await assert.rejects(teardown().reset(w3, CLUSTER), /not clean, this is left: \/var\/lib\/etcd/);
     });
 
-    it("is only the mark taken away where nothing else was ever put, or where a reset ended right before that", async () => {
+    it("removes only the marker if nothing else was installed, or a reset stopped just before that", async () => {
         host().write(MARK, "cluster=sample\n");
         await teardown().reset(w3, CLUSTER);
         assert.equal(host().exists("/var/lib/quorate"), false);
     });
 
-    it("is a failure that names what stays where there is no reset any more", async () => {
+    it("fails, naming what is left, if the reset script is gone", async () => {
         host().write(MARK, "cluster=sample\n");
         host().write("/etc/kubernetes/pki/ca.key", "key");
         host().write("/var/lib/etcd/member/db", "data");

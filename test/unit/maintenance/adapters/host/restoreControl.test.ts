@@ -5,7 +5,7 @@ import { Duration } from "../../../../../model/duration";
 import { FakeRemote, type Script } from "../../../../fakes/fakeRemote";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 
-describe("nodes that the snapshot does not know", () => {
+describe("nodes that are not in the snapshot", () => {
     async function restore(
         answers: Script,
         unknown: readonly string[],
@@ -24,7 +24,7 @@ describe("nodes that the snapshot does not know", () => {
         return { asked: remote.asked, told: told.join("\n") };
     }
 
-    it("hold nothing up when their hosts are off", async () => {
+    it("block nothing when their hosts are off", async () => {
         const answers = { "restore-nodes": { stdout: "absent w1 zone=z1\n" } };
         const { asked, told } = await restore(answers, ["w1", "w2"], ["w1"]);
         assert.match(asked.at(-1)?.command ?? "", /^beginning=\('?w2'?\)\nsilent=\('?w1'?\)$/m);
@@ -58,7 +58,7 @@ describe("nodes that the snapshot does not know", () => {
         assert.match(told, /restart the pods of your CNI plugin on w1$/);
     });
 
-    it("are not dialled while they are out of service", async () => {
+    it("are not contacted while they are out of service", async () => {
         const answers = { "restore-nodes": { stdout: "network w1 10.244.7.0/24\n" }, "pod-network": {} };
         const { asked, told } = await restore(answers, ["w1"], [], ["w1"]);
         assert.ok(asked.every(({ host }) => host === "cp1"));

@@ -33,14 +33,14 @@ describe("a kubeconfig that the API refuses", () => {
         return "";
     };
 
-    it("is said to have ended, with what brings a new one", async () => {
+    it("is reported as expired, with how to get a new one", async () => {
         assert.match(
             await refusalOf(new Date("2026-01-02T00:00:00Z")),
             /401: Unauthorized; the certificate in your kubeconfig expired on 2026-01-02: run `pulumi up`/,
         );
     });
 
-    it("is said to be refused, and no more, while it is good", async () => {
+    it("is only reported as refused while its certificate is valid", async () => {
         assert.equal(await refusalOf(new Date(Date.now() + 3_600_000)), "the API server returned 401: Unauthorized");
     });
 });

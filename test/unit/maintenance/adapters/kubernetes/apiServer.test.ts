@@ -10,7 +10,7 @@ const TIMEOUT = Duration.seconds(20);
 const SHORT = Duration.milliseconds(400);
 const IN_AN_HOUR = new Date(Math.floor(Date.now() / 1000) * 1000 + 3600_000);
 
-describe("asking API servers for /readyz", () => {
+describe("checking an API server's /readyz", () => {
     let authority: TestAuthority;
     const servers: TestApiServer[] = [];
 
@@ -26,7 +26,7 @@ describe("asking API servers for /readyz", () => {
 
     afterEach(() => Promise.all(servers.splice(0).map((server) => server.close())));
 
-    it("tells status, answer, time and the certificate's end", async () => {
+    it("returns status, body, latency and the certificate's expiry", async () => {
         const path = await start(authority, { "/readyz": { body: "ok" } }, IN_AN_HOUR);
         const readiness = await readReadiness(
             { certificateAuthority: authority.pem, dial: dialDirectly },
@@ -60,7 +60,7 @@ describe("asking API servers for /readyz", () => {
         assert.deepEqual(servers[0].authorizations, [undefined, undefined, "Bearer secret"]);
     });
 
-    it("tells what is not ready", async () => {
+    it("reports the failing checks", async () => {
         const path = await start(authority, { "/readyz": { status: 500, body: "[-]etcd failed\n[+]log ok\n" } });
         const readiness = await readReadiness(
             { certificateAuthority: authority.pem, dial: dialDirectly },
@@ -70,7 +70,7 @@ describe("asking API servers for /readyz", () => {
         assert.deepEqual([readiness.status, readiness.answer], [500, "[-]etcd failed"]);
     });
 
-    it("names a certificate of another authority", async () => {
+    it("names a certificate from another CA", async () => {
         const path = await start(authority, { "/readyz": { body: "ok" } });
         const other = testAuthority();
         const { certificateProblem } = await readReadiness(
@@ -81,7 +81,7 @@ describe("asking API servers for /readyz", () => {
         assert.match(certificateProblem, /not trusted by the cluster's CA/);
     });
 
-    it("names an expired certificate and still tells its end", async () => {
+    it("names an expired certificate, and still returns its expiry", async () => {
         const path = await start(authority, { "/readyz": { body: "ok" } }, new Date("2020-01-01T00:00:00Z"));
         const readiness = await readReadiness(
             { certificateAuthority: authority.pem, dial: dialDirectly },
@@ -92,7 +92,7 @@ describe("asking API servers for /readyz", () => {
         assert.deepEqual(readiness.certificateNotAfter, new Date("2020-01-01T00:00:00Z"));
     });
 
-    it("names a certificate that lacks the address clients dial", async () => {
+    it("names a certificate that lacks the endpoint's address", async () => {
         const path = await start(authority, { "/readyz": { body: "ok" } });
         const { certificateProblem } = await readReadiness(
             { certificateAuthority: authority.pem, dial: dialDirectly },
@@ -125,7 +125,7 @@ describe("asking API servers for /readyz", () => {
         );
     });
 
-    it("fails at once where nobody listens", async () => {
+    it("fails immediately on a closed port", async () => {
         const path = { address: "127.0.0.1", port: 1, identity: "127.0.0.1" };
         await assert.rejects(
             readReadiness({ certificateAuthority: authority.pem, dial: dialDirectly }, TIMEOUT, path),

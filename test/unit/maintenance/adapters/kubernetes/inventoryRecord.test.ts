@@ -3,8 +3,8 @@ import type { ApiCaller } from "../../../../../maintenance/adapters/kubernetes/a
 import { readInventoryRecord } from "../../../../../maintenance/adapters/kubernetes/inventoryRecord";
 import { inventoryWithHook } from "../../../../fakes/sampleCluster";
 
-describe("the inventory that is kept in the cluster", () => {
-    it("names no program to run here, whoever has written it", async () => {
+describe("the inventory that is stored in the cluster", () => {
+    it("can name no program to run on this machine, whoever wrote it", async () => {
         const { balancerHook, ...inventory } = inventoryWithHook("/tmp/anything");
         const data = { inventory: JSON.stringify({ ...inventory, balancerHook }) };
         const api = { call: () => Promise.resolve(JSON.stringify({ data })) } as unknown as ApiCaller;

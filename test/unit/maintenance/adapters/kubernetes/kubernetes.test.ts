@@ -94,7 +94,7 @@ describe("the Kubernetes port", () => {
 
     afterEach(() => Promise.all(servers.splice(0).map((server) => server.close())));
 
-    it("asks the server of one's choice with the kubeconfig's credentials", async () => {
+    it("queries the chosen server with the kubeconfig's credentials", async () => {
         const server = await start(ANSWERS);
         const facts = await open().facts(server.url);
         assert.deepEqual(
@@ -133,7 +133,7 @@ describe("the Kubernetes port", () => {
         );
     });
 
-    it("tells what came of Velero's schedules, as Velero 1.18.3 has it", async () => {
+    it("reads the results of Velero's schedules, in the format of Velero 1.18.3", async () => {
         const server = await start({
             ...ANSWERS,
             "/apis/velero.io/v1/schedules": { body: veleroAnswers.schedules },
@@ -154,7 +154,7 @@ describe("the Kubernetes port", () => {
         assert.match(last?.reason ?? "", /^backup execution failed: .* connection refused$/);
     });
 
-    it("tells an API server's version", async () => {
+    it("reads an API server's version", async () => {
         assert.equal(await open().version((await start(ANSWERS)).url), "v1.36.3");
     });
 
@@ -165,7 +165,7 @@ describe("the Kubernetes port", () => {
         assert.ok(Date.now() - started < TIMEOUT.milliseconds);
     });
 
-    it("tells what the API server says when it refuses", async () => {
+    it("reports the API server's message for a refusal", async () => {
         const refusal = { kind: "Status", message: "nodes is forbidden: User cannot list" };
         const server = await start({ ...ANSWERS, "/api/v1/nodes": { status: 403, body: refusal } });
         await assert.rejects(
@@ -174,7 +174,7 @@ describe("the Kubernetes port", () => {
         );
     });
 
-    it("does not talk to a server with another authority's certificate", async () => {
+    it("rejects a server with a certificate from another CA", async () => {
         const server = await start(ANSWERS);
         await assert.rejects(open(testAuthority().pem).version(server.url), /certificate/);
         assert.deepEqual(server.authorizations, []);

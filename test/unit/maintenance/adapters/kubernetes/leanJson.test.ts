@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { parseLean } from "../../../../../maintenance/adapters/kubernetes/leanJson";
 
-/** As the API server writes it: the last of an object's metadata. */
+/** As the API server writes it, with managedFields last in the metadata. */
 const pod = (name: string, fields: object) => ({
     metadata: { name, labels: { app: "shop" }, managedFields: [{ manager: "kubelet" }, { fieldsV1: fields }] },
     spec: { containers: [{ name: "c" }] },
@@ -9,8 +9,8 @@ const pod = (name: string, fields: object) => ({
 
 const lean = (object: object) => parseLean(Buffer.from(JSON.stringify(object)));
 
-describe("JSON of an API server, read lean", () => {
-    it("has everything but the managed fields, which are left out of each object", () => {
+describe("parsing API responses without managedFields", () => {
+    it("keeps everything except each object's managedFields", () => {
         const items = [pod("a", { "f:spec": {} }), pod("b", { 'k:{"name":"c"}': { ".": {} } })];
         const read = lean({ items }) as { items: object[] };
         const metadata = { labels: { app: "shop" } };
@@ -21,15 +21,15 @@ describe("JSON of an API server, read lean", () => {
         ]);
     });
 
-    it("is read as a whole where the end of the managed fields cannot be told", () => {
+    it("parses everything if the end of managedFields cannot be found", () => {
         const object = pod("a", { 'v:[{"x":1}]': {} });
         assert.deepEqual(lean(object), object);
     });
 
-    it("keeps text that speaks of managed fields", () => {
+    it("keeps strings that mention managedFields", () => {
         const object = { metadata: { annotations: { applied: '{"metadata":{"name":"a","managedFields":[{}]}}' } } };
         assert.deepEqual(lean(object), object);
     });
 
-    it("is refused when it is none", () => assert.throws(() => parseLean(Buffer.from("<html>")), SyntaxError));
+    it("throws for invalid JSON", () => assert.throws(() => parseLean(Buffer.from("<html>")), SyntaxError));
 });

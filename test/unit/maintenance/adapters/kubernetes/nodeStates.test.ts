@@ -9,7 +9,7 @@ const table = (columns: readonly string[], cells: readonly string[][]) =>
     });
 
 describe("the API server's table of nodes", () => {
-    it("tells conditions and who is cordoned", () => {
+    it("gives each node's condition and cordon", () => {
         const text = table(
             ["Name", "Status", "Roles"],
             [
@@ -27,13 +27,13 @@ describe("the API server's table of nodes", () => {
         ]);
     });
 
-    it("is looked for by the names of its columns", () => {
+    it("is parsed by column name", () => {
         assert.deepEqual(parseNodeTable(table(["Status", "Name"], [["Ready", "w1"]])), [
             { name: "w1", condition: "Ready", cordoned: false },
         ]);
     });
 
-    it("without these columns is refused with those it has", () => {
+    it("is refused if columns are missing, and lists those that it has", () => {
         assert.throws(() => parseNodeTable(table(["Name", "Age"], [])), /has the columns Name, Age; expected Name and/);
     });
 });

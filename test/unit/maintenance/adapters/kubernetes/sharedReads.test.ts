@@ -8,7 +8,7 @@ const pod = (name: string, nodeName: string, namespace = "shop") => ({
     spec: { nodeName },
 });
 
-describe("reads that are shared by many questions", () => {
+describe("shared reads", () => {
     let pods = [pod("a", "w1")];
     let asked: string[] = [];
     let failures = 0;
@@ -31,7 +31,7 @@ describe("reads that are shared by many questions", () => {
     const namesOf = (found: readonly { readonly metadata?: { readonly name?: string } }[]) =>
         found.map(({ metadata }) => metadata?.name).join(" ");
 
-    it("ask for one list, whatever is chosen of it", async () => {
+    it("list a resource once, whatever each caller selects", async () => {
         const reads = sharedReads(fresh, fakeClock());
         const found = await Promise.all([
             reads.list("v1/pods"),
@@ -46,7 +46,7 @@ describe("reads that are shared by many questions", () => {
         assert.deepEqual(asked, ["v1/pods"]);
     });
 
-    it("ask anew when the list is old, or could not be had", async () => {
+    it("list again if the list is stale or failed", async () => {
         const clock = fakeClock();
         const reads = sharedReads(fresh, clock);
         failures = 1;
@@ -59,7 +59,7 @@ describe("reads that are shared by many questions", () => {
         assert.equal(namesOf(await reads.list("v1/pods", { node: "w1" })), "new");
     });
 
-    it("ask for the endpoints of one namespace, which hundreds of nodes share, and of no other", async () => {
+    it("list the endpoints of only one namespace, once for hundreds of nodes", async () => {
         const reads = sharedReads(fresh, fakeClock());
         const slices = (namespace: string) => reads.list("discovery.k8s.io/v1/endpointslices", { namespace });
         const found = await Promise.all([slices("shop"), slices("other"), slices("shop")]);
@@ -70,7 +70,7 @@ describe("reads that are shared by many questions", () => {
         );
     });
 
-    it("leave one ReplicaSet among thousands of old ones to be asked for by its name", async () => {
+    it("get a single ReplicaSet by name, instead of listing thousands of old ones", async () => {
         await sharedReads(fresh, fakeClock()).read("apps/v1/replicasets", "a", "shop");
         assert.deepEqual(asked, ["apps/v1/replicasets a"]);
     });

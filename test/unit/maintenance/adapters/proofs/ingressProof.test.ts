@@ -7,7 +7,7 @@ import { inventoryWithHook, sampleInventory } from "../../../../fakes/sampleClus
 import { testAuthority } from "../../../../fakes/testCertificates";
 import { apiWith, LOCAL_SHELL, Proxies, SILENCE, type Routes } from "./ingressProxies";
 
-/** One that has read no routes yet (TRAPS 63). */
+/** An ingress controller that has loaded no routes yet (TRAPS 63). */
 const EMPTY: Routes = () => 404;
 
 const LOADED: Routes = (_, path) => (path === "/api" ? 200 : 404);
@@ -23,7 +23,7 @@ const ingress = (host: string | undefined, ...paths: string[]): V1Ingress => ({
     },
 });
 
-describe("the proof of a host's ingress without a given route @slow", () => {
+describe("the ingress check of a host, without a given route @slow", () => {
     const proxies: Proxies[] = [];
     const between = (...given: ConstructorParameters<typeof Proxies>) => {
         const made = new Proxies(...given);
@@ -34,7 +34,7 @@ describe("the proof of a host's ingress without a given route @slow", () => {
 
     const WEB = [ingress("web.test", "/", "/api")];
 
-    it("does not pass for a proxy without routes because both say 404 to a path of no application (TRAPS 63)", async () => {
+    it("does not pass for a controller without routes just because both hosts return 404 (TRAPS 63)", async () => {
         const { passed, seen } = await between({ cp1: LOADED, cp2: EMPTY }).prove(WEB);
         assert.equal(passed, false);
         assert.match(
@@ -62,7 +62,7 @@ describe("the proof of a host's ingress without a given route @slow", () => {
         assert.match(failures[unloaded], /returns 404/);
     });
 
-    it("passes for a proxy with the same routes, which answers 20 times in a row", async () => {
+    it("passes for a controller with the same routes that responds 20 times in a row", async () => {
         const both = between({ cp1: LOADED, cp2: LOADED });
         const proof = await both.prove(WEB);
         assert.deepEqual(proof, { passed: true, seen: "http://web.test/api responded 20 times in a row" });
@@ -92,13 +92,13 @@ describe("the proof of a host's ingress without a given route @slow", () => {
         });
     });
 
-    it("fails for one answer of twenty that is another", async () => {
+    it("fails if one response of twenty differs", async () => {
         let answers = 0;
         const late: Routes = (_, path) => ((answers += 1) === 20 ? 404 : LOADED("", path));
         assert.equal((await between({ cp1: LOADED, cp2: late }).prove(WEB)).passed, false);
     });
 
-    it("asks for the routes of other Ingresses, by their hosts, when the first are not this proxy's", async () => {
+    it("tries other Ingresses, by their hosts, if the first ones belong to another controller", async () => {
         const routes: Routes = (host) => (host === "second.test" || host === "any.wild.test" ? 302 : 404);
         const others = [ingress("first.test", "/api(/|$)(.*)", "/users/[0-9]{2}"), ingress("second.test", "/")];
         const { passed, seen } = await between({ cp1: routes, cp2: EMPTY }).prove(others);
@@ -108,7 +108,7 @@ describe("the proof of a host's ingress without a given route @slow", () => {
         assert.match(wild.seen, /^http:\/\/any\.wild\.test\/ through/);
     });
 
-    it("asks for the first path of each Ingress before further ones, 20 in all, each once", async () => {
+    it("tries the first path of each Ingress before further ones, at most 20, each once", async () => {
         const both = between({ cp1: EMPTY, cp2: EMPTY });
         const many = Array.from({ length: 15 }, (_, index) => ingress("same.test", `/a${index}`, `/b${index}`));
         await both.prove([...many, ...many]);
@@ -117,20 +117,20 @@ describe("the proof of a host's ingress without a given route @slow", () => {
         assert.deepEqual(asked, ["/", ...wanted]);
     });
 
-    it("tells routes without a host from the rest, which is a 404", async () => {
+    it("distinguishes routes without a host from the default 404", async () => {
         const { passed, seen } = await between({ cp1: LOADED, cp2: EMPTY }).prove([ingress(undefined, "/api")]);
         assert.equal(passed, false);
         assert.match(seen, /\/api through .* returns 404/);
     });
 
-    it("takes no redirect for a route that everybody gets", async () => {
+    it("does not take a redirect that every request gets for a route", async () => {
         const redirected: Routes = () => 308;
         const { passed, seen } = await between({ cp1: redirected, cp2: redirected }).prove(WEB);
         assert.ok(passed);
         assert.match(seen, /but no route/);
     });
 
-    it("asks what nobody gets where that is no 404, and does not take an application's 404 for its route", async () => {
+    it("checks the default response if it is not 404, and does not take an application's 404 for a route", async () => {
         const catchAll: Routes = (host) => (host === "web.test" ? 404 : 200);
         const { passed, seen } = await between({ cp1: catchAll, cp2: EMPTY }).prove(WEB);
         assert.equal(passed, false);
@@ -140,26 +140,26 @@ describe("the proof of a host's ingress without a given route @slow", () => {
         assert.notEqual(same.doubt, undefined);
     });
 
-    it("takes no refusal of a path that is no URL's for a route", async () => {
+    it("does not take the rejection of an invalid path for a route", async () => {
         const strict: Routes = (_, path) => (path.includes("|") ? 400 : LOADED("", path));
         const { seen } = await between({ cp1: strict, cp2: strict }).prove([ingress("web.test", "/api(/|$)", "/api")]);
         assert.match(seen, /^http:\/\/web\.test\/api responded/);
     });
 
-    it("wants an answer below 400 while the other host is silent", async () => {
+    it("requires a status below 400 while the other host is unreachable", async () => {
         const silent: Routes = () => SILENCE;
         const booted = await between({ cp1: silent, cp2: EMPTY }).prove(WEB);
         assert.deepEqual([booted.passed, /returns 404$/.test(booted.seen)], [false, true]);
         assert.equal((await between({ cp1: silent, cp2: () => 200 }).prove(WEB)).passed, true);
     });
 
-    it("passes with a doubt where the only route is too slow to say anything through the other host", async () => {
+    it("is inconclusive if the only route is too slow through the other host", async () => {
         const slow: Routes = (host) => (host === "web.test" ? SILENCE : 404);
         const { passed, doubt } = await between({ cp1: slow, cp2: slow }).prove([ingress("web.test", "/events")]);
         assert.ok(passed && doubt);
     }).timeout(30_000);
 
-    it("passes where no route is told apart, and says that nothing is proven", async () => {
+    it("is inconclusive if no route differs from the default response", async () => {
         for (const ingresses of [[], [ingress("other-class.test", "/")]]) {
             const { passed, seen, doubt } = await between({ cp1: EMPTY, cp2: EMPTY }).prove(ingresses);
             assert.ok(passed);
@@ -170,7 +170,7 @@ describe("the proof of a host's ingress without a given route @slow", () => {
         assert.equal(broken.passed, false);
     });
 
-    it("holds a given route to a status below 400, whatever others say", async () => {
+    it("requires a status below 400 for a given route, whatever other hosts return", async () => {
         const route = { hostHeader: "web.test", path: "/health" };
         const { passed, seen } = await between({ cp1: EMPTY, cp2: EMPTY }).prove(WEB, route);
         assert.equal(passed, false);
@@ -179,7 +179,7 @@ describe("the proof of a host's ingress without a given route @slow", () => {
         assert.deepEqual(good, { passed: true, seen: "http://web.test/health responded 20 times in a row" });
     });
 
-    it("names the host in the handshake where the proxy ends TLS", async () => {
+    it("sends the host name (SNI) if the controller terminates TLS", async () => {
         const tls = testAuthority().issue("127.0.0.1", new Date(Date.now() + 86_400_000));
         const routes: Routes = (host) => (host === "second.test" ? 200 : 404);
         const both = between({ cp1: routes, cp2: routes }, tls);
@@ -187,7 +187,7 @@ describe("the proof of a host's ingress without a given route @slow", () => {
         assert.equal(seen, "https://second.test/ responded 20 times in a row");
     });
 
-    it("does not pass on an output that is none of the script's", async () => {
+    it("does not pass on unexpected output", async () => {
         const options = { inventory: sampleInventory(), route: undefined, api: apiWith(WEB) };
         for (const stdout of ["", "Welcome to lb1\n"]) {
             const remote = new FakeRemote({ curl: { stdout } });
@@ -195,7 +195,7 @@ describe("the proof of a host's ingress without a given route @slow", () => {
         }
     });
 
-    it("is doubted before anything is changed, where no route is told apart", async () => {
+    it("is known to be inconclusive before any change, if no route differs from the default response", async () => {
         const same = { cp1: LOADED, cp2: LOADED };
         const none = [ingress("web.test", "/")];
         assert.match(await between(same).doubt(none), /has loaded its routes.*set --ingress-path/);
@@ -204,7 +204,7 @@ describe("the proof of a host's ingress without a given route @slow", () => {
         assert.equal(await between(same).doubt(none, undefined, ["cp1"]), "");
     });
 
-    it("is asked for by another control plane where the balancer is the user's own", async () => {
+    it("is sent by another control plane if the load balancer is external", async () => {
         const options = { inventory: inventoryWithHook("/own-balancer"), route: undefined, api: apiWith(WEB) };
         const remote = new FakeRemote({ curl: { stdout: "proven http://web.test/api\n" } }, ["cp1"]);
         assert.equal((await ingressProof(remote, options, "cp2")).passed, true);
@@ -294,7 +294,7 @@ describe("the proof of a host's ingress without a given route @slow", () => {
         });
     });
 
-    it("is not asked for where there is no ingress behind balancers", async () => {
+    it("is skipped if no ingress is behind the load balancers", async () => {
         const inventory = { ...sampleInventory(), loadBalancers: [] };
         assert.equal(await whyIngressInconclusive(LOCAL_SHELL, { inventory, route: undefined, api: apiWith([]) }), "");
     });

@@ -11,18 +11,18 @@ import type { Remote } from "../../../../../maintenance/adapters/ssh/remote";
 import type { ClusterInventory } from "../../../../../model/inventory";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 
-/** Instead of a status: the connection is closed without an answer. */
+/** In place of a status: the connection is closed without a response. */
 export const SILENCE = 0;
 
-/** What an ingress proxy says to a request for a host, under a path: a status. */
+/** An ingress controller's status code for a host and path. */
 export type Routes = (host: string, path: string) => number;
 
-/** Two hosts with ingress, cp1 that has been up for long, and cp2 that has just booted; a balancer that asks them. */
+/** Two ingress hosts, cp1 that has long been up and cp2 that has just booted, and a load balancer that probes them. */
 export class Proxies {
     readonly asked: string[] = [];
     private readonly servers: Server[] = [];
 
-    /** @param tls whether they end TLS, and know a host by the name in its handshake */
+    /** @param tls whether they terminate TLS, and route by SNI */
     constructor(
         private readonly routes: { cp1: Routes; cp2: Routes },
         private readonly tls?: { readonly cert: string; readonly key: string },
@@ -73,7 +73,7 @@ export class Proxies {
 
 const BOTH = ["cp1", "cp2"] as const;
 
-/** A balancer host that is this one. */
+/** A load balancer host that runs its commands on this machine. */
 export const LOCAL_SHELL: Remote = {
     exec: (_, command) =>
         new Promise((resolve) => {

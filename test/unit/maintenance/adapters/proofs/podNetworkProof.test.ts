@@ -15,9 +15,9 @@ const inHostNetwork: V1Pod = { ...onW2, spec: { ...onW2.spec, containers: [], ho
 
 interface Case {
     readonly pods?: readonly V1Pod[];
-    /** Address of the cluster's DNS service; left out: there is none. */
+    /** The address of the cluster's DNS Service, if there is one. */
     readonly dns?: string;
-    /** What did not answer. */
+    /** The target that does not respond. */
     readonly silent?: string;
     /** Namespaces with a NetworkPolicy. */
     readonly isolated?: readonly string[];
@@ -40,8 +40,8 @@ async function prove({ pods = [inHostNetwork], dns, silent = "", isolated = [] }
     return { proof: await podNetworkProof(remote, sampleInventory(), { call }, "w1"), remote };
 }
 
-describe("the proof of a host's pod network", () => {
-    it("passes when pods on other nodes and the cluster's DNS answer", async () => {
+describe("the pod network check of a host", () => {
+    it("passes when pods on other nodes and the cluster's DNS respond", async () => {
         const { proof, remote } = await prove({ pods: [onW2], dns: "10.96.0.10" });
         assert.deepEqual(proof, { passed: true, seen: "1 pods on other nodes and DNS responded 5 times in a row" });
         assert.match(
@@ -92,12 +92,12 @@ describe("the proof of a host's pod network", () => {
         assert.deepEqual([proof.seen, read], ["8 pods on other nodes and DNS responded 5 times in a row", 3]);
     });
 
-    it("does not pass when something is silent", async () => {
+    it("fails if a target does not respond", async () => {
         const seen = "DNS at 10.96.0.10 does not resolve kubernetes.default.svc.cluster.local";
         assert.deepEqual((await prove({ dns: "10.96.0.10", silent: `${seen}\n` })).proof, { passed: false, seen });
     });
 
-    it("does not pass when there is nothing to ask, and says what it needs", async () => {
+    it("does not pass without any target, and says what it needs", async () => {
         const { proof } = await prove({});
         assert.equal(proof.passed, false);
         assert.match(proof.seen, /nothing to probe: no node other than w1 .* kube-system\/kube-dns/);

@@ -38,7 +38,7 @@ describe("stack outputs", () => {
     }
 });
 
-describe("asking Pulumi for outputs", () => {
+describe("reading outputs from Pulumi", () => {
     let folder: string;
     const path = process.env.PATH;
     const source = { kind: "stack", stack: "lab", cwd: "/project", showSecrets: true } as const;
@@ -92,7 +92,7 @@ describe("asking Pulumi for outputs", () => {
         });
     });
 
-    it("does without secrets when they cannot be had, and tells why and what to set", async () => {
+    it("continues without secrets that cannot be decrypted, and says why and what to set", async () => {
         pulumi(
             `case "$*" in *--show-secrets*) printf 'warning: there is a newer version\\nerror: passphrase must be set\\n' >&2; exit 255;; esac; echo '{"inventory":'$(cat ${folder}/outputs | sed 's/^{"inventory"://; s/,"kubeconfig":"k"}$//')'}'`,
         );
@@ -115,7 +115,7 @@ describe("asking Pulumi for outputs", () => {
         ["a kill has left a sidecar empty", "failed to load checkpoint: EOF", /run: find \.pulumi .* -delete$/],
         ["the folder is no project", "if you're using the --stack flag, pass the fully qualified name", /--cwd$/],
     ] as const) {
-        it(`tells what Pulumi says when ${what}, and what to do`, async () => {
+        it(`reports Pulumi's error when ${what}, and what to do`, async () => {
             pulumi(`echo "error: ${says}" >&2; exit 255`);
             await assert.rejects(readStackOutputs(source), (error: Error) => {
                 assert.ok(error instanceof ConfigError);

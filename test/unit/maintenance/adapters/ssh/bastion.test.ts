@@ -27,7 +27,7 @@ describe("the SSH port behind a bastion", () => {
         }
     });
 
-    it("does not take hosts for unreachable because the bastion is", async () => {
+    it("does not report hosts as unreachable when the bastion is", async () => {
         const proxy = { host: "127.0.0.1", port: 1, user: "jump", hostKey: testKey().publicLine };
         await assert.rejects(open({ proxy, dialTimeout: SHORT }).exec(server.asHost("cp1"), "id"), (error: Error) => {
             assert.ok(error instanceof BrokenConnectionError);
@@ -36,7 +36,7 @@ describe("the SSH port behind a bastion", () => {
         });
     });
 
-    it("gives up on a host that is off long before the bastion does, and not on one behind a bastion that is stuck", async () => {
+    it("gives up early on a host that is off, but not on one behind a stuck bastion", async () => {
         const troubles = { "silent target": UnreachableError, stuck: BrokenConnectionError } as const;
         for (const trouble of ["silent target", "stuck"] as const) {
             const bastion = await startSshServer({ clientKey, trouble });
@@ -57,7 +57,7 @@ describe("the SSH port behind a bastion", () => {
         }
     });
 
-    it("does not take a host for unreachable when the bastion's connection breaks while it is dialled", async () => {
+    it("does not report a host as unreachable if the bastion's connection breaks meanwhile", async () => {
         const bastion = await startSshServer({ clientKey, trouble: "silent target" });
         try {
             const proxy = { host: "127.0.0.1", port: bastion.port, user: "jump", hostKey: bastion.hostKey };
@@ -70,7 +70,7 @@ describe("the SSH port behind a bastion", () => {
         }
     });
 
-    it("tells a host that the bastion cannot reach", async () => {
+    it("reports a host that the bastion cannot reach", async () => {
         const bastion = await startSshServer({ clientKey });
         try {
             const proxy = { host: "127.0.0.1", port: bastion.port, user: "jump", hostKey: bastion.hostKey };

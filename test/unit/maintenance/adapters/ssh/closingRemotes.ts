@@ -4,9 +4,9 @@ import { Duration } from "../../../../../model/duration";
 import { testKey } from "../../../../fakes/sshServer";
 
 export const clientKey = testKey();
-/** For hosts that do not answer. */
+/** The timeout for unreachable hosts. */
 export const SHORT = Duration.milliseconds(700);
-/** For hosts that do, on a busy machine. */
+/** The timeout for reachable hosts, on a busy machine. */
 export const LONG = Duration.seconds(20);
 
 /** Opens SSH ports that are closed after each test. */

@@ -7,7 +7,7 @@ import { needs } from "../../../../runner/requirements";
 import { LOGIN_SHELLS, LoginHost, REFUSING_SUDO, SUDO } from "../../../steps/shells";
 import { clientKey, closingRemotes } from "./closingRemotes";
 
-/** A login shell of this machine that is handed what it is sent, as sshd does it. */
+/** Runs commands in a login shell of this machine, as sshd does. */
 function loginShell(host: LoginHost, shell: string) {
     return (sent: string, channel: ServerChannel) => {
         const command = host.withPrograms(sent);
@@ -48,7 +48,7 @@ describe("a command over SSH", () => {
     };
 
     for (const shell of LOGIN_SHELLS) {
-        it(`is bash as root with its own input, and only its own answer comes back, from ${shell} (H5, H7, H8)`, async function () {
+        it(`runs in bash as root with its own input, and returns only its own output, from ${shell}`, async function () {
             needs(this, shell);
             host.greet("ended 0");
             const command = "set -o pipefail; [[ $LC_ALL == C ]] && cat; echo careful >&2; exit 3";
@@ -72,7 +72,7 @@ describe("a command over SSH", () => {
         });
     });
 
-    it("is an error when something else ran and succeeded, whatever that printed (H7)", async () => {
+    it("is an error if something else ran and succeeded, whatever that printed", async () => {
         host.program("forced", "#!/bin/sh\ncat >/dev/null; echo installed\n");
         await assert.rejects(
             exec(`${host.home}/forced`, "deploy", "echo"),
@@ -80,7 +80,7 @@ describe("a command over SSH", () => {
         );
     });
 
-    it("that its host kills has said what it has said", async () => {
+    it("returns its partial output if the host kills it", async () => {
         const { code, stdout } = await exec("/bin/bash", "root", "echo half; kill -KILL $$; sleep 1");
         assert.deepEqual([code, stdout], [255, "half\n"]);
     });

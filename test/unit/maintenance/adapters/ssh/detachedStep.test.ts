@@ -31,7 +31,7 @@ interface Case {
     readonly says?: string;
 }
 
-/** A step of 20 s, on a host where things go wrong. */
+/** A host with faults, on which a step takes 20 s. */
 function host({ faults = [], takes = 20_000, result = SUCCESS, says }: Case) {
     const clock = fakeClock();
     const remote = new DetachedHost(new FakeRemote({ [step.script]: result }), {
@@ -46,7 +46,7 @@ function host({ faults = [], takes = 20_000, result = SUCCESS, says }: Case) {
 }
 
 describe("a detached step (F50)", () => {
-    it("returns what its script printed, under the name of its unit, and leaves nothing behind", async () => {
+    it("runs under its unit's name, returns its script's output, and leaves nothing behind", async () => {
         const { remote, run } = host({});
         assert.equal(await run(), "done\n");
         assert.deepEqual(remote.units, ["quorate-test"]);
@@ -70,7 +70,7 @@ describe("a detached step (F50)", () => {
         });
     }
 
-    it("fails with the exit status and the end of what it said, like a plain command", async () => {
+    it("fails with the exit status and the tail of its output, like a plain command", async () => {
         const { remote, run } = host({ faults: ["during"], result: { code: 3, stderr: "one\ntwo\n" } });
         await assert.rejects(run(), (error: RemoteError) => {
             assert.equal(error.exit, 3);
@@ -80,26 +80,26 @@ describe("a detached step (F50)", () => {
         assert.deepEqual(remote.forgotten, []);
     });
 
-    it("tells that the host rebooted under it, and does not begin it in another boot", async () => {
+    it("reports a reboot during the step, and does not start it again in the new boot", async () => {
         const { remote, run } = host({ faults: ["reboot"] });
         await assert.rejects(run(), /^RemoteError: cp1: the host rebooted while doing it; run again$/);
         assert.equal(remote.ran.length, 1);
     });
 
-    it("is not begun by an order that has become old: the run may have lost its lock meanwhile", async () => {
+    it("is not started by a stale request, because the run may have lost its lock meanwhile", async () => {
         const { remote, run } = host({ faults: ["away"] });
         await assert.rejects(run(), /cp1: doing it was not started: .* not restored within 10s/);
         assert.deepEqual(remote.ran, []);
     });
 
-    it("is told with its unit at the deadline, when it runs still", async () => {
+    it("names its unit if it is still running at the timeout", async () => {
         const { run } = host({ takes: 3600_000 });
         const expected =
             /cp1: doing it: timed out after 60s; it may still be running .*: systemctl status quorate-test$/;
         await assert.rejects(run(), expected);
     });
 
-    it("is waited for as long when the machine that waits sleeps meanwhile, and is not begun after that", async () => {
+    it("keeps its timeout if this machine is suspended meanwhile, and is not started after that", async () => {
         for (const [faults, expected] of [
             [["during", "unreachable"], "done\n"],
             [["before", "unreachable"], /was not started/],
@@ -116,7 +116,7 @@ describe("a detached step (F50)", () => {
         ["before it is ordered", 1, []],
         ["past its deadline, and the connection has broken meanwhile", 2, ["answer"]],
     ] as const) {
-        it(`comes to its end when the driver stands still ${when}`, async () => {
+        it(`finishes if the quorate process is stalled ${when}`, async () => {
             const { remote, clock } = host({ faults });
             let sent = 0;
             const exec: Remote["exec"] = (...args) =>
@@ -126,7 +126,7 @@ describe("a detached step (F50)", () => {
         });
     }
 
-    it("tells while it lasts that the host does not answer, once for each reason", async () => {
+    it("reports an unreachable host while it waits, once for each reason", async () => {
         const { reports, run } = host({ faults: ["during", ...Array<Fault>(5).fill("unreachable")] });
         assert.equal(await run(), "done\n");
         assert.deepEqual(reports, [
@@ -135,7 +135,7 @@ describe("a detached step (F50)", () => {
         ]);
     });
 
-    it("is told with what was seen last at the deadline, when the host does not come back", async () => {
+    it("reports its last observation at the timeout if the host does not come back", async () => {
         const { run } = host({ faults: ["during", ...Array<Fault>(10).fill("away")] });
         await assert.rejects(
             run(),
@@ -148,12 +148,12 @@ describe("a detached step (F50)", () => {
         "stopping\n": /the host started to shut down while doing it/,
     };
     for (const [says, expected] of Object.entries(ends)) {
-        it(`tells what became of it when the host says ${says.trim()}`, async () => {
+        it(`reports its outcome when the host prints ${says.trim()}`, async () => {
             await assert.rejects(host({ says }).run(), expected);
         });
     }
 
-    it("shows what the host said instead when it cannot be begun", async () => {
+    it("shows the host's output if it cannot be started", async () => {
         const remote = answering({ code: 1, stdout: "", stderr: "its unit cannot be started: Access denied\n" });
         await assert.rejects(runDetached(remote, cp1, step), (error: RemoteError) => {
             assert.equal(error.exit, 1);
@@ -162,7 +162,7 @@ describe("a detached step (F50)", () => {
         });
     });
 
-    it("is not tried against a host that is down, or that is another one", async () => {
+    it("is not tried on a host that is down or has another identity", async () => {
         const down = new FakeRemote({}, ["cp1"]);
         await assert.rejects(runDetached(down, cp1, step), UnreachableError);
         assert.equal(down.asked.length, 1);
@@ -170,7 +170,7 @@ describe("a detached step (F50)", () => {
         await assert.rejects(runDetached(stranger, cp1, step), HostKeyError);
     });
 
-    it("begins over a new connection when the old one turns out to be broken", async () => {
+    it("starts over a new connection if the old one is broken", async () => {
         const { remote, clock } = host({});
         let first = true;
         const stale: Remote = {
@@ -205,7 +205,7 @@ describe("a detached step (F50)", () => {
     });
 });
 
-/** The clock's pauses, of which the first takes an hour by the time of day. */
+/** The clock's pauses. During the first, the wall clock advances by an hour. */
 function sleepingOnce(clock: FakeClock): FakeClock["pause"] {
     const { pause } = clock;
     let hour = 3_600_000;
@@ -216,7 +216,7 @@ function sleepingOnce(clock: FakeClock): FakeClock["pause"] {
     };
 }
 
-/** A host that has a boot id and answers everything else with the same. */
+/** A host that returns its boot ID, and this result for every other command. */
 function answering(what: ExecResult | Error): Remote {
     return {
         async exec(_host, command) {

@@ -7,14 +7,14 @@ import { startSshServer, testKey, type TestSshServer } from "../../../../fakes/s
 
 const clientKey = testKey();
 
-/** What is answered on a port of this machine before the connection is closed. */
+/** What a local port responds before it closes the connection. */
 async function say(port: number, words: string): Promise<string> {
     const socket = connect(port, "127.0.0.1");
     socket.write(words);
     return (await buffer(socket)).toString();
 }
 
-describe("a port that leads to a host's own loopback", () => {
+describe("a port forward to a host's loopback", () => {
     let host: TestSshServer;
     let service: Server;
     beforeEach(async () => {
@@ -39,7 +39,7 @@ describe("a port that leads to a host's own loopback", () => {
         };
     };
 
-    it("carries each connection there and back over one SSH connection", async () => {
+    it("carries all connections in both directions over one SSH connection", async () => {
         const forward = await forwardTo((service.address() as AddressInfo).port);
         const answers = await Promise.all(["one", "two", "three"].map((words) => say(forward.port, words)));
         assert.deepEqual(answers, ["heard one", "heard two", "heard three"]);
@@ -62,7 +62,7 @@ describe("a port that leads to a host's own loopback", () => {
         await bastion.close();
     });
 
-    it("closes a connection at once to which nobody listens on the host", async () => {
+    it("closes a connection immediately if nothing listens on the host", async () => {
         const { port } = service.address() as AddressInfo;
         await new Promise((resolve) => service.close(resolve));
         const forward = await forwardTo(port);

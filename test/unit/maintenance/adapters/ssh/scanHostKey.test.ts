@@ -11,7 +11,7 @@ describe("the scan for a host's key", () => {
         ["ssh-ed25519", testKey()],
         ["ecdsa-sha2-nistp256", otherTypeKey()],
     ] as const) {
-        it(`gets a key of type ${type} as a configuration takes it, and does not log in`, async () => {
+        it(`gets a key of type ${type} in the configuration's format, without logging in`, async () => {
             const server = await startSshServer({ clientKey: testKey(), hostKey });
             try {
                 const key = await scanHostKey("127.0.0.1", server.port, TIMEOUT);
@@ -25,13 +25,13 @@ describe("the scan for a host's key", () => {
         });
     }
 
-    it("says that nobody listens", async () => {
+    it("reports a closed port", async () => {
         const server = await startSshServer({ clientKey: testKey() });
         await server.close();
         await assert.rejects(scanHostKey("127.0.0.1", server.port, TIMEOUT), /ECONNREFUSED/);
     });
 
-    it("gives up a host that accepts connections and says nothing", async () => {
+    it("gives up on a host that accepts connections but sends nothing", async () => {
         const server = await startSilentServer();
         try {
             const scan = scanHostKey("127.0.0.1", server.port, Duration.milliseconds(50));

@@ -7,7 +7,7 @@ import { bashHost } from "../../../steps/bashHost";
 import { openBalancerControl } from "../../../../fakes/endpoint";
 
 const CLIENT = "10.89.0.1:1001";
-/** What the programs of the host say. Nothing that is waited for ever comes: no connection is quiet, no process ends. */
+/** The output of the host's commands. No wait ever succeeds: no connection is idle, and no process exits. */
 const PROGRAMS: Readonly<Record<string, string>> = {
     curl: "echo 503",
     kill: "",
@@ -22,7 +22,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
     "systemd-run": "",
 };
 
-describe("shell that waits on a host where every program takes a second, and a pause three @slow", () => {
+describe("waiting scripts on a host where each command takes a second, and each sleep three @slow", () => {
     const host = bashHost();
     const seconds = () => Number(host().read("/var/clock"));
 
@@ -48,11 +48,11 @@ describe("shell that waits on a host where every program takes a second, and a p
         close: () => undefined,
     };
 
-    it("gives the API connections up that have no quiet moment, and tells how many", async () => {
+    it("give up on API connections that are never idle, and report how many", async () => {
         assert.equal(await openBalancerControl(remote, sampleInventory()).endApiConnections("cp1"), 2);
     });
 
-    it("has that time for each backend that leads to the API server", async () => {
+    it("allow that time for each backend of the API server", async () => {
         const inventory = sampleInventory();
         for (const { backends, frontends } of inventory.loadBalancers) {
             backends.push({ ...backends.find(({ purpose }) => purpose === "api"), name: "internal" });
@@ -61,13 +61,13 @@ describe("shell that waits on a host where every program takes a second, and a p
         assert.equal(await openBalancerControl(remote, inventory).endApiConnections("cp1"), 2);
     });
 
-    it("gives the connections of an address up that do not end, and cuts them", () => {
+    it("give up on VIP connections that do not close, and cut them", () => {
         const moving = { address: "10.89.0.10", apiPort: 6443, adminSocket: "/run/x.sock", ingressPorts: [80] };
         assert.equal(host().run(endConnectionsScript(moving, 15, 30)).stdout, "1\n");
         assert.ok(seconds() <= 75, `${seconds()} s`);
     });
 
-    it("says in time that the API server did not end, or did not start", () => {
+    it("report in time that the API server did not stop or start", () => {
         const cases: readonly [string, number, RegExp][] = [
             [stopApiServerScript([]), 195, /^kube-apiserver still runs after SIGKILL; its disk may hang$/m],
             [START_API_SERVER, 135, /^kube-apiserver is not ready 120 s after .*; \/readyz says 503$/m],

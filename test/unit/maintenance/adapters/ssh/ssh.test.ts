@@ -23,7 +23,7 @@ import { framed } from "../../../../fakes/remoteHost";
 import { clientKey, closingRemotes, LONG, SHORT } from "./closingRemotes";
 
 let dropConnections = () => undefined as void;
-/** Commands that the server has got. */
+/** The commands that the server has received. */
 let heard: string[] = [];
 
 const answer: CommandHandler = async (command, channel, stdin) => {
@@ -41,7 +41,7 @@ const answer: CommandHandler = async (command, channel, stdin) => {
     finish(channel, { stdout: `${command} got ${stdin}` });
 };
 
-/** sshd sends the end of the output and the exit status as each comes up; the library's server knows one order only. */
+/** sshd may send the exit status after the end of the output, which the library's server cannot do by itself. */
 async function statusAfterOutput(channel: ServerChannel, code: number): Promise<void> {
     const { _client, outgoing } = channel as unknown as {
         readonly _client: { readonly _protocol: { exitStatus(channel: number, code: number): void } };
@@ -66,7 +66,7 @@ describe("the SSH port", () => {
 
     afterEach(() => server.close());
 
-    it("runs a command with its standard input and returns what it left", async () => {
+    it("runs a command with its standard input, and returns its result", async () => {
         const result = await open().exec(server.asHost("cp1"), "cat", { stdin: "a secret" });
         assert.deepEqual(result, { code: 0, stdout: "cat got a secret", stderr: "" });
     });
@@ -103,7 +103,7 @@ describe("the SSH port", () => {
         assert.ok(server.mostChannels() <= 8, `${server.mostChannels()} channels at once`);
     });
 
-    it("looks at the lock before each command of a fenced change, and sends none once it is lost", async () => {
+    it("verifies the lock before each command of a fenced change, and sends none once it is lost", async () => {
         const remote = open();
         const host = server.asHost("cp1");
         const look = () => (heard.length >= 2 ? Promise.reject(new Error("the lock was lost")) : Promise.resolve());
@@ -132,7 +132,7 @@ describe("the SSH port", () => {
         );
     });
 
-    it("dials again after the connection broke", async () => {
+    it("reconnects after the connection broke", async () => {
         const remote = open();
         await remote.exec(server.asHost("cp1"), "one");
         // A tunnel ends when the client has seen its connection end.
@@ -181,7 +181,7 @@ describe("the SSH port", () => {
         }
     });
 
-    it("tells a refused login from a host that does not answer, and does not retry it", async () => {
+    it("distinguishes a refused login from an unreachable host, and does not retry it", async () => {
         const started = Date.now();
         const wrong = open({ identity: { privateKey: testKey().privateKey } });
         await assert.rejects(wrong.exec(server.asHost("cp1"), "id"), (error: Error) => {
@@ -192,7 +192,7 @@ describe("the SSH port", () => {
         assert.ok(Date.now() - started < LONG.milliseconds);
     });
 
-    it("gives up on a closed port when the dialling time is over", async () => {
+    it("gives up on a closed port at the connect timeout", async () => {
         const port = server.port;
         await server.close();
         const started = Date.now();
@@ -208,7 +208,7 @@ describe("the SSH port", () => {
         assert.ok(took <= SHORT.milliseconds + 3000, `took ${took} ms`);
     });
 
-    it("gives up on a host that accepts and says nothing", async () => {
+    it("gives up on a host that accepts connections but sends nothing", async () => {
         const silent = await startSilentServer();
         try {
             await assert.rejects(
@@ -224,7 +224,7 @@ describe("the SSH port", () => {
         }
     });
 
-    it("reaches a host that begins to answer within the dialling time", async () => {
+    it("reaches a host that comes up within the connect timeout", async () => {
         const hostKey = testKey();
         const { port } = server;
         await server.close();
@@ -234,7 +234,7 @@ describe("the SSH port", () => {
         assert.equal((await pending).code, 0);
     });
 
-    it("dials for as long when the time of day is corrected meanwhile", async () => {
+    it("keeps the connect timeout if the wall clock is corrected meanwhile", async () => {
         const { now } = Date;
         const hostKey = testKey();
         const { port } = server;
@@ -250,7 +250,7 @@ describe("the SSH port", () => {
         }
     });
 
-    it("ends a command that takes longer than its time", async () => {
+    it("stops a command at its timeout", async () => {
         const hanging = open().exec(server.asHost("cp1"), "hang", { timeout: Duration.milliseconds(100) });
         await assert.rejects(hanging, /^RemoteError: cp1: timed out after 100ms running: hang$/);
     });
@@ -261,11 +261,11 @@ describe("the SSH port", () => {
         await assert.rejects(hanging, /timed out after 300ms/);
     });
 
-    it("hears an answer that came while the process was stopped, although its time is over", async () => {
+    it("accepts a response that arrived while the process was stopped, even after the timeout", async () => {
         const remote = open();
         await remote.exec(server.asHost("cp1"), "id");
         const slow = remote.exec(server.asHost("cp1"), "slow", { timeout: Duration.milliseconds(500) });
-        // Nothing of this process goes on meanwhile, as after SIGSTOP.
+        // Blocks this whole process, like SIGSTOP.
         setImmediate(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2000));
         assert.equal((await slow).code, 0);
     });
@@ -274,7 +274,7 @@ describe("the SSH port", () => {
         assert.equal((await open().exec(server.asHost("cp1"), "late status")).code, 7);
     });
 
-    it("tells a connection that broke during a command", async () => {
+    it("reports a connection that broke during a command", async () => {
         await assert.rejects(open().exec(server.asHost("cp1"), "break"), (error: Error) => {
             assert.ok(error instanceof BrokenConnectionError);
             assert.equal(error.message, "cp1: the connection was lost during: break");
@@ -282,7 +282,7 @@ describe("the SSH port", () => {
         });
     });
 
-    it("dials again for the next command", async () => {
+    it("reconnects for the next command", async () => {
         const remote = open();
         await assert.rejects(remote.exec(server.asHost("cp1"), "break"), BrokenConnectionError);
         assert.equal((await remote.exec(server.asHost("cp1"), "id")).code, 0);

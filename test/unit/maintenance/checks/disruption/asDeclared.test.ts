@@ -21,7 +21,7 @@ const withoutMember = (gone: string): EtcdView => {
     return { ...view, members: view.members.filter(({ host }) => host !== gone) };
 };
 
-/** What of the cluster is not as the inventory declares it, and what a person is told. */
+/** Ways in which the cluster differs from its inventory, each with the expected message. */
 const CASES: readonly (readonly [title: string, change: Partial<DisruptionFacts>, words: RegExp])[] = [
     [
         "a healthy member on no host",
@@ -52,13 +52,13 @@ const CASES: readonly (readonly [title: string, change: Partial<DisruptionFacts>
 
 describe("a cluster that is not as declared", () => {
     for (const [title, change, words] of CASES) {
-        it(`${title} speaks against a reboot, in words that say what to do`, () => {
+        it(`${title} blocks a reboot, with advice`, () => {
             const found = reasons(DISRUPTION, { ...sampleDisruptionFacts(change), runId: "run-1", going: ["w1"] });
             assert.match(found.join("\n"), words);
         });
     }
 
-    it("what a balancer that goes itself lacks is no reason: it reads its configuration at its boot", () => {
+    it("drift on the load balancer being rebooted does not block, because it reloads its configuration at boot", () => {
         const [lb1, lb2] = sampleDisruptionFacts().balancers;
         const [, old] = without("k8s-api/cp2").balancers!;
         assert.deepEqual(
@@ -74,7 +74,7 @@ describe("a cluster that is not as declared", () => {
         assert.equal(found.length, 1);
     });
 
-    it("an address is nobody's matter where clients dial balancers of one's own", () => {
+    it("the VIP is not checked with external load balancers", () => {
         const { inventory } = sampleDisruptionFacts();
         const endpoint = { ...inventory.endpoint, kind: "external" as const };
         const facts = sampleDisruptionFacts({ inventory: { ...inventory, endpoint }, addressOwners: [] });

@@ -9,7 +9,7 @@ import { quietWorld } from "../../engine/simulation/world";
 
 const DOUBT = "cannot verify that the ingress controller has loaded its routes";
 
-describe("an ingress proof that would prove no route", () => {
+describe("an ingress check that would be inconclusive", () => {
     const warnings = (hosts: readonly string[]) => {
         const selection = { hosts, roles: [], onlyRequired: false };
         const options = { selection, maxParallelWorkers: 1, policy: "block", surge: false, runId: "run-1" } as const;
@@ -18,15 +18,15 @@ describe("an ingress proof that would prove no route", () => {
         return planned.warnings;
     };
 
-    it("is told with the plan, and is no reason to refuse", () => {
+    it("is a warning in the plan, not a refusal", () => {
         assert.deepEqual(warnings([]), [`the ingress verification will check no route: ${DOUBT}`]);
     });
 
-    it("is not told where no host with ingress goes", () => {
+    it("is not reported if no ingress host goes down", () => {
         assert.deepEqual(warnings(["w1", "lb1"]), []);
     });
 
-    it("is asked for before a plan only, and a question that fails is a doubt, too", async () => {
+    it("is evaluated only before a plan, and a failed query counts as inconclusive", async () => {
         const world = quietWorld(sampleInventory());
         const ports = simPorts(world, random(1), () => undefined);
         const gather = (wanted = {}) =>

@@ -36,7 +36,7 @@ const AWKWARD: Partial<DisruptionFacts> = {
 };
 
 describe("the plan where pods cannot be moved", () => {
-    it("is refused with every one of them, why, and what to do", () => {
+    it("is refused with each pod, its reason and the fix", () => {
         assert.deepEqual(plan(AWKWARD, "block"), {
             kind: "refused",
             objections: [
@@ -47,7 +47,7 @@ describe("the plan where pods cannot be moved", () => {
         });
     });
 
-    it("leaves their hosts out with every reason when it is told to skip, and warns of pods that are lost", () => {
+    it("skips their hosts with policy skip, with every reason, and warns of pods that are lost", () => {
         const planned = plan(AWKWARD, "skip");
         assert.ok(planned.kind === "plan");
         assert.deepEqual(planned.plan.skipped, [
@@ -82,7 +82,7 @@ describe("the plan where pods cannot be moved", () => {
         assert.deepEqual(planned.warnings, ["pod shop/logs-w1 on w1 stays (2 more alike): look"]);
     });
 
-    it("only warns of them when it is told to force", () => {
+    it("only warns with policy force", () => {
         const planned = plan(AWKWARD, "force");
         assert.ok(planned.kind === "plan");
         assert.deepEqual(plannedHosts(planned.plan), ["w1", "w2", "w3"]);
@@ -92,7 +92,7 @@ describe("the plan where pods cannot be moved", () => {
         );
     });
 
-    it("leaves it to the policy what a pod without room elsewhere means", () => {
+    it("applies the policy to a pod that fits on no other node", () => {
         const large = samplePod("w1", "large", { requests: { cpu: 1900, memory: 0 } });
         const facts = { pods: [large, samplePod("w2", "small")] };
         const why = "pod shop/large of w1 fits onto no other node";
@@ -117,7 +117,7 @@ describe("the plan where pods cannot be moved", () => {
     });
 });
 
-describe("evictions that are tried before a plan", () => {
+describe("the dry-run evictions before a plan", () => {
     const pods = [
         samplePod("w1", "kept-1", { owner: "Deployment/kept" }),
         samplePod("w1", "kept-2", { owner: "Deployment/kept" }),
@@ -154,11 +154,11 @@ describe("evictions that are tried before a plan", () => {
         return { asked: asked.toSorted(), blocked: blocked.map(({ pod }) => pod.name).toSorted(), forbidden };
     }
 
-    it("are those of one pod in each namespace", async () => {
+    it("try one pod in each namespace", async () => {
         assert.deepEqual((await tried(false)).asked, ["kept-1", "other-1"]);
     });
 
-    it("are those of all pods of a budget that has nothing to give, and of one in each namespace", async () => {
+    it("try all pods of an exhausted PDB, and one in each namespace", async () => {
         for (const isWatched of [false, true]) {
             const { asked } = await tried(isWatched, undefined, [budget(0)]);
             assert.deepEqual(
@@ -168,12 +168,12 @@ describe("evictions that are tried before a plan", () => {
         }
     });
 
-    it("are those of all pods that two budgets select", async () => {
+    it("try all pods that two PDBs select", async () => {
         const { asked } = await tried(false, undefined, [budget(1), budget(1)]);
         assert.deepEqual(asked, ["kept-1", "kept-2", "other-1", "web-1"]);
     });
 
-    it("are those of the next pod where one has gone meanwhile", async () => {
+    it("try the next pod if one has gone meanwhile", async () => {
         const refuse = ({ name }: EvictablePod): EvictionResult | undefined => {
             if (name === "kept-1") return { kind: "gone" };
             return name === "kept-2" ? { kind: "blocked", budget: "shop/kept", reason: "no" } : undefined;
@@ -181,17 +181,17 @@ describe("evictions that are tried before a plan", () => {
         assert.deepEqual((await tried(false, refuse)).blocked, ["kept-2"]);
     });
 
-    it("are those of one pod of each owner where admission has a say", async () => {
+    it("try one pod of each owner if admission webhooks watch evictions", async () => {
         assert.deepEqual((await tried(true)).asked, ["api-1", "kept-1", "other-1", "web-1"]);
     });
 
-    it("find every pod that is refused like the one that was tried for it", async () => {
+    it("apply a refusal to every pod that the tried one stands for", async () => {
         const refuse = ({ owner }: EvictablePod): EvictionResult | undefined =>
             owner === "Deployment/shop" ? { kind: "blocked", budget: "", reason: denied } : undefined;
         assert.deepEqual((await tried(true, refuse)).blocked, ["other-1", "web-1", "web-2"]);
     });
 
-    it("find credentials that may not evict", async () => {
+    it("detect credentials that may not evict", async () => {
         assert.equal((await tried(false, () => ({ kind: "forbidden", reason: "no" }))).forbidden, "no");
     });
 });

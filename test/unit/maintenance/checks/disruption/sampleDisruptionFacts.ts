@@ -7,7 +7,7 @@ import { sampleInventory } from "../../../../fakes/sampleCluster";
 
 const GIB = 2 ** 30;
 
-/** A node of the sample cluster that is well. */
+/** A healthy node of the sample cluster. */
 export function sampleNode(name: string, change: Partial<NodeView> = {}): NodeView {
     return {
         name,
@@ -46,7 +46,7 @@ export function samplePod(node: string, name: string, change: Partial<EvictableP
     };
 }
 
-/** The sample cluster's eight hosts while all is well; the second member leads etcd and lb1 has the address. */
+/** The facts of the healthy sample cluster's eight hosts. The second member leads etcd, and lb1 has the VIP. */
 export function sampleDisruptionFacts(
     change: Partial<DisruptionFacts> = {},
     inventory: ClusterInventory = sampleInventory(),

@@ -75,7 +75,7 @@ describe("the plan for pods that are the only one of their owner", () => {
         assert.deepEqual(planSchema.parse(JSON.parse(JSON.stringify(planned.plan))), planned.plan);
     });
 
-    it("says nothing of hosts that stay", () => {
+    it("says nothing about hosts that stay up", () => {
         const selection = { hosts: ["w3"], roles: [], onlyRequired: false };
         for (const surge of [true, false]) {
             const planned = plan(surge, {}, { selection });
@@ -84,7 +84,7 @@ describe("the plan for pods that are the only one of their owner", () => {
         }
     });
 
-    it("is not held up by a budget that allows no eviction where the pod is not evicted", () => {
+    it("is not blocked by an exhausted PDB if the pod is not evicted", () => {
         const blocked = [{ pod: pods[0]!, budget: "shop/web", reason: "needs 1 healthy pod and has 1" }];
         assert.equal(plan(false, { blocked }).kind, "refused");
         const planned = plan(true, { blocked }, { policy: "skip" });

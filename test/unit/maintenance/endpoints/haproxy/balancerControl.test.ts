@@ -22,7 +22,7 @@ class FakeHaproxies implements Remote {
     readonly scripts: string[] = [];
     private readonly admin = new Map<string, string>();
 
-    /** @param deaf hosts that take commands and do nothing */
+    /** @param deaf hosts that accept commands but ignore them */
     constructor(
         private readonly deaf: readonly string[] = [],
         private readonly unreachable: readonly string[] = [],
@@ -68,10 +68,10 @@ class FakeHaproxies implements Remote {
     }
 }
 
-describe("control of the balancers", () => {
+describe("controlling HAProxy", () => {
     const open = (haproxies: FakeHaproxies) => openBalancerControl(haproxies, sampleInventory());
 
-    it("sets ingress servers only, on every balancer, in one round trip with the reading back", async () => {
+    it("sets only ingress servers, on every load balancer, and reads them back in the same round trip", async () => {
         const haproxies = new FakeHaproxies();
         await open(haproxies).setIngress("cp1", "maint");
         assert.deepEqual(haproxies.asked, [
@@ -80,7 +80,7 @@ describe("control of the balancers", () => {
         ]);
     });
 
-    it("sets the API server alone, in the same way", async () => {
+    it("sets only the API server, in the same way", async () => {
         const haproxies = new FakeHaproxies();
         await open(haproxies).setApi("cp1", "drain");
         assert.deepEqual(haproxies.asked, [
@@ -93,7 +93,7 @@ describe("control of the balancers", () => {
         );
     });
 
-    it("ends the connections to one API server on every balancer, and tells how many are left on all", async () => {
+    it("closes the connections to one API server on every load balancer, and returns how many are left", async () => {
         const haproxies = new FakeHaproxies();
         assert.equal(await open(haproxies).endApiConnections("cp1"), 2);
         assert.equal(haproxies.scripts.length, 2);
@@ -101,7 +101,7 @@ describe("control of the balancers", () => {
         assert.match(haproxies.scripts[0] ?? "", /^sockets=\('\( sport = :6443 \)'\)$/m);
     });
 
-    it("ends the connections to a removed API server, which old workers keep after a reload", async () => {
+    it("closes the connections to a removed API server, which old workers keep after a reload", async () => {
         const haproxies = new FakeHaproxies();
         await open(haproxies).endApiConnections("cp9");
         assert.match(haproxies.scripts[0], /^sessions=.* srv=cp9 '\)$/m);
@@ -151,19 +151,19 @@ describe("control of the balancers", () => {
         );
     });
 
-    it("fails when a balancer does not take it, and names that one", async () => {
+    it("fails if a load balancer ignores the change, and names it", async () => {
         await assert.rejects(
             open(new FakeHaproxies(["lb2"])).setIngress("cp1", "maint"),
             /^RemoteError: lb2: HAProxy shows ingress-http\/cp1 ready after they were set to maint/,
         );
     });
 
-    it("fails with HAProxy's words when it refuses a command", async () => {
+    it("fails with HAProxy's message if it rejects a command", async () => {
         const refusing = new FakeHaproxies([], [], "ingress-http/cp1");
         await assert.rejects(open(refusing).setIngress("cp1", "maint"), /lb1: HAProxy reports: No such server\./);
     });
 
-    it("tells in an observation which balancer does not answer, and fails to set anything then", async () => {
+    it("reports an unreachable load balancer in an observation, and then fails to set anything", async () => {
         const control = open(new FakeHaproxies([], ["lb2"]));
         const [first, second] = await control.observe();
         assert.deepEqual([first?.unreachable, first?.servers.length], ["", 6]);

@@ -35,7 +35,7 @@ describe("HAProxy's output", () => {
         assert.equal(cp2?.lastCheck, "L4CON");
     });
 
-    it("tells what people have set from what the checks say", () => {
+    it("separates the administrative state from the health check result", () => {
         const servers = parseServers(STATE, STAT);
         assert.equal(servers[2]?.administrative, "maint");
         assert.equal(servers[3]?.administrative, "drain");
@@ -58,7 +58,7 @@ describe("HAProxy's output", () => {
         });
     }
 
-    it("names what it got when that is not HAProxy's table", () => {
+    it("quotes output that is not HAProxy's table", () => {
         assert.throws(() => parseServers("Permission denied\n", STAT), /"show servers state" with "Permission denied/);
         assert.throws(() => parseServers(STATE, ""), /"show stat" with ""/);
         assert.throws(() => parseServers("1\n# be_id be_name\n3 k8s-api\n", STAT), /no column srv_name/);

@@ -23,8 +23,8 @@ const declared = {
     })),
 };
 
-describe("servers of a balancer as maintenance sees them", () => {
-    it("have the sessions of every backend that leads to them for the same requests", () => {
+describe("the views of a load balancer's servers", () => {
+    it("include the sessions of each backend's companion backends", () => {
         const servers = [
             server("web", "cp1", 1),
             server("web-reads", "cp1", 2),

@@ -1,16 +1,16 @@
 import type { CallHook } from "../../../../../maintenance/endpoints/hook/hookProgram";
 
-/** A hook in memory that does what it is told. */
+/** An in-memory load balancer hook. */
 export class FakeHook {
-    /** `drain k8s-api/cp1` and the like, without the questions for states. */
+    /** The changes that it got, such as `drain k8s-api/cp1`, without the state queries. */
     readonly told: string[] = [];
-    /** Connections to each server at the next looks; the last stays. */
+    /** The connections to each server at successive queries. The last value repeats. */
     connections = [0];
-    /** It takes no order, and says that it has. */
+    /** Ignores changes, but reports success. */
     isDeaf = false;
     private readonly drained = new Set<string>();
 
-    /** @param follow told of each change */
+    /** @param follow called for each change */
     constructor(
         private readonly follow: (verb: string, backend: string, host: string) => Promise<void> = async () => {},
     ) {}

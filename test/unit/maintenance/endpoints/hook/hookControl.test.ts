@@ -5,11 +5,11 @@ import { inventoryWithHook } from "../../../../fakes/sampleCluster";
 import { FakeHook } from "./fakeHook";
 import { openHookControl } from "../../../../fakes/endpoint";
 
-describe("control of the user's own balancer", () => {
+describe("controlling an external load balancer", () => {
     const hook = inventoryWithHook("/own-balancer").balancerHook!;
     const open = (fake: FakeHook, clock = fakeClock()) => openHookControl(hook, { clock, call: fake.call });
 
-    it("drains ingress servers where quorate's own balancers have them in maint, and puts them back", async () => {
+    it("drains ingress servers where a managed load balancer would set maint, and returns them", async () => {
         const fake = new FakeHook();
         const control = open(fake);
         await control.setIngress("cp1", "maint");
@@ -29,14 +29,14 @@ describe("control of the user's own balancer", () => {
         assert.deepEqual(fake.told, ["drain ingress-http/cp1", "ready ingress-http/cp1"]);
     });
 
-    it("sets the API server alone, and calls nobody for a host without one", async () => {
+    it("sets only the API server, and makes no call for a host without one", async () => {
         const fake = new FakeHook();
         await open(fake).setApi("cp2", "drain");
         await open(fake).setApi("w1", "drain");
         assert.deepEqual(fake.told, ["drain k8s-api/cp2"]);
     });
 
-    it("tells nothing that has waited for its turn while the lock was lost", async () => {
+    it("drops queued calls if the lock was lost meanwhile", async () => {
         const fake = new FakeHook();
         const control = open(fake);
         const look = () => (fake.told.length > 0 ? Promise.reject(new Error("the lock was lost")) : Promise.resolve());
@@ -44,7 +44,7 @@ describe("control of the user's own balancer", () => {
         assert.deepEqual(fake.told, ["drain ingress-http/cp1"]);
     });
 
-    it("fails when the state is another than it was told", async () => {
+    it("fails if the state is not the one that was set", async () => {
         const fake = new FakeHook();
         fake.isDeaf = true;
         await assert.rejects(
@@ -53,7 +53,7 @@ describe("control of the user's own balancer", () => {
         );
     });
 
-    it("waits for API connections to end, and after 15 s tells how many are left", async () => {
+    it("waits for API connections to close, and after 15 s returns how many are left", async () => {
         const ending = new FakeHook();
         ending.connections = [3, 1, 0];
         const clock = fakeClock();
@@ -65,7 +65,7 @@ describe("control of the user's own balancer", () => {
         assert.equal(clock.monotonic(), 17_000);
     });
 
-    it("tells in an observation why there is none", async () => {
+    it("reports in an observation why the hook failed", async () => {
         const says = async (answer: string) => {
             const [view] = await openHookControl(hook, { call: () => Promise.resolve(answer) }).observe();
             return view?.unreachable;

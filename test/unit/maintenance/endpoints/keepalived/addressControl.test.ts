@@ -7,7 +7,7 @@ import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { FakePair, assertTidy, open } from "./fakePair";
 import { openVirtualAddress } from "../../../../fakes/endpoint";
 
-/** Looks at the lock before each command, as SSH does, and notes the first line of what was sent. */
+/** Verifies the lock before each command, as the SSH port does, and records each command's first line. */
 function looking(remote: Remote, sent: string[]): Remote {
     return {
         async exec(host, command, options) {
@@ -20,8 +20,8 @@ function looking(remote: Remote, sent: string[]): Remote {
     };
 }
 
-describe("the virtual address", () => {
-    it("is not touched any more from the moment on when the lock is lost, wherever in the move that is", async () => {
+describe("the VIP", () => {
+    it("is not touched once the lock is lost, at any point of a move", async () => {
         const lost = new Error("the lock was lost");
         const handOver = async (looksUntilLoss: number) => {
             const sent: string[] = [];
@@ -46,7 +46,7 @@ describe("the virtual address", () => {
         }
     });
 
-    it("goes to the other balancer before connections of the old one end, and nothing stays behind", async () => {
+    it("moves to the other load balancer before the old one's connections close, and leaves nothing behind", async () => {
         const pair = new FakePair();
         await open(pair).handOver("lb1");
         assert.equal(pair.owner, "lb2");
@@ -63,7 +63,7 @@ describe("the virtual address", () => {
         assert.deepEqual([pair.owner, ...pair.preference.values()], ["lb2", 0, 0]);
     });
 
-    it("comes back at once when it is told so", async () => {
+    it("moves back immediately on request", async () => {
         const pair = new FakePair();
         await open(pair).handOver("lb1");
         await open(pair).release("lb1", { now: true });
@@ -71,7 +71,7 @@ describe("the virtual address", () => {
         assertTidy(pair);
     });
 
-    it("is finished with when a hand-over was interrupted after the move", async () => {
+    it("has its move completed if that was interrupted after the VIP arrived", async () => {
         const pair = new FakePair();
         pair.owner = "lb2";
         pair.onLoopback.add("lb1");
@@ -88,7 +88,7 @@ describe("the virtual address", () => {
         ["hand-over", true],
         ["way back", true],
     ] as const) {
-        it(`leaves nothing behind when it is released${now ? " at once" : ""}, wherever its ${what} broke off`, async () => {
+        it(`leaves nothing behind when it is released${now ? " at once" : ""}, wherever its ${what} was interrupted`, async () => {
             for (let commands = 0, isBroken = true; isBroken; commands++) {
                 const pair = new FakePair();
                 if (what === "way back") await open(pair).handOver("lb1");
@@ -108,7 +108,7 @@ describe("the virtual address", () => {
         });
     }
 
-    it("is released beside a balancer that does not answer", async () => {
+    it("is released although a load balancer is unreachable", async () => {
         const pair = new FakePair();
         pair.preference.set("lb1", -1);
         pair.unreachable = "lb2";
@@ -127,7 +127,7 @@ describe("the virtual address", () => {
         assertTidy(pair);
     });
 
-    it("never goes to a balancer that reaches nobody for whom the old one has servers", async () => {
+    it("never moves to a load balancer that has no server up for a backend that the owner serves", async () => {
         const pair = new FakePair();
         pair.unserved.set("lb1", ["ingress-https"]).set("lb2", ["ingress-https"]);
         await open(pair).handOver("lb1");
@@ -151,7 +151,7 @@ describe("the virtual address", () => {
         assertTidy(pair);
     });
 
-    it("tells who has it while it is waited for, and that a balancer does not answer", async () => {
+    it("reports its owner and any unreachable load balancer during a wait", async () => {
         const reports: string[] = [];
         const report = (line: string) => void reports.push(line);
         const pair = new FakePair();
@@ -179,7 +179,7 @@ describe("the virtual address", () => {
         assert.equal(pair.owner, "lb2");
     });
 
-    it("moves all the same where connections cannot be passed on, and says what that means", async () => {
+    it("moves even if connections cannot be forwarded, with a warning", async () => {
         const pair = new FakePair();
         pair.canPassOn = false;
         const warnings: string[] = [];
@@ -192,7 +192,7 @@ describe("the virtual address", () => {
         assertTidy(pair);
     });
 
-    it("has an unknown owner when the balancer that may have it does not answer", async () => {
+    it("has an unknown owner if a load balancer that may have it is unreachable", async () => {
         const pair = new FakePair();
         pair.unreachable = "lb1";
         await assert.rejects(open(pair).owners(), /the owner of the VIP 10\.89\.0\.10 is unknown: lb1: no SSH/);

@@ -5,10 +5,10 @@ import { fakeClock } from "../../../../fakes/fakeClock";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { openVirtualAddress } from "../../../../fakes/endpoint";
 
-/** The one that clients dial. */
+/** The VIP. */
 export const ADDRESS = "10.89.0.10";
 
-/** Two balancers as keepalived moves the address between them: to the one with the higher preference. */
+/** Two load balancers between which keepalived moves the VIP, to the one with the higher preference. */
 export class FakePair implements Remote {
     owner: string | undefined = "lb1";
     readonly preference = new Map([
@@ -18,7 +18,7 @@ export class FakePair implements Remote {
     readonly onLoopback = new Set<string>();
     readonly passingOn = new Set<string>();
     readonly done: string[] = [];
-    /** Balancers whose own programs were made to connect anew, with who had the address then. */
+    /** The load balancers whose local connections were reset, each with the VIP's owner at that time. */
     readonly reconnected: string[] = [];
     isStuck = false;
     canPassOn = true;
@@ -71,14 +71,14 @@ export class FakePair implements Remote {
     }
 }
 
-/** The address as maintenance moves it between them. */
+/** The real VIP control for this pair. */
 export function open(pair: FakePair, warnings: string[] = [], faults: readonly Fault[] = []) {
     const clock = fakeClock();
     const remote = new DetachedHost(pair, { clock, faults });
     return openVirtualAddress(remote, sampleInventory(), clock, (line) => warnings.push(line));
 }
 
-/** Nothing of a move is left on either. */
+/** Asserts that a move has left nothing on either host. */
 export function assertTidy(pair: FakePair): void {
     assert.deepEqual([[...pair.onLoopback], [...pair.passingOn]], [[], []]);
 }

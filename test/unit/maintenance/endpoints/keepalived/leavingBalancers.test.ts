@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { ADDRESS, FakePair, assertTidy, open } from "./fakePair";
 
-describe("the virtual address, before a load balancer leaves", () => {
+describe("the VIP, before a load balancer is removed", () => {
     const preferences = (pair: FakePair) => Object.fromEntries(pair.preference);
 
-    it("goes to one that stays, and comes back only when nobody else can have it", async () => {
+    it("moves to one that stays, and returns only if no other can take it", async () => {
         const pair = new FakePair();
         for (let attempt = 0; attempt < 2; attempt++) {
             await open(pair).retire(["lb1"]);
@@ -15,7 +15,7 @@ describe("the virtual address, before a load balancer leaves", () => {
         }
     });
 
-    it("stays where it is when another one leaves", async () => {
+    it("stays where it is if another load balancer is removed", async () => {
         const pair = new FakePair();
         await open(pair).retire(["lb2"]);
         assert.equal(pair.owner, "lb1");
@@ -23,7 +23,7 @@ describe("the virtual address, before a load balancer leaves", () => {
         assert.deepEqual(pair.done, []);
     });
 
-    it("lets connections end that a move which broke off has left behind", async () => {
+    it("lets the connections close that an interrupted move left behind", async () => {
         const pair = new FakePair();
         pair.owner = "lb2";
         pair.onLoopback.add("lb1");
@@ -33,7 +33,7 @@ describe("the virtual address, before a load balancer leaves", () => {
         assertTidy(pair);
     });
 
-    it("is not touched when none that stays can have it", async () => {
+    it("is not touched if no remaining load balancer can take it", async () => {
         const pair = new FakePair();
         pair.unfit = "lb2";
         await assert.rejects(open(pair).retire(["lb1"]), {
@@ -44,8 +44,8 @@ describe("the virtual address, before a load balancer leaves", () => {
     });
 });
 
-describe("a load balancer that has left", () => {
-    it("is told by no other one any more who has the address; one that does not answer is passed over", async () => {
+describe("a removed load balancer", () => {
+    it("is dropped from the others' VRRP peers, skipping any that are unreachable", async () => {
         const pair = new FakePair();
         const sent: string[] = [];
         const exec = pair.exec.bind(pair);

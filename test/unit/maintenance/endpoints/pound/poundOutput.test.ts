@@ -28,8 +28,8 @@ function list(...addresses: readonly string[]): string {
     });
 }
 
-describe("what Pound says of its servers", () => {
-    it("is told by their names, whatever their order in the configuration", () => {
+describe("parsing Pound's servers", () => {
+    it("names them after their hosts, whatever their order in the configuration", () => {
         const servers = parsePound(list("10.89.0.22:80", "10.89.0.21:80"), balancer);
         assert.deepEqual(
             servers.map(({ name, path, administrative }) => [name, path, administrative]),
@@ -40,14 +40,14 @@ describe("what Pound says of its servers", () => {
         );
     });
 
-    it("shows a server that the inventory does not know by its address", () => {
+    it("names a server that is not in the inventory by its address", () => {
         assert.deepEqual(
             parsePound(list("10.89.0.29:80"), balancer).map(({ name }) => name),
             ["10.89.0.29:80"],
         );
     });
 
-    it("counts connections that wait for an answer or get one, and none that are kept for later", () => {
+    it("counts connections with a request in flight, but no idle ones", () => {
         const socket = (times: string) => `0 0 10.89.0.11:4711 10.89.0.21:80 cubic wscale:7,7 ${times} lastack:3`;
         const sockets = [
             socket("lastsnd:4000 lastrcv:9000"),
@@ -59,7 +59,7 @@ describe("what Pound says of its servers", () => {
         assert.equal(cp1?.sessions, 3);
     });
 
-    it("must be Pound's", () => {
+    it("rejects output that is not Pound's", () => {
         assert.throws(
             () => parsePound("poundctl: can't connect", balancer),
             /"poundctl: can't connect"; expected Pound 4\.16's list/,

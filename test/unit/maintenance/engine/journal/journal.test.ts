@@ -28,7 +28,7 @@ describe("a journal", () => {
     beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "journal-"))));
     afterEach(() => rmSync(folder, { recursive: true }));
 
-    it("is continued where it ended, and is its owner's alone", async () => {
+    it("is appended to, and is readable only by its owner", async () => {
         const path = join(folder, "journal.ndjson");
         const first = openJournalFile(path, fakeClock());
         await first.append({ kind: "host", host: "w1", state: "away" });
@@ -43,7 +43,7 @@ describe("a journal", () => {
         assert.equal(statSync(path).mode & 0o777, 0o600);
     });
 
-    it("takes nothing more from a driver whose run another one has gone on with", async () => {
+    it("accepts no more entries from a process whose run another has resumed", async () => {
         const path = join(folder, "journal.ndjson");
         const stopped = openJournalFile(path, fakeClock());
         await stopped.append({ kind: "host", host: "wörker", state: "away" });
@@ -57,7 +57,7 @@ describe("a journal", () => {
         assert.deepEqual(parseJournal(readFileSync(path, "utf8")), resumed.entries);
     });
 
-    it("drops a line that its writer did not finish, and goes on cleanly after it", async () => {
+    it("drops an unfinished last line, and continues cleanly after it", async () => {
         const path = join(folder, "journal.ndjson");
         const first = openJournalFile(path, fakeClock());
         await first.append({ kind: "host", host: "wörker", state: "away" });
@@ -70,7 +70,7 @@ describe("a journal", () => {
         assert.equal(parseJournal(readFileSync(path, "utf8")).length, 2);
     });
 
-    it("is read beside its writer without a change to it", async () => {
+    it("can be read while it is being written, without changing it", async () => {
         const path = journalPath(folder, "run-1");
         const writer = openJournalFile(join(makeRunFolder(folder, "run-1"), "journal.ndjson"), fakeClock());
         await writer.append({ kind: "host", host: "w1", state: "away" });
@@ -82,7 +82,7 @@ describe("a journal", () => {
         writer.close();
     });
 
-    it("is refused with the line when it holds something else", () => {
+    it("is refused, with the line number, if it has an invalid entry", () => {
         assert.throws(
             () => parseJournal('{"kind":"host"}\n'),
             /journal line 1 is .*expected an entry of quorate's own/,
@@ -90,8 +90,8 @@ describe("a journal", () => {
     });
 });
 
-describe("where a host stands by its journal", () => {
-    it("lists what was begun and not undone", () => {
+describe("a host's state from its journal", () => {
+    it("lists the phases that were started and not undone", () => {
         const entries = [
             host("away"),
             phase("a", "started"),
@@ -112,7 +112,7 @@ describe("where a host stands by its journal", () => {
         assert.deepEqual(finished, [false, true, true, true, false, false]);
     });
 
-    it("forgets phases and notes of a turn that was put back", () => {
+    it("forgets the phases and notes of a host that was rolled back", () => {
         const note: JournalEntry = { kind: "note", time: "", host: "w1", key: "boot-id", value: "x" };
         const entries = [host("away"), note, phase("a", "started"), host("put-back")];
         assert.deepEqual(runState(entries).w1, { stage: "put-back", begun: [], finished: [], last: "", notes: {} });

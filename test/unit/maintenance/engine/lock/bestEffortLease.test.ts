@@ -23,7 +23,7 @@ describe("the lock while etcd refuses writes", () => {
         return { options, full, holder: () => store.record?.holder, mend: () => void (isFull = false) };
     }
 
-    it("is taken once writes come back, and given up at the end", async () => {
+    it("is taken once writes work again, and released at the end", async () => {
         const { holder, options, full, mend } = fullCluster();
         const lock = await RunLock.acquire(options(ANN, { store: full }));
         await lock.renew();

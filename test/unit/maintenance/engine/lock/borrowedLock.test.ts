@@ -8,7 +8,7 @@ import { ANN, BOB, keepAlive, setUp } from "./lockInMemory";
 
 const leaving = (host: string, pid = 9): LockHolder => ({ user: "ci", machine: "runner", pid, runId: `leave-${host}` });
 
-/** Ann's run has stopped half-way, and a host leaves under its lock. */
+/** Ann's run has stopped half-way, and a host removal borrows its lock. */
 async function lentToDeparture() {
     const { store, clock, options } = setUp();
     const claim = (holder: LockHolder, change: Partial<LockOptions> = {}) =>
@@ -21,14 +21,14 @@ async function lentToDeparture() {
 }
 
 describe("the lock that a stopped run has lent", () => {
-    it("is that run's again when the borrower was killed, and no other run gets it", async () => {
+    it("returns to that run if the borrower was killed, and no other run gets it", async () => {
         const { claim, store } = await lentToDeparture();
         await assert.rejects(claim(BOB), /by ann@bastion pid 4711 run run-1,.*quorate resume.*unlock --run run-1/);
         await claim({ ...ANN, pid: 4712 });
         assert.deepEqual([store.record?.holder, store.record?.lender], [holderText({ ...ANN, pid: 4712 }), ""]);
     });
 
-    it("is lent on after a borrower that was killed, and given back to the run in the end", async () => {
+    it("is lent again after a killed borrower, and finally returns to the run", async () => {
         const { claim, store } = await lentToDeparture();
         const next = await claim(leaving("w2", 10), { borrows: true });
         assert.equal(store.record?.lender, holderText(ANN));
@@ -36,14 +36,14 @@ describe("the lock that a stopped run has lent", () => {
         assert.deepEqual([store.record?.holder, store.record?.lender], [holderText(ANN), ""]);
     });
 
-    it("stays with a borrower that is alive, whoever asks", async () => {
+    it("stays with a live borrower, whichever run requests it", async () => {
         const { claim, clock, departure } = await lentToDeparture();
         keepAlive(clock, departure);
         await assert.rejects(claim({ ...ANN, pid: 4712 }), /by ci@runner pid 9 run leave-w1/);
         await assert.rejects(claim(leaving("w2", 10), { borrows: true }), /by ci@runner pid 9 run leave-w1/);
     });
 
-    it("is free once the run is unlocked, and the run's once the borrower is", async () => {
+    it("is free once the run is unlocked, and returns to the run once the borrower is", async () => {
         for (const [runId, taken, left] of [
             [ANN.runId, ANN, ""],
             ["leave-w1", leaving("w1"), holderText(ANN)],

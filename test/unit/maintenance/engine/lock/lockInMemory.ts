@@ -10,9 +10,9 @@ export const BOB: LockHolder = { user: "bob", machine: "laptop", pid: 12, runId:
 /** A Lease in memory, as the API server keeps it. */
 class FakeLease implements RunLease {
     record: LeaseRecord | undefined;
-    /** Requests that fail before the next that succeeds. */
+    /** How many requests fail before the next one succeeds. */
     failures = 0;
-    /** Replacements that are stored although their answer is lost. */
+    /** How many updates are stored although their response is lost. */
     lostAnswers = 0;
 
     read() {
@@ -37,7 +37,7 @@ class FakeLease implements RunLease {
     }
 }
 
-/** A lock that nobody has, and two who may want it. */
+/** A free lock, and two runs that may want it. */
 export function setUp() {
     const store = new FakeLease();
     const clock = fakeClock();
@@ -52,7 +52,7 @@ export function setUp() {
     return { store, clock, options };
 }
 
-/** From now on a holder renews its lock while others wait. @returns a function that ends it: the holder is silent */
+/** From now on a holder renews its lock while others wait. @returns a function that stops the renewals */
 export function keepAlive(clock: FakeClock, lock: RunLock): () => void {
     const pause = clock.pause.bind(clock);
     clock.pause = async (milliseconds) => {

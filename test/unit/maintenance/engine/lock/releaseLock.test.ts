@@ -4,7 +4,7 @@ import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
 import { ANN, BOB, SECONDS, setUp } from "./lockInMemory";
 
 describe("releasing the lock of a run", () => {
-    it("is tried again until it is known", async () => {
+    it("is retried until its result is known", async () => {
         const { options, store } = setUp();
         const lock = await RunLock.acquire(options(ANN));
         store.failures = 3;
@@ -12,7 +12,7 @@ describe("releasing the lock of a run", () => {
         assert.equal(store.record?.holder, "");
     });
 
-    it("is done when only the answer was lost, also when somebody else has taken the lock since", async () => {
+    it("succeeds if only the response was lost, even if another run has taken the lock since", async () => {
         for (const next of ["", holderText(BOB)]) {
             const { options, store } = setUp();
             const lock = await RunLock.acquire(options(ANN));
@@ -28,7 +28,7 @@ describe("releasing the lock of a run", () => {
         }
     });
 
-    it("is tried again by a process that was stopped in the middle of it", async () => {
+    it("is retried by a process that was stalled during it", async () => {
         const { options, store, clock } = setUp();
         const lock = await RunLock.acquire(options(ANN));
         const replace = store.replace.bind(store);
@@ -41,7 +41,7 @@ describe("releasing the lock of a run", () => {
         assert.equal(store.record?.holder, "");
     });
 
-    it("is given up after a minute without an answer, and says how to free the lock", async () => {
+    it("gives up after a minute without a response, and says how to free the lock", async () => {
         const { options, store, clock } = setUp();
         const lock = await RunLock.acquire(options(ANN));
         store.failures = Infinity;

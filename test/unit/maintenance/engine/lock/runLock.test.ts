@@ -6,7 +6,7 @@ import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
 import { ANN, BOB, keepAlive, SECONDS, setUp } from "./lockInMemory";
 
 describe("the lock of a run", () => {
-    it("is had by one at a time, and a second run is told whose it is (F47)", async () => {
+    it("has one holder at a time, and a second run is told who that is (F47)", async () => {
         const { options } = setUp();
         await RunLock.acquire(options(ANN));
         await assert.rejects(RunLock.acquire(options(BOB)), (error: Error) => {
@@ -16,7 +16,7 @@ describe("the lock of a run", () => {
         });
     });
 
-    it("is free after release when its own renewal was faster", async () => {
+    it("is free after a release that raced with its own renewal", async () => {
         const { store, options } = setUp();
         const lock = await RunLock.acquire(options(ANN));
         const replace = store.replace.bind(store);
@@ -30,7 +30,7 @@ describe("the lock of a run", () => {
         assert.equal(store.record?.holder, "");
     });
 
-    it("is not proved by the answer to a renewal that was asked for before its driver stood still", async () => {
+    it("is not confirmed by a renewal that was sent before the process stalled", async () => {
         const { store, options, clock } = setUp();
         const lock = await RunLock.acquire(options(ANN));
         const replace = store.replace.bind(store);
@@ -48,7 +48,7 @@ describe("the lock of a run", () => {
         await assert.rejects(change, LockLostError);
     });
 
-    it("is looked at again when its driver stood still between a look and the change", async () => {
+    it("is verified again if the process stalled between a check and the change", async () => {
         const { store, options, clock } = setUp();
         const lock = await RunLock.acquire(options(ANN));
         const change = lock.guard(() => Promise.resolve());
@@ -63,7 +63,7 @@ describe("the lock of a run", () => {
         await RunLock.acquire(options(BOB));
     });
 
-    it("stays with a holder that has gone silent, and the refusal says what to do (TRAPS 47)", async () => {
+    it("stays with a holder that has stopped renewing it, and the refusal says what to do (TRAPS 47)", async () => {
         const { options, clock } = setUp();
         await RunLock.acquire(options(ANN));
         await clock.pause(3600 * SECONDS);
@@ -73,14 +73,14 @@ describe("the lock of a run", () => {
         );
     });
 
-    it("is at once known to be a dead process's on the same machine", async () => {
+    it("is immediately recognized as stale if its process on this machine is dead", async () => {
         const { options } = setUp();
         await RunLock.acquire(options(ANN));
         const next = options({ ...ANN, pid: 4712, runId: "run-2" }, { isAlive: () => false });
         await assert.rejects(RunLock.acquire(next), /is no longer running.*quorate resume/);
     });
 
-    it("goes to its own run at once when the process before is dead, and after its time otherwise", async () => {
+    it("goes to its own run immediately if the previous process is dead, and otherwise after it expires", async () => {
         const { options, clock } = setUp();
         const fallSilent = keepAlive(clock, await RunLock.acquire(options(ANN)));
         const next = { ...ANN, pid: 4712 };
@@ -93,7 +93,7 @@ describe("the lock of a run", () => {
         assert.equal(clock.monotonic(), before + 60 * SECONDS);
     });
 
-    it("is free when its run had ended before its process died without giving it up", async () => {
+    it("is free if its run had finished before its process died without releasing it", async () => {
         const { options, clock } = setUp();
         keepAlive(clock, await RunLock.acquire(options(ANN)));
         const next = { ...ANN, pid: 4712, runId: "run-2" };
@@ -102,7 +102,7 @@ describe("the lock of a run", () => {
         await RunLock.acquire(options(next, { hasEnded, isAlive: () => false }));
     });
 
-    it("is free when its process was killed before it had changed anything, whoever that was", async () => {
+    it("is free if its process was killed before any change, on any machine", async () => {
         const { options, clock } = setUp();
         const fallSilent = keepAlive(clock, await RunLock.acquire(options(ANN, { isPlanning: true })));
         await assert.rejects(RunLock.acquire(options(BOB)), /by ann@bastion pid 4711 run run-1 planning.*wait until/);
@@ -111,7 +111,7 @@ describe("the lock of a run", () => {
         await RunLock.acquire(options(ANN));
     });
 
-    it("says before the first change that something may be left, however many come together", async () => {
+    it("records before the first change that the run may need resuming, even for concurrent changes", async () => {
         const { options, store } = setUp();
         const lock = await RunLock.acquire(options(ANN, { isPlanning: true }));
         assert.equal(store.record?.holder, planningText(ANN));
@@ -121,7 +121,7 @@ describe("the lock of a run", () => {
         await assert.rejects(RunLock.acquire(next), /is no longer running.*quorate resume/);
     });
 
-    it("says so although a renewal is under way, or the answer to the one before was lost", async () => {
+    it("records that even while a renewal is in flight, or after a lost response", async () => {
         const { options, store } = setUp();
         const lock = await RunLock.acquire(options(ANN, { isPlanning: true }));
         store.lostAnswers = 1;
@@ -131,7 +131,7 @@ describe("the lock of a run", () => {
         await renewal;
     });
 
-    it("lets nothing be changed by a run that lost it while it planned", async () => {
+    it("allows no change by a run that lost it while planning", async () => {
         const { options, store, clock } = setUp();
         const lock = await RunLock.acquire(options(ANN, { isPlanning: true }));
         await clock.pause(91 * SECONDS);
@@ -143,7 +143,7 @@ describe("the lock of a run", () => {
         assert.equal(store.record?.holder, holderText(BOB));
     });
 
-    it("lets nothing be changed any more once its release has begun", async () => {
+    it("allows no change once its release has started", async () => {
         const { options, clock } = setUp();
         const lock = await RunLock.acquire(options(ANN));
         const change = () => assert.fail("it was changed");
@@ -155,7 +155,7 @@ describe("the lock of a run", () => {
         await RunLock.acquire(options(BOB));
     });
 
-    it("is trusted for a while after each renewal, then asked for before every change", async () => {
+    it("is trusted for a while after each renewal, and then verified before every change", async () => {
         const { options, store, clock } = setUp();
         const lock = await RunLock.acquire(options(ANN));
         const version = store.record?.resourceVersion;
@@ -166,7 +166,7 @@ describe("the lock of a run", () => {
         assert.notEqual(store.record?.resourceVersion, version);
     });
 
-    it("lets nothing more be changed once somebody else has it (F48)", async () => {
+    it("allows no more changes once another run has it (F48)", async () => {
         const { options, store, clock } = setUp();
         const lock = await RunLock.acquire(options(ANN));
         await clock.pause(200 * SECONDS);
@@ -180,7 +180,7 @@ describe("the lock of a run", () => {
         assert.equal(store.record.holder, holderText(BOB));
     });
 
-    it("is looked at before each command of a long change, also before one that would put something back", async () => {
+    it("is verified before each command of a long change, including rollback commands", async () => {
         const { options, store, clock } = setUp();
         const lock = await RunLock.acquire(options(ANN));
         const sent: string[] = [];
@@ -200,7 +200,7 @@ describe("the lock of a run", () => {
         assert.deepEqual(sent, ["take", "hold"]);
     });
 
-    it("is what a change fails of that makes something else of the refusal", async () => {
+    it("is the reported cause even if a change wraps its error", async () => {
         const { options, store, clock } = setUp();
         const lock = await RunLock.acquire(options(ANN));
         const change = async () => {
@@ -211,7 +211,7 @@ describe("the lock of a run", () => {
         await assert.rejects(lock.guard(change), LockLostError);
     });
 
-    it("is asked again while control planes reboot, and counts as lost when nobody confirms it", async () => {
+    it("is verified with retries while control planes reboot, and counts as lost if that never succeeds", async () => {
         const { options, store, clock } = setUp();
         const lock = await RunLock.acquire(options(ANN));
         await clock.pause(40 * SECONDS);
@@ -225,7 +225,7 @@ describe("the lock of a run", () => {
         );
     });
 
-    it("is asked again for as long when the machine sleeps meanwhile", async () => {
+    it("keeps that retry time if the machine is suspended meanwhile", async () => {
         const { options, store, clock } = setUp();
         const lock = await RunLock.acquire(options(ANN));
         await clock.pause(40 * SECONDS);
@@ -238,7 +238,7 @@ describe("the lock of a run", () => {
         assert.equal(await lock.guard(() => Promise.resolve("changed")), "changed");
     });
 
-    it("is still ours when only the answer to a renewal was lost", async () => {
+    it("is still held if only the response to a renewal was lost", async () => {
         const { options, store } = setUp();
         const lock = await RunLock.acquire(options(ANN));
         store.lostAnswers = 1;
@@ -246,7 +246,7 @@ describe("the lock of a run", () => {
         await lock.renew();
     });
 
-    it("is renewed for others to see, after a renewal whose answer was lost", async () => {
+    it("is renewed again after a renewal whose response was lost", async () => {
         const { options, store, clock } = setUp();
         const lock = await RunLock.acquire(options(ANN));
         store.lostAnswers = 1;
@@ -257,7 +257,7 @@ describe("the lock of a run", () => {
         assert.notEqual(store.record?.resourceVersion, watched, "whoever watches takes it in 3 s");
     });
 
-    it("grows old by whichever clock goes further: the machine may have slept", async () => {
+    it("ages by whichever clock has advanced more, because the machine may have been suspended", async () => {
         for (const [passed, corrected] of [
             [0, 31],
             [31, -31],

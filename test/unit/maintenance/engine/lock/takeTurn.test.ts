@@ -11,10 +11,10 @@ import { simPorts } from "../simulation/simPorts";
 import { quietWorld } from "../simulation/world";
 
 const ALIVE = process.ppid;
-/** Above the greatest process id that Linux gives. */
+/** Above the highest PID that Linux assigns. */
 const DEAD = 2 ** 22 + 1;
 
-/** A host begins to leave while a process of this machine holds the lock. */
+/** Starts a host removal while a process of this machine holds the lock. */
 function whileHeld(holder: { readonly runId: string; readonly pid: number }) {
     const world = quietWorld(sampleInventory());
     world.lease = leaseHeldBy(holder);
@@ -28,14 +28,14 @@ function whileHeld(holder: { readonly runId: string; readonly pid: number }) {
     return { world, turn, stop };
 }
 
-describe("the turn of a host that leaves", () => {
-    it("does not come while a run of other maintenance renews the lock", async () => {
+describe("the lock for a host removal", () => {
+    it("is refused while another maintenance run renews it", async () => {
         const { world, turn } = whileHeld({ runId: "20261121-220000-9f3a", pid: ALIVE });
         world.lease = { ...world.lease!, resourceVersion: "2" };
         await assert.rejects(turn, LockHeldError);
     });
 
-    it("comes when such a run has stopped half-way, which has the lock again afterwards", async () => {
+    it("is borrowed from a stopped run, and returned afterwards", async () => {
         const { world, turn } = whileHeld({ runId: "20261121-220000-9f3a", pid: DEAD });
         const { holder } = world.lease!;
         const lock = await turn;
@@ -44,20 +44,20 @@ describe("the turn of a host that leaves", () => {
         assert.equal(world.lease!.holder, holder);
     });
 
-    it("comes when the host before it has left", async () => {
+    it("is taken when the previous removal has finished", async () => {
         const { world, turn } = whileHeld({ runId: departureRun("w2"), pid: ALIVE });
         world.lease = { ...world.lease!, holder: "", resourceVersion: "2" };
         await turn;
         assert.match(world.lease.holder, /run leave-w3 planning$/);
     });
 
-    it("comes at once when the departure before it was killed", async () => {
+    it("is taken immediately if the previous removal was killed", async () => {
         const { world, turn } = whileHeld({ runId: departureRun("w2"), pid: DEAD });
         await turn;
         assert.match(world.lease!.holder, /run leave-w3 planning$/);
     });
 
-    it("is given up by a signal", async () => {
+    it("stops waiting at a signal", async () => {
         const { turn, stop } = whileHeld({ runId: departureRun("w2"), pid: ALIVE });
         stop.ask("a signal");
         await assert.rejects(turn, /interrupted|signal/);

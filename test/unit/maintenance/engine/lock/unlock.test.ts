@@ -8,7 +8,7 @@ describe("unlocking", () => {
     const isDead = () => false;
     const report = () => undefined;
 
-    it("takes the lock from a run that stays silent for the lock's lifetime, and tells what it waits for", async () => {
+    it("takes the lock from a run that does not renew it for its whole duration, and reports the wait", async () => {
         const { options, store, clock } = setUp();
         await RunLock.acquire(options(ANN));
         const told: string[] = [];
@@ -36,7 +36,7 @@ describe("unlocking", () => {
         await assert.rejects(unlock({ ...asked, runId: "run-1" }), /has just renewed.*stop that run first/);
     });
 
-    it("leaves a living run its lock on a machine whose clock is 100 s ahead", async () => {
+    it("leaves a live run its lock, even from a machine whose clock is 100 s ahead", async () => {
         const { options, store, clock } = setUp();
         keepAlive(clock, await RunLock.acquire(options(ANN)));
         const ahead = { ...clock, now: () => new Date(clock.now().getTime() + 100 * SECONDS) };
@@ -44,7 +44,7 @@ describe("unlocking", () => {
         assert.equal(store.record?.holder, holderText(ANN));
     });
 
-    it("is not deceived by a clock that jumps or a machine that sleeps meanwhile, the run's own perhaps", async () => {
+    it("is not misled by a clock jump or a suspend on either machine", async () => {
         const { options, store, clock } = setUp();
         const lock = await RunLock.acquire(options(ANN));
         let looks = 0;

@@ -65,7 +65,7 @@ describe("a simulated renewal of certificates @simulation", () => {
         [CERTS_IN_PLACE, alone, ", on the only control plane, too"],
         [CERTS, () => quietWorld(inventoryWithPound()), ", also where load balancers have some"],
     ] as const)
-        it(`is resumed, or taken back, after every entry of its journal in turn${where}`, async function () {
+        it(`is resumed or rolled back after a kill at every entry of its journal${where}`, async function () {
             this.timeout(0);
             for (const [takenBack, written] of [
                 [false, true],

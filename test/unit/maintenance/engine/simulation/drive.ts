@@ -26,14 +26,14 @@ interface Drive {
     readonly plan: RunPlan;
     readonly entries?: JournalEntry[];
     readonly fates: (attempt: number) => Fate;
-    /** A reboot when left out. */
+    /** Default: a reboot. */
     readonly action?: Action;
     readonly settings?: DisruptionSettings;
-    /** What happens between two drivers. */
+    /** What happens between two quorate processes. */
     readonly meanwhile?: () => void;
 }
 
-/** Starts drivers one after the other, each with its fate, until the run has finished. */
+/** Starts quorate processes one at a time, each with its fate, until the run has finished. */
 export async function driveToTheEnd(
     world: World,
     dice: Random,
@@ -58,7 +58,7 @@ export async function driveToTheEnd(
     }
 }
 
-/** What an operator does between two attempts: gets hosts back that are stuck. */
+/** What an operator does between two attempts: repairs the hosts that are stuck. */
 export function repairHosts(world: World): void {
     world.now += 1000;
     for (const host of world.hosts.values()) {

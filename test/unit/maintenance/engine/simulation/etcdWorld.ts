@@ -84,7 +84,7 @@ export class EtcdWorld {
     readonly clock = fakeClock();
     readonly apiDrained = new Set<string>();
     readonly apiLost = new Set<string>();
-    /** What must never happen, and did. */
+    /** The invariants that were violated. */
     readonly violations: string[] = [];
     /** Of all processes so far, without those of the lock. */
     readonly changes: string[] = [];

@@ -5,12 +5,12 @@ import { RUN_ID } from "./simSession";
 import type { World } from "./world";
 import { isApiStopped, isKeepalivedStopped, isKubeletSilent } from "./worldRules";
 
-/** Nothing that we did may have broken anything, at any time. */
+/** Asserts that the run broke nothing at any time. */
 export function assertNothingBroken(world: World): void {
     assert.deepEqual(world.violations, []);
 }
 
-/** Nothing of ours is on any host or in the cluster. */
+/** Asserts that the run left nothing on any host or in the cluster. */
 export function assertNothingLeft(world: World): void {
     const hosts = [...world.hosts.values()];
     const names = (found: typeof hosts) => found.map(({ host }) => host.name);
@@ -33,7 +33,7 @@ export function assertNothingLeft(world: World): void {
     assert.equal(world.mirror, undefined, "mirror");
 }
 
-/** Every planned host has booted, and just once. */
+/** Asserts that every planned host has booted exactly once. */
 export function assertAllBooted(world: World, plan: RunPlan): void {
     for (const name of plannedHosts(plan)) assert.equal(world.hosts.get(name)!.boots, 1, `boots of ${name}`);
 }

@@ -25,7 +25,7 @@ async function departure(world: World, name: string, { nodes, etcd }: ClusterPor
     return departureOf({ role: host.role, onHost, node: hasNode, nodeReady, member, balances });
 }
 
-/** Begins the departure anew until nothing is left to take out. */
+/** Restarts the removal until nothing is left to remove. */
 async function leave(world: World, dice: Random, name: string, fates: (attempt: number) => Fate): Promise<number> {
     const { role } = world.hosts.get(name)!.host;
     for (let attempt = 0; ; attempt++) {
@@ -47,18 +47,18 @@ async function leave(world: World, dice: Random, name: string, fates: (attempt: 
     }
 }
 
-/** The host is gone whole, and of the others nothing is changed. */
+/** Asserts that the host is completely removed, and the others are unchanged. */
 function assertGone(world: World, name: string): void {
     const { hasNode, isMember, isInstalled } = world.hosts.get(name)!;
     assert.deepEqual({ hasNode, isMember, isInstalled }, { hasNode: false, isMember: false, isInstalled: false });
     world.hosts.delete(name);
-    // Of a process that was killed after its last phase: the next run writes its own.
+    // Left by a process that was killed after its last phase. The next run overwrites it.
     world.mirror = undefined;
     assertNothingBroken(world);
     assertNothingLeft(world);
 }
 
-describe("a simulated departure @simulation", () => {
+describe("a simulated host removal @simulation", () => {
     eachSeed("takes a host out whole and breaks nothing, however often it is killed", RUNS, async (seed) => {
         const dice = random(seed);
         const world = randomWorld(dice);
@@ -73,7 +73,7 @@ describe("a simulated departure @simulation", () => {
         assertGone(world, name);
     });
 
-    it("comes to the same end when it is killed after every entry of its journal in turn", async function () {
+    it("reaches the same end state after a kill at every entry of its journal", async function () {
         this.timeout(0);
         for (const [seed, name] of [
             [9, "w1"],

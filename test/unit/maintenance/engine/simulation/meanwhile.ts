@@ -4,7 +4,10 @@ import { isBalancer, isMemberUp, isUp } from "./worldRules";
 
 const HOUR_MILLISECONDS = 3_600_000;
 
-/** An hour in which nobody drives the run: what was handed over may have come back, and a person may have opened the nodes. */
+/**
+ * An hour without a quorate process: leadership and the VIP may have moved back, and an operator may have uncordoned
+ * nodes.
+ */
 export function anHourLater(world: World, dice: Random): void {
     world.now += HOUR_MILLISECONDS;
     elect(world, dice);
@@ -12,19 +15,19 @@ export function anHourLater(world: World, dice: Random): void {
     for (const host of world.hosts.values()) host.cordonedBy = undefined;
 }
 
-/** A host dies; what it had goes to another one. */
+/** A host dies, and its roles fail over. */
 export function takeDown(world: World, dice: Random, host: SimHost): void {
     host.upAt = Infinity;
     elect(world, dice);
 }
 
-/** etcd chooses another leader, as it does when its network stutters. */
+/** etcd elects another leader, as after a network glitch. */
 export function electLeader(world: World, dice: Random): void {
     const voters = upOf(world).filter((host) => host.isMember && isMemberUp(world, host));
     if (voters.length > 0) world.leader = dice.pick(voters).host.name;
 }
 
-/** Leader and address are with any host that can have them. */
+/** Moves the etcd leadership and the VIP to any host that can have them. */
 function elect(world: World, dice: Random): void {
     electLeader(world, dice);
     const balancers = upOf(world).filter((host) => isBalancer(world, host));

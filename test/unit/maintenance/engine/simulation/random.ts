@@ -1,4 +1,4 @@
-/** Numbers that a seed decides (mulberry32), so that every run can be repeated. */
+/** Seeded random numbers (mulberry32), so that every run is reproducible. */
 export interface Random {
     /** From 0 up to, not including, 1. */
     next(): number;

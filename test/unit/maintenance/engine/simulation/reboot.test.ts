@@ -135,11 +135,11 @@ describe("a simulated rolling reboot @simulation", () => {
         let before = "";
         const onEntry = (_entry: JournalEntry, count: number) => {
             if (count !== when) return;
-            // The driver stood still, and somebody else has come meanwhile.
+            // The process was stalled, and another run has taken the lock meanwhile.
             world.now += 200_000;
             const holder = holderText({ user: "bob", machine: "other", pid: 1, runId: "run-2" });
             world.lease = { ...world.lease!, holder, resourceVersion: "thief" };
-            // So have controllers: the end of a rollout that was ordered before is no change of ours.
+            // Controllers have also continued. A rollout that was requested earlier and finishes now is not our change.
             settle(world);
             before = changeable(world);
         };
@@ -148,7 +148,7 @@ describe("a simulated rolling reboot @simulation", () => {
             session.run(plan),
             (error) =>
                 (error instanceof LockLostError && /bob@other/.test(error.message)) ||
-                // A wait whose time has passed meanwhile ends before anything asks for the lock.
+                // A wait that has timed out meanwhile fails before anything verifies the lock.
                 (error instanceof TurnFailed && error.cause instanceof DeadlineError),
         );
         assert.equal(changeable(world), before);
@@ -245,7 +245,7 @@ describe("a simulated rolling reboot @simulation", () => {
     });
 });
 
-describe("a driver that is stopped for two minutes after every entry of its journal in turn @simulation", () => {
+describe("a run that stalls for two minutes after every entry of its journal @simulation", () => {
     const thief = holderText({ user: "bob", machine: "other", pid: 1, runId: "run-2" });
     const plan: RunPlan = {
         steps: [
@@ -258,7 +258,7 @@ describe("a driver that is stopped for two minutes after every entry of its jour
 
     for (const isTaken of [false, true]) {
         const end = isTaken ? "changes nothing more when its lock was taken, and is resumed" : "comes, or is resumed,";
-        it(`${end} to the same end`, async function () {
+        it(`${end} to the same end state`, async function () {
             this.timeout(0);
             for (let stop = 1, reached = true; reached; stop++) {
                 const dice = random(7);
@@ -292,12 +292,12 @@ describe("a driver that is stopped for two minutes after every entry of its jour
     }
 });
 
-/** Of the second one, the control planes are its load balancers. */
+/** In the second cluster, the control planes are the load balancers. */
 const KILLED_SEEDS = [7, 14];
 
-describe("a driver that is killed after every entry of its journal in turn (F46) @simulation", () => {
+describe("a run that is killed after every entry of its journal (F46) @simulation", () => {
     for (const [seed, written] of KILLED_SEEDS.flatMap((one) => [[one, true] as const, [one, false] as const])) {
-        it(`is resumed to the same end, ${written ? "with" : "without"} the entry on disk (cluster ${seed})`, async function () {
+        it(`is resumed to the same end state, ${written ? "with" : "without"} the entry on disk (cluster ${seed})`, async function () {
             this.timeout(0);
             for (let entry = 0, reached = true; reached; entry++) {
                 const dice = random(seed);

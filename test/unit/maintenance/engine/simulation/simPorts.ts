@@ -31,7 +31,7 @@ import {
     KUBELET_RETURN_MILLISECONDS,
 } from "./worldRules";
 
-/** Life of one driver process: asked before every request, throws when the process is dead. */
+/** Called before every request. Throws if the simulated quorate process is dead. */
 export type Alive = () => void;
 
 const BOOT_MILLISECONDS = 4000;
@@ -39,10 +39,10 @@ const BOOT_MILLISECONDS = 4000;
 const REQUEST_MILLISECONDS = 20;
 const YEAR_MILLISECONDS = 365 * 24 * 3_600_000;
 const READY_MILLISECONDS = 6000;
-/** From its node's readiness, or kubelet's return, until an ingress proxy answers. */
+/** The time from a node's readiness, or kubelet's return, until its ingress controller responds. */
 const INGRESS_MILLISECONDS = 2000;
 
-/** The ports of one driver to the world. Every request may fail by chance and takes a moment. */
+/** The ports of one quorate process to the simulated cluster. Every request takes time, and may fail at random. */
 export function simPorts(world: World, random: Random, alive: Alive): ClusterPorts {
     const host = (name: string) => world.hosts.get(name)!;
     const request =
@@ -77,7 +77,7 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
                 if (world.addressOwner !== from) return;
                 Object.assign(world, { addressOwner: others[0]!, isForwarding: true });
                 world.handWritten?.stoppedAt.set(from, world.now);
-                // HAProxy there begins anew, and forgets what servers were set to (TRAPS 20).
+                // Its HAProxy restarts, and forgets the servers' states (TRAPS 20).
                 for (const server of world.ingress.keys())
                     if (server.startsWith(`${from}/`)) world.ingress.set(server, "ready");
             }),
@@ -140,7 +140,7 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             leases: request(() => {
                 const holder = world.controllers;
                 const next = controlPlanes(world).find((other) => other.hasNode && isReady(world, other));
-                // Whoever is next takes them only after this look.
+                // The next holder acquires them only after this poll.
                 if (!isReady(world, host(holder))) world.controllers = next?.host.name ?? holder;
                 return [{ name: "kube-scheduler", holder: `${holder}_77`, renewedAt: undefined, durationSeconds: 15 }];
             }),
@@ -199,7 +199,7 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
     return world.hasOutages ? withApiOutages(world, all, alive) : all;
 }
 
-/** Makes a request to the world of what it does there. */
+/** Wraps an effect on the simulated cluster as a request. */
 export type Request = <Args extends unknown[], Result>(
     work: (...args: Args) => Result,
 ) => (...args: Args) => Promise<Result>;

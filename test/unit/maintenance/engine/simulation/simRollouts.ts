@@ -6,7 +6,7 @@ import { healthyPods, isReady } from "./worldRules";
 
 const POD_START_MILLISECONDS = 3000;
 
-/** Gives a pod a node, as the scheduler does; none while none is open. */
+/** Schedules a pod. It stays pending while every node is cordoned. */
 export function schedule(world: World, pod: SimPod): void {
     const open = (pod.pinnedTo ? [world.hosts.get(pod.pinnedTo)!] : [...world.hosts.values()]).filter(
         (node) => node.host.role === "worker" && node.cordonedBy === undefined && isReady(world, node),
@@ -15,7 +15,7 @@ export function schedule(world: World, pod: SimPod): void {
     pod.readyAt = world.now + POD_START_MILLISECONDS;
 }
 
-/** What controllers have done until now: pods without a node get one, and old pods end whose new ones are ready. */
+/** Runs the controllers up to now: pending pods are scheduled, and old pods stop once their replacements are ready. */
 export function settle(world: World): void {
     for (const pod of world.pods.values()) if (pod.node === undefined) schedule(world, pod);
     for (const owner of world.singles) {

@@ -17,7 +17,7 @@ import type { Random } from "./random";
 import { simPorts } from "./simPorts";
 import type { World } from "./world";
 
-/** The driver was killed: nothing of it runs any more. */
+/** The simulated quorate process was killed. */
 export class Killed extends Error {}
 
 export const RUN_ID = "run-1";
@@ -36,7 +36,7 @@ export const SETTINGS: DisruptionSettings = {
     },
 };
 
-/** What happens to one driver on its way. */
+/** When one quorate process is killed. */
 export interface Fate {
     /** Killed before (or after) this entry of its own reaches the disk, counted from 0. */
     readonly killedAt?: { readonly entry: number; readonly written: boolean };
@@ -48,7 +48,7 @@ export interface Fate {
     readonly onEntry?: (entry: JournalEntry, count: number, stop: StopRequest) => void;
 }
 
-/** One process of the driver, from its start to its end. */
+/** One simulated quorate process. */
 export interface Session {
     readonly ports: ClusterPorts;
     readonly lock: RunLock;
@@ -56,7 +56,7 @@ export interface Session {
     abort(plan: RunPlan): ReturnType<typeof abortRun>;
 }
 
-/** Starts a driver on what an earlier one has left in the journal. */
+/** Starts a quorate process on the journal that an earlier one left. */
 export async function openSession(
     world: World,
     random: Random,
@@ -126,7 +126,7 @@ export async function openSession(
     return { ports: fenced, lock, run: (plan) => runPlan(run(plan)), abort: (plan) => abortRun(run(plan)) };
 }
 
-/** Plans a run over all hosts. @throws Error with the objections, for there must be none */
+/** Plans a run over all hosts. @throws Error if the plan is refused */
 export async function planAll(world: World, random: Random, maxParallelWorkers: number): Promise<RunPlan> {
     const ports = simPorts(world, random, () => undefined);
     const nodes = world.inventory.hosts.filter(({ role }) => role !== "load-balancer").map(({ name }) => name);

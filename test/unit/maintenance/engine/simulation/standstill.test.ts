@@ -31,7 +31,7 @@ function begins(entry: JournalEntry, phase: string): boolean {
     return entry.kind === "phase" && entry.phase === phase && entry.state === "started";
 }
 
-/** @param meanwhile happens in the five minutes for which the driver stands still as this phase begins */
+/** @param meanwhile happens during a five-minute stall at the start of this phase */
 async function runPausing(world: World, action: Action, phase: string, meanwhile: () => void) {
     const onEntry = (entry: JournalEntry) => {
         if (!begins(entry, phase)) return;
@@ -47,7 +47,7 @@ describe("a certificate renewal whose preparation takes minutes", () => {
         [CERTS, "load-balancer", "lb1"],
         [CERTS_IN_PLACE, "control-plane", "cp1"],
     ] as const) {
-        it(`is not taken for a standstill on a ${role}, and prepares once`, async () => {
+        it(`is not mistaken for a stall on a ${role}, and prepares once`, async () => {
             const world = quietWorld(action === CERTS ? inventoryWithPound() : sampleInventory({ isAlone: true }));
             let times = 0;
             const onEntry = (entry: JournalEntry) => {
@@ -62,8 +62,8 @@ describe("a certificate renewal whose preparation takes minutes", () => {
     }
 });
 
-describe("a certificate renewal whose driver stands still after kubelet has got its new one", () => {
-    it("looks at the cluster again, and has no second one signed", async () => {
+describe("a certificate renewal that stalls after kubelet has got its new certificate", () => {
+    it("checks the cluster again, and has no second certificate signed", async () => {
         const world = quietWorld(sampleInventory());
         const entries: JournalEntry[] = [];
         const onEntry = (entry: JournalEntry) => {
@@ -76,8 +76,8 @@ describe("a certificate renewal whose driver stands still after kubelet has got 
 });
 
 for (const { action, phase, isMade } of CHANGES) {
-    describe(`a ${action.noun} whose driver stands still for minutes after the last gate`, () => {
-        it("is not made when another control plane has failed meanwhile", async () => {
+    describe(`a ${action.noun} that stalls for minutes after the last gate`, () => {
+        it("does not proceed if another control plane has failed meanwhile", async () => {
             const world = quietWorld(sampleInventory());
             const before = { ...world.hosts.get("cp1")! };
             const fail = () => (world.hosts.get("cp2")!.upAt = Infinity);
@@ -89,7 +89,7 @@ for (const { action, phase, isMade } of CHANGES) {
             assert.equal(isMade(world.hosts.get("cp1")!, before), false);
         });
 
-        it("is made when all is as it was", async () => {
+        it("proceeds if nothing has changed", async () => {
             const world = quietWorld(sampleInventory());
             const before = { ...world.hosts.get("cp1")! };
             assert.equal((await runPausing(world, action, phase, () => undefined)).kind, "finished");

@@ -6,7 +6,7 @@ export function isOnly({ hasOutages, inventory }: World, ...roles: string[]): bo
     return hasOutages === true && inventory.hosts.filter(({ role }) => roles.includes(role)).length === 1;
 }
 
-/** Whether a host answers. */
+/** Whether a host is reachable. */
 export function isUp(world: World, { upAt }: SimHost): boolean {
     return world.now >= upAt;
 }
@@ -46,7 +46,7 @@ export function isReady(world: World, host: SimHost): boolean {
     return isUp(world, host) && world.now >= host.readyAt && !isApiStopped(world, host);
 }
 
-/** Whether its member of etcd answers, or could: one beside an API server does before the node is ready. */
+/** Whether its etcd member is up. A stacked member is up before its node is ready. */
 export function isMemberUp(world: World, host: SimHost): boolean {
     if (host.isMemberStopped && isApiStopped(world, host)) return false;
     return isNode(host.host) ? isUp(world, host) : isReady(world, host);
@@ -57,12 +57,12 @@ export function isBalancer({ inventory }: World, { host }: SimHost): boolean {
     return inventory.loadBalancers.some((balancer) => balancer.host === host.name);
 }
 
-/** Whether its load balancer serves, whatever becomes of the node beside it. */
+/** Whether its load balancer serves, regardless of a node on the same host. */
 export function isBalancing(world: World, host: SimHost): boolean {
     return isNode(host.host) ? isUp(world, host) && host.isInstalled : isReady(world, host);
 }
 
-/** Whether its ingress proxy answers. */
+/** Whether its ingress controller responds. */
 export function isIngressReady(world: World, host: SimHost): boolean {
     return isReady(world, host) && world.now >= host.ingressReadyAt;
 }
@@ -86,7 +86,7 @@ export function degradedCopies(world: World): SimPod[] {
     );
 }
 
-/** No owner loses a pod while it is short of one already, so none ever loses all of them by our hand. */
+/** What an eviction would break: no owner may lose a pod while it is already short of one. */
 export function brokenByEviction(world: World, pod: SimPod): string[] {
     const { uid, owner, node, readyAt, pinnedTo, namespace, domain = uid } = pod;
     // Their PDB decides.
@@ -101,7 +101,7 @@ export function brokenByEviction(world: World, pod: SimPod): string[] {
     return healthy === all ? [] : [`${uid} evicted while ${owner} has ${healthy} of ${all} pods`];
 }
 
-/** A member of etcd that goes for good takes no quorum, no leadership and no API server that serves with it. */
+/** What a member's removal would break: quorum, leadership, or a serving API server. */
 export function brokenByRemoval(world: World, going: SimHost): string[] {
     const { name } = going.host;
     const others = [...world.hosts.values()].filter((host) => host !== going && host.isMember);
@@ -117,7 +117,7 @@ export function brokenByRemoval(world: World, going: SimHost): string[] {
     ];
 }
 
-/** What a host that is taken down for good still had to do. */
+/** What a host's reset would break. */
 export function brokenByReset(world: World, { host: { name }, hasNode, isMember }: SimHost): string[] {
     const left = [...world.pods.values()].filter((pod) => pod.node === name);
     return [
@@ -132,7 +132,7 @@ function hasApiServer({ host }: SimHost): boolean {
     return host.role === "control-plane";
 }
 
-/** New certificates end the member of etcd, and the API server beside it is to have ended before. */
+/** What a renewal would break. It stops the etcd member, so the API server must have stopped first. */
 export function brokenByRenewal(world: World, going: SimHost): string[] {
     return brokenByServersEnd(world, going, "renewed");
 }

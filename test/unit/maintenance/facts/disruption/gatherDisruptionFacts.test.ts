@@ -17,13 +17,13 @@ function setUp() {
 }
 
 describe("the facts before a reboot", () => {
-    it("name hosts without an answer, apart from those that are down because of us", async () => {
+    it("name unreachable hosts, except those that the run has taken down", async () => {
         const { world, gather } = setUp();
         for (const name of ["w1", "w2"]) world.hosts.get(name)!.upAt = Infinity;
         assert.deepEqual((await gather({ underWay: ["w2"] })).unreachable, { w1: "w1: no answer" });
     });
 
-    it("say of every API server whether it is ready, by its own word", async () => {
+    it("include each API server's own readiness", async () => {
         const { world, ports, gather } = setUp();
         world.hosts.get("cp2")!.apiStoppedAt = world.now;
         const { unreadyApiServer } = ports.hosts;
@@ -33,7 +33,7 @@ describe("the facts before a reboot", () => {
         assert.deepEqual(apiServers, { cp1: "", cp2: "connection refused", cp3: "cp3: timed out" });
     });
 
-    it("name the only pods of owners before a plan", async () => {
+    it("name the single-replica pods before a plan", async () => {
         const { world, ports, gather, beforePlan } = setUp();
         world.pods.set("a-1", { uid: "a-1", owner: "a", storage: false, node: "w1", readyAt: 0 });
         ports.rollouts.singles = (pods) =>
@@ -73,7 +73,7 @@ describe("the facts before a reboot", () => {
         assert.deepEqual((await gather({ drained })).faults, []);
     });
 
-    it("leave out what passes while the plan is made, and the pods of a node that is down", async () => {
+    it("omit faults that clear during planning, and the pods of a node that is down", async () => {
         const { ports, gather, beforePlan } = setUp();
         let looks = 0;
         ports.pods.faults = () => Promise.resolve((looks += 1) < 5 ? [FLANNEL] : []);
@@ -86,7 +86,7 @@ describe("the facts before a reboot", () => {
         assert.equal(looks, 0);
     });
 
-    it("name as blocked only what still is when the pods that were not ready are", async () => {
+    it("name as blocked only pods that are still blocked once unready pods are ready", async () => {
         const { world, ports, gather, beforePlan } = setUp();
         world.pods.set("a-1", { uid: "a-1", owner: "a", storage: false, node: "w1", readyAt: 0 });
         const budget = { namespace: "default", name: "a", disruptionsAllowed: 0, pods: ["a-1"] };
@@ -104,7 +104,7 @@ describe("the facts before a reboot", () => {
         assert.deepEqual([blocked, faults], [[], []]);
     });
 
-    it("keep a host that says no apart from those that cannot tell, or do not answer, whether they need a reboot", async () => {
+    it("distinguish a host that needs no reboot from one that cannot tell or is unreachable", async () => {
         const { ports, gather } = setUp();
         const answers: Record<string, boolean | undefined> = { w1: true, w2: false, cp1: undefined };
         ports.hosts.rebootRequired = (name) =>

@@ -4,7 +4,7 @@ import { readCertificates } from "../../../../../maintenance/facts/disruption/re
 import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
 
 describe("certificates read from hosts", () => {
-    it("stand in the order of the hosts, whoever answers first, with the reason of one that does not", async () => {
+    it("are in the order of the hosts, whichever responds first, with the error of an unreachable one", async () => {
         const onHost = async (host: string) => {
             if (host === "cp2") throw new Error("no SSH");
             if (host === "cp1") await turn();

@@ -14,7 +14,7 @@ import { RebootingHost } from "../rebootingHost";
 const REMAINS = { role: "worker", onHost: true, node: true, nodeReady: true, member: false, balances: false } as const;
 const HUGE = { requests: { cpu: ALLOCATABLE.cpu + 1, memory: 0 } };
 
-/** w1 is to leave with this pod; all else is well. */
+/** The removal of w1 with this pod, in an otherwise healthy cluster. */
 function leavingWith(change: Partial<EvictablePod> = {}) {
     const world = quietWorld(sampleInventory());
     const ports = simPorts(world, random(1), () => undefined);
@@ -36,14 +36,14 @@ function leavingWith(change: Partial<EvictablePod> = {}) {
 
 const stuck = { pod: "shop/db-0", node: "w1", isLasting: true, why: "has the volume d", next: "move its data" };
 
-describe("the gate before the pods of a host that leaves", () => {
-    it("lets them go where they have another place", async () => {
+describe("the pod gate of a host removal", () => {
+    it("passes if the pods fit on other nodes", async () => {
         const { run, seconds } = leavingWith();
         await run();
         assert.equal(seconds(), 0);
     });
 
-    it("refuses for a pod that no other node can take, with the way out", async () => {
+    it("refuses, with advice, for a pod that no other node can take", async () => {
         const { ports, run, seconds } = leavingWith();
         ports.pods.obstacles = () => Promise.resolve([stuck]);
         await assert.rejects(run(), {
@@ -54,7 +54,7 @@ describe("the gate before the pods of a host that leaves", () => {
         assert.ok(seconds() > 50 && seconds() <= 60, `${seconds()} s`);
     });
 
-    it("refuses while the other nodes have no room, and goes on when they have", async () => {
+    it("refuses while the other nodes lack capacity, and passes when they have it", async () => {
         await assert.rejects(leavingWith(HUGE).run(), /pod shop\/db-0 of w1 fits onto no other node/);
         const { world, ports, run, seconds } = leavingWith({ requests: { cpu: ALLOCATABLE.cpu, memory: 0 } });
         const { list } = ports.nodes;
@@ -65,7 +65,7 @@ describe("the gate before the pods of a host that leaves", () => {
         assert.equal(seconds(), 30);
     });
 
-    it("minds no room for pods whose replacement nobody waits for, or that come back until the node is gone", async () => {
+    it("needs no capacity for pods whose replacements are not awaited, or that return until the node is gone", async () => {
         for (const change of [{ owner: "Job/copy" }, { owner: "" }, { toleratesCordon: true }, { ending: true }])
             await leavingWith({ ...HUGE, ...change }).run();
     });
@@ -84,7 +84,7 @@ describe("the gate before the pods of a host that leaves", () => {
         await assert.rejects(held.run(), /PodDisruptionBudget shop\/db blocks pod shop\/db-0 on w1/);
     });
 
-    it("asks nothing of other hosts: they may be down", async () => {
+    it("queries no other host, because they may be down", async () => {
         const { world, run, seconds } = leavingWith();
         for (const name of ["w3", "cp3", "lb1"]) world.hosts.get(name)!.upAt = Infinity;
         await run();
@@ -98,7 +98,7 @@ describe("the gate before the pods of a host that leaves", () => {
         assert.equal(seconds(), 0);
     });
 
-    it("leaves it to the drain to go on where an earlier attempt was killed", async () => {
+    it("leaves pods to the drain if an earlier attempt was killed", async () => {
         const { world, ports, scope, run } = leavingWith();
         ports.pods.obstacles = () => Promise.resolve([stuck]);
         world.hosts.get("w1")!.cordonedBy = scope.runId;

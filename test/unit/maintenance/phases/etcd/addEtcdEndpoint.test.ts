@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { addEtcdEndpoint } from "../../../../../maintenance/phases/etcd/replaceMember";
 
-describe("a host of etcd that a recovery had given up, and that has a member again", () => {
-    /** @param asked by each control plane; undefined of one that does not answer */
+describe("an etcd host that a recovery had removed, and that has a member again", () => {
+    /** @param asked each control plane's etcd endpoints; undefined if it is unreachable */
     const again = async (asked: Readonly<Record<string, readonly string[] | undefined>>) => {
         const said: string[] = [];
         const note = (what: string) => (host: string) => Promise.resolve(void said.push(`${what} ${host}`));
@@ -25,7 +25,7 @@ describe("a host of etcd that a recovery had given up, and that has a member aga
         return said;
     };
 
-    it("is asked by all API servers again, one of which begins anew after the other", async () => {
+    it("is added back to all API servers, which restart one at a time", async () => {
         assert.deepEqual(await again({ cp1: ["e1"], cp2: ["e1"] }), [
             "stop cp1",
             "e1+e2 for cp1",
@@ -36,7 +36,7 @@ describe("a host of etcd that a recovery had given up, and that has a member aga
         ]);
     });
 
-    it("is waited for where an attempt broke off, before the next API server ends", async () => {
+    it("is waited for after an interrupted attempt, before the next API server stops", async () => {
         assert.deepEqual(await again({ cp1: ["e1", "e2"], cp2: ["e1"] }), [
             "start cp1",
             "stop cp2",
@@ -45,7 +45,7 @@ describe("a host of etcd that a recovery had given up, and that has a member aga
         ]);
     });
 
-    it("changes nothing where all ask it, and does not need control planes that are gone", async () => {
+    it("changes nothing if all have it, and does not need lost control planes", async () => {
         assert.deepEqual(await again({ cp1: undefined, cp2: ["e1", "e2"] }), []);
     });
 });

@@ -10,7 +10,7 @@ import { simPorts } from "../../engine/simulation/simPorts";
 import { RUN_ID, SETTINGS } from "../../engine/simulation/simSession";
 import { quietWorld, type SimPod } from "../../engine/simulation/world";
 
-/** A host whose turn it is, in a cluster that is well. */
+/** The next host of a run, in a healthy cluster. */
 function setUp(name: string, policy: DrainPolicy = "block") {
     const world = quietWorld(sampleInventory());
     const ports = simPorts(world, random(1), () => undefined);
@@ -38,7 +38,7 @@ function setUp(name: string, policy: DrainPolicy = "block") {
 }
 
 describe("the gate before a host is touched", () => {
-    it("waits for a host that has just crashed: its node still shows its Ready of before the boot", async () => {
+    it("waits for a host that has just crashed, whose node still shows Ready from the previous boot", async () => {
         const { world, ports, scope } = setUp("w1");
         const crashed = world.hosts.get("w2")!;
         crashed.boots = 1;
@@ -67,7 +67,7 @@ describe("the gate before a host is touched", () => {
         assert.match(outcomes[1].reason.message, /w2/);
     });
 
-    it("does not go by what it was told before its driver stood still", async () => {
+    it("does not use facts from before a stall of the process", async () => {
         const { world, ports, scope } = setUp("cp1");
         const { view } = ports.etcd;
         ports.etcd.view = async () => {
@@ -81,7 +81,7 @@ describe("the gate before a host is touched", () => {
     });
 
     for (const [where, busy] of Object.entries({ "the host itself": "w1", "a host that serves": "cp2" })) {
-        it(`waits for a step of pulumi up on ${where}, and refuses when it does not end`, async () => {
+        it(`waits for a step of pulumi up on ${where}, and refuses if it does not finish`, async () => {
             const { world, ports, scope } = setUp("w1");
             const end = world.now + 90_000;
             ports.hosts.stepUnderWay = (name) => Promise.resolve(name === busy && world.now < end ? "kubelet" : "");
@@ -91,7 +91,7 @@ describe("the gate before a host is touched", () => {
         });
     }
 
-    it("does not mind a step of pulumi up on another worker", async () => {
+    it("ignores a step of pulumi up on another worker", async () => {
         const { ports, scope } = setUp("w1");
         ports.hosts.stepUnderWay = (name) => Promise.resolve(name === "w2" ? "kubelet" : "");
         await gate("gate").run(scope);
@@ -119,7 +119,7 @@ describe("the gate after a host's drain", () => {
         return found;
     };
 
-    it("lets a host go that is empty, also when a person had cordoned it before (F55)", async () => {
+    it("passes for an empty host, even if an operator had cordoned it (F55)", async () => {
         for (const by of [RUN_ID, "human"]) {
             const { world, scope } = drained("cp1");
             world.hosts.get("cp1")!.cordonedBy = by;
@@ -154,7 +154,7 @@ describe("the gate after a host's drain", () => {
         });
     });
 
-    it("goes on with policy force, and says so", async () => {
+    it("continues with policy force, and says so", async () => {
         const { world, scope, warnings } = drained("w1", "force");
         world.pods.set("late", late("w1"));
         const before = world.now;
@@ -163,7 +163,7 @@ describe("the gate after a host's drain", () => {
         assert.ok(world.now - before < 1000);
     });
 
-    it("knows pods that the drain has given up on, and those that have come back because they tolerate the cordon", async () => {
+    it("ignores pods that the drain gave up on, and those that returned because they tolerate the cordon", async () => {
         const { ports, notes, scope } = drained("w1");
         const old = { namespace: "shop", name: "ends-not", uid: "ends-not", owner: "Deployment/shop" };
         const evicted = { namespace: "shop", name: "agent-1", uid: "agent-1", owner: "Deployment/agent" };
@@ -175,14 +175,14 @@ describe("the gate after a host's drain", () => {
         await assert.rejects(again.run(scope), /pod shop\/agent-2 arrived on w1 after the drain/);
     });
 
-    it("lets a pod be that kubelet has not taken up: it has done nothing yet", async () => {
+    it("ignores a pod that kubelet has not started", async () => {
         const { ports, scope } = drained("w1");
         ports.pods.evictable = () =>
             Promise.resolve([samplePod("w1", "snapshot-1", { owner: "Job/snapshot", started: false })]);
         await again.run(scope);
     });
 
-    it("notes what the host runs by itself, anew until the reboot may have been ordered", async () => {
+    it("records the host's DaemonSet and static pods each time, until the reboot may have been requested", async () => {
         const { ports, notes, scope } = drained("w1");
         const work = (...containers: string[]) => ({ daemonSets: [], staticPods: [], containers });
         const looks = [new Error("no API server answers"), work("c-1"), work("c-2"), work("c-3")];
@@ -200,7 +200,7 @@ describe("the gate after a host's drain", () => {
         assert.deepEqual([noted(), looks.length], [work("c-2"), 1]);
     });
 
-    it("judges the cluster, too", async () => {
+    it("also checks the cluster", async () => {
         const { world, scope } = drained("w1");
         world.hosts.get("w2")!.upAt = Infinity;
         await assert.rejects(again.run(scope), /RefusedError: .*w2: no answer: check its power/);

@@ -9,7 +9,7 @@ import { LockLostError } from "../../../../../maintenance/base/lockErrors";
 import { RebootingHost } from "../rebootingHost";
 
 describe("a host that has booted", () => {
-    it("is back when kubelet reports this boot, its own pods are ready and its member answers", async () => {
+    it("is back when kubelet reports this boot, its local pods are ready and its member responds", async () => {
         const host = new RebootingHost("cp1");
         await nodeReady.run(host.scope);
         host.unready = [["kube-system/etcd-cp1 shows its state of before the boot"], []];
@@ -18,7 +18,7 @@ describe("a host that has booted", () => {
         assert.deepEqual([host.unready, host.memberUnhealthy], [[[]], [""]]);
     });
 
-    it("has its DaemonSet pods that the shutdown has ended removed, whenever it is seen, so that new ones come at once", async () => {
+    it("has the DaemonSet pods that the shutdown stopped deleted, so that replacements start immediately", async () => {
         const host = new RebootingHost("w1");
         host.ended = [new Error("no API server answers"), [], ["kube-system/flannel-1"], []];
         host.unready = [
@@ -37,7 +37,7 @@ describe("a host that has booted", () => {
         await assert.rejects(nodeBack.run(host.scope), LockLostError);
     });
 
-    it("has again what ran on it before, or goes on with a warning when its DaemonSet does not want it any more", async () => {
+    it("must run its previous pods again, or gets a warning if their DaemonSet no longer wants them", async () => {
         const host = new RebootingHost("w1");
         host.notes.set("own-work", JSON.stringify(host.nodeLocalPods));
         host.absent = [["DaemonSet kube-system/flannel has no pod there"], []];
@@ -51,7 +51,7 @@ describe("a host that has booted", () => {
         );
     });
 
-    it("is not back while the cluster keeps pods away from it, though it is Ready (TRAPS 64)", async () => {
+    it("is not back while it has not-ready taints, although it is Ready (TRAPS 64)", async () => {
         const host = new RebootingHost("w1");
         host.taints = [["node.kubernetes.io/not-ready"], []];
         await nodeBack.run(host.scope);
@@ -63,20 +63,20 @@ describe("a host that has booted", () => {
         );
     });
 
-    it("is asked for its boot id again when one question goes wrong", async () => {
+    it("is queried for its boot ID again if one query fails", async () => {
         const host = new RebootingHost("w1");
         host.bootIds = [undefined, "b-1"];
         await nodeReady.run(host.scope);
         assert.deepEqual(host.reports, ["w1: no SSH"]);
     });
 
-    it("is not ready with a Ready of before the boot", async () => {
+    it("is not ready on a Ready condition from before the boot", async () => {
         const host = new RebootingHost("w1");
         host.nodeBootId = "b-0";
         await assert.rejects(nodeReady.run(host.scope), /last seen: kubelet of w1 has not reported since the boot/);
     });
 
-    it("proves network and ingress until they pass, or fails with what was seen", async () => {
+    it("retries the network and ingress checks until they pass, or fails with the last result", async () => {
         for (const phase of [proveNetwork, proveIngress]) {
             const host = new RebootingHost("cp1");
             host.proofs = [false, false, true];
@@ -87,7 +87,7 @@ describe("a host that has booted", () => {
         assert.equal(proveIngress.shouldRun?.(new RebootingHost("w1").scope), false);
     });
 
-    it("goes back into ingress and is opened in the name of the run", async () => {
+    it("returns to ingress rotation, and is uncordoned in the run's name", async () => {
         const host = new RebootingHost("cp1");
         await restoreIngress.run(host.scope);
         await uncordon.run(host.scope);

@@ -10,7 +10,7 @@ import { RebootingHost } from "../rebootingHost";
 const stopping = stopApiServer({ withIngress: true });
 
 describe("a control plane before its reboot", () => {
-    it("does not fail because one question to etcd has no answer, and fails when none can lead", async () => {
+    it("tolerates one failed etcd query, and fails if no other member can lead", async () => {
         const host = new RebootingHost("cp1");
         host.bootIds = ["b-1", "b-1", "b-2"];
         host.etcdFailures.push(new Error("context deadline exceeded"), new Error("context deadline exceeded"));
@@ -22,7 +22,7 @@ describe("a control plane before its reboot", () => {
         await assert.rejects(moveLeaderAway.run(host.scope), /timed out after 15s .* last seen: no healthy voter/);
     });
 
-    it("gives leadership away and stops its API server; undo starts it again", async () => {
+    it("transfers leadership and stops its API server, which undo starts again", async () => {
         const host = new RebootingHost("cp1");
         await moveLeaderAway.run(host.scope);
         await stopping.run(host.scope);
@@ -32,7 +32,7 @@ describe("a control plane before its reboot", () => {
         assert.equal(stopping.shouldRun?.(new RebootingHost("w1").scope), false);
     });
 
-    it("gets no new API connections before its old ones are ended, and gets them again when it is back", async () => {
+    it("gets no new API connections before its old ones are closed, and gets them again once it is back", async () => {
         const host = new RebootingHost("cp1");
         await withdrawApi.run(host.scope);
         await restoreApi.run(host.scope);
@@ -47,7 +47,7 @@ describe("a control plane before its reboot", () => {
         for (const phase of [withdrawApi, stopping, handOverAddress]) assert.ok(phase.deadline?.(scope), phase.name);
     });
 
-    it("goes on when some API connections have no quiet moment, and says so", async () => {
+    it("continues if some API connections are never idle, and says so", async () => {
         const host = new RebootingHost("cp1");
         host.apiConnections = 2;
         await withdrawApi.run(host.scope);

@@ -5,14 +5,14 @@ import { takeAddressBack } from "../../../../../maintenance/phases/address/takeA
 import { RebootingHost } from "../rebootingHost";
 
 describe("a load balancer", () => {
-    it("hands the address over when it has it, also when the run died on the way", async () => {
+    it("moves the VIP away if it has it, also after the run died during the move", async () => {
         const host = new RebootingHost("lb1");
         await handOverAddress.run(host.scope);
         await handOverAddress.run(host.scope);
         assert.deepEqual(host.done, ["note had-address", "hand over from lb1", "hand over from lb1"]);
     });
 
-    it("waits while nobody has the address, or several have, and refuses when that does not end", async () => {
+    it("waits while the VIP has no owner or several, and refuses if that lasts", async () => {
         const host = new RebootingHost("lb1");
         host.owners = [undefined, undefined, "lb1"];
         await handOverAddress.run(host.scope);
@@ -27,7 +27,7 @@ describe("a load balancer", () => {
         assert.deepEqual(split.done, []);
     });
 
-    it("that does not have the address changes nothing, neither now nor by undo", async () => {
+    it("changes nothing without the VIP, nor does its undo", async () => {
         const host = new RebootingHost("lb2");
         await handOverAddress.run(host.scope);
         await handOverAddress.undo?.(host.scope);
@@ -35,7 +35,7 @@ describe("a load balancer", () => {
         assert.equal(takeAddressBack.shouldRun?.(host.scope), false);
     });
 
-    it("gets it back only when the run is told to", async () => {
+    it("gets the VIP back only if the run's settings ask for that", async () => {
         const host = new RebootingHost("lb1");
         await handOverAddress.run(host.scope);
         assert.equal(takeAddressBack.shouldRun?.(host.scope), false);
@@ -47,7 +47,7 @@ describe("a load balancer", () => {
         assert.deepEqual(host.reports, ["hand over from lb1", "release lb1 later", "release lb1 now"]);
     });
 
-    it("is back when everything could be served", async () => {
+    it("is back when it could serve all traffic", async () => {
         const host = new RebootingHost("lb1");
         host.unserved = [["haproxy is activating"], ["k8s-api/cp1 not checked yet"], []];
         await balancerBack.run(host.scope);

@@ -5,7 +5,7 @@ import { RebootInhibitedError } from "../../../../../maintenance/cluster/hosts";
 import { RebootingHost } from "../rebootingHost";
 
 describe("rebooting a host", () => {
-    it("notes the boot id before the order, and waits for another one", async () => {
+    it("records the boot ID before the request, and waits for a new one", async () => {
         const host = new RebootingHost("w1");
         host.bootIds = ["b-1", "b-1", undefined, undefined, "b-2"];
         await rebootHost.run(host.scope);
@@ -19,7 +19,7 @@ describe("rebooting a host", () => {
         assert.equal(rebootHost.title(host.scope), "finish the reboot of w2");
     });
 
-    it("sets the servers of a control plane aside again before the order: a reloaded balancer has forgotten (TRAPS 20)", async () => {
+    it("withdraws a control plane's servers again before the request, in case of a reload (TRAPS 20)", async () => {
         const host = new RebootingHost("cp1");
         host.bootIds = ["b-1", "b-1", "b-2"];
         await rebootHost.run(host.scope);
@@ -32,7 +32,7 @@ describe("rebooting a host", () => {
         ]);
     });
 
-    it("is ordered again once an inhibitor lock is released", async () => {
+    it("is requested again once an inhibitor lock is released", async () => {
         const host = new RebootingHost("w1");
         host.bootIds = ["b-1", "b-2"];
         host.orders = [new RebootInhibitedError("APT"), true];
@@ -46,7 +46,7 @@ describe("rebooting a host", () => {
         await assert.rejects(rebootHost.run(host.scope), /after 60s .* inhibitor locks on w1 .*: backup 0 root 812$/);
     });
 
-    it("is not ordered again when the run died after the host had rebooted", async () => {
+    it("is not requested again if the run died after the host had rebooted", async () => {
         const host = new RebootingHost("w1");
         host.notes.set("boot-id", "b-1");
         host.bootIds = ["b-2"];
@@ -54,7 +54,7 @@ describe("rebooting a host", () => {
         assert.deepEqual(host.done, []);
     });
 
-    it("is ordered when the run died between the note and the order", async () => {
+    it("is requested if the run died between the note and the request", async () => {
         const host = new RebootingHost("w1");
         host.notes.set("boot-id", "b-1");
         host.bootIds = ["b-1", "b-1", "b-2"];
@@ -62,7 +62,7 @@ describe("rebooting a host", () => {
         assert.deepEqual(host.done, ["reboot w1"]);
     });
 
-    it("is waited for, not ordered, when the run died while the host was down", async () => {
+    it("is only waited for if the run died while the host was down", async () => {
         const host = new RebootingHost("w1");
         host.notes.set("boot-id", "b-1");
         host.bootIds = [undefined, undefined, "b-2"];
@@ -70,7 +70,7 @@ describe("rebooting a host", () => {
         assert.deepEqual(host.done, []);
     });
 
-    it("is never ordered by a driver that has not seen the host out itself", async () => {
+    it("is never requested by a process that has not itself verified that the host is out of service", async () => {
         const host = new RebootingHost("w1");
         host.isOut = false;
         host.notes.set("boot-id", "b-1");
@@ -79,7 +79,7 @@ describe("rebooting a host", () => {
         assert.deepEqual(host.done, []);
     });
 
-    it("is ordered once more when the order may have been lost, and the host is still there", async () => {
+    it("is requested again if the request may have been lost and the host is still up", async () => {
         const refused = new RemoteError("w1", "ordering a reboot: Transaction is destructive", 1);
         for (const second of [true, refused]) {
             const host = new RebootingHost("w1");
@@ -90,7 +90,7 @@ describe("rebooting a host", () => {
         }
     });
 
-    it("is not ordered once more when the host has gone before its answer", async () => {
+    it("is not requested again if the host went down before it responded", async () => {
         const host = new RebootingHost("w1");
         host.orders = [false];
         host.bootIds = ["b-1", undefined, "b-2"];
@@ -98,14 +98,14 @@ describe("rebooting a host", () => {
         assert.deepEqual(host.done, ["note boot-id", "reboot w1"]);
     });
 
-    it("does not fail because of one question that went wrong", async () => {
+    it("tolerates one failed query", async () => {
         const host = new RebootingHost("w1");
         host.bootIds = [undefined, "b-1", undefined, "b-1", "b-2"];
         await rebootHost.run(host.scope);
         assert.deepEqual(host.done, ["note boot-id", "reboot w1"]);
     });
 
-    it("is not ordered when the host does not say its boot id", async () => {
+    it("is not requested if the boot ID cannot be read", async () => {
         const host = new RebootingHost("w1");
         host.bootIds = [undefined];
         await assert.rejects(
@@ -153,7 +153,7 @@ describe("rebooting a host", () => {
         await assert.rejects(rebootHost.run(host.scope), /w1 did not come back: .*within 60s .*no SSH.*quorate resume/);
     });
 
-    it("fails when the host answers with the boot id of before (F53)", async () => {
+    it("fails if the host responds with its previous boot ID (F53)", async () => {
         const host = new RebootingHost("w1");
         await assert.rejects(
             rebootHost.run(host.scope),

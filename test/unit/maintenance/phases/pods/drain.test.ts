@@ -13,13 +13,13 @@ import { RebootingHost } from "../rebootingHost";
 
 const blocked = { kind: "blocked", budget: "shop/shop", reason: "needs 2 healthy pods and has 2" } as const;
 
-describe("leaving ingress", () => {
-    it("is for hosts that carry the ingress proxy", () => {
+describe("leaving ingress rotation", () => {
+    it("applies to hosts that run the ingress controller", () => {
         assert.equal(withdrawIngress.shouldRun?.(new RebootingHost("w1").scope), false);
         assert.equal(withdrawIngress.shouldRun?.(new RebootingHost("cp1").scope), true);
     });
 
-    it("waits until no session is left, and is put back by undo", async () => {
+    it("waits until no session is left, and is reverted by undo", async () => {
         const host = new RebootingHost("cp1");
         host.sessions = [3, 1, 0];
         await withdrawIngress.run(host.scope);
@@ -28,7 +28,7 @@ describe("leaving ingress", () => {
         assert.deepEqual(host.done, ["cp1 maint", "cp1 ready"]);
     });
 
-    it("goes on after the deadline, and says how many sessions the reboot ends", async () => {
+    it("continues after the deadline, and says how many sessions the reboot will cut", async () => {
         const host = new RebootingHost("cp1");
         host.sessions = [2];
         await withdrawIngress.run(host.scope);
@@ -77,7 +77,7 @@ describe("draining a host", () => {
         ]);
     });
 
-    it("asks again while a budget holds a pod", async () => {
+    it("retries while a PDB blocks a pod", async () => {
         const host = new RebootingHost("w1");
         host.pod("shop-1");
         host.evictions = (_, attempt) => (attempt < 5 ? blocked : { kind: "evicted" });
@@ -85,7 +85,7 @@ describe("draining a host", () => {
         assert.ok(host.done.includes("evict shop-1"));
     });
 
-    it("ends with the budget's name when it holds a pod for too long (F54)", async () => {
+    it("fails with the PDB's name if it blocks a pod for too long (F54)", async () => {
         const host = new RebootingHost("w1");
         host.pod("shop-1");
         host.evictions = () => blocked;
@@ -96,7 +96,7 @@ describe("draining a host", () => {
         });
     });
 
-    it("asks again when no API server answers, and ends in the same way when none does", async () => {
+    it("retries while no API server responds, and fails the same way if none ever does", async () => {
         const host = new RebootingHost("w1");
         host.pod("shop-1");
         host.podFailures.push(new Error("no API server answers"), new Error("no API server answers"));
@@ -124,7 +124,7 @@ describe("draining a host", () => {
         assert.deepEqual([host.done, host.clock.monotonic()], [["note evicted-rest"], 0]);
     });
 
-    it("waits for a pod that is ending already, and asks nobody to evict it: a dying namespace would refuse", async () => {
+    it("waits for a terminating pod without evicting it, which a terminating namespace would refuse", async () => {
         const host = new RebootingHost("w1");
         host.evictions = () => ({ kind: "blocked", budget: "", reason: "namespace shop is being terminated" });
         host.pod("shop-1", { ending: true, serves: false, graceSeconds: 90 });
@@ -140,7 +140,7 @@ describe("draining a host", () => {
         assert.equal(host.clock.monotonic(), 90_000);
     });
 
-    it("ends at once when the lock is lost, or when nobody knows who asks", async () => {
+    it("stops immediately if the lock is lost or the credentials are rejected", async () => {
         for (const error of [new LockLostError("bob has it"), new ApiError(401, "Unauthorized", [])]) {
             const host = new RebootingHost("w1");
             host.pod("shop-1");
@@ -149,7 +149,7 @@ describe("draining a host", () => {
         }
     });
 
-    it("goes on with a warning when a pod can be neither evicted nor deleted and the policy is to force", async () => {
+    it("continues with a warning under policy force if a pod can be neither evicted nor deleted", async () => {
         const host = new RebootingHost("w1");
         host.policy = "force";
         host.pod("shop-1");
@@ -160,7 +160,7 @@ describe("draining a host", () => {
         assert.match(host.warnings.join("\n"), /last seen: pod shop\/shop-1 is terminating/);
     });
 
-    it("deletes what is held when the policy is to force", async () => {
+    it("deletes blocked pods under policy force", async () => {
         const host = new RebootingHost("w1");
         host.policy = "force";
         host.pod("shop-1");
@@ -170,7 +170,7 @@ describe("draining a host", () => {
         assert.match(host.warnings[0] ?? "", /deleted, although pod shop\/shop-1 is blocked/);
     });
 
-    it("deletes nothing because its time has passed while the driver stood still", async () => {
+    it("deletes nothing just because its timeout passed while the process was stalled", async () => {
         const host = new RebootingHost("w1");
         host.policy = "force";
         host.pod("shop-1");
@@ -192,14 +192,14 @@ describe("draining a host", () => {
         assert.deepEqual(host.done, ["settle shop-1"]);
     });
 
-    it("puts the host back when replacements do not come", async () => {
+    it("rolls the host back if replacements do not become ready", async () => {
         const host = new RebootingHost("w1");
         host.pod("shop-1");
         host.unsettled = [["Deployment shop/shop has 2 of 3 pods available"]];
         await assert.rejects(evictRest.run(host.scope), { name: "BlockedError", message: /has 2 of 3 pods available/ });
     });
 
-    it("tells each reason that holds a pod once, however often it asks", async () => {
+    it("reports each reason that blocks a pod once, however often it retries", async () => {
         const host = new RebootingHost("w1");
         host.pod("shop-1");
         host.pod("shop-2");
@@ -211,7 +211,7 @@ describe("draining a host", () => {
         );
     });
 
-    it("goes on without a pod that does not end, when the policy is to force (F54)", async () => {
+    it("continues under policy force without a pod that does not terminate (F54)", async () => {
         const host = new RebootingHost("w1");
         host.policy = "force";
         host.endless.add(host.pod("db-0", { storage: true }).uid);
@@ -223,7 +223,7 @@ describe("draining a host", () => {
         assert.deepEqual(host.done, ["note evicted-storage", "evict db-0", "settle db-0"]);
     });
 
-    it("evicts what comes to the cordoned host until the drain's time is over, then refuses", async () => {
+    it("evicts pods that arrive on the cordoned host until the drain times out, then refuses", async () => {
         const host = returning("w1", { owner: "Deployment/shop" });
         await assert.rejects(evictRest.run(host.scope), {
             name: "BlockedError",
@@ -234,7 +234,7 @@ describe("draining a host", () => {
         assert.ok(evictions.length > 5 && evictions.length < 40, `${evictions.length} in 60 s`);
     });
 
-    it("goes on with what comes to the cordoned host when the policy is to force", async () => {
+    it("continues under policy force despite pods that arrive on the cordoned host", async () => {
         const host = returning("w1", { owner: "Deployment/shop" });
         host.policy = "force";
         await evictRest.run(host.scope);
@@ -266,7 +266,7 @@ describe("draining a host", () => {
         assert.deepEqual(host.done.slice(0, 2), ["evict operator-1", "evict operator-2"]);
     });
 
-    it("begins no eviction any more once one was interrupted, and waits for those under way", async () => {
+    it("starts no more evictions once one was interrupted, and waits for those in flight", async () => {
         const host = new RebootingHost("w1");
         host.pod("shop-1");
         host.pod("shop-2");
@@ -292,7 +292,7 @@ describe("draining a host", () => {
         assert.deepEqual([asked, attempts], [2, 2]);
     });
 
-    it("waits for the volumes of evicted pods to be detached, refuses to go on with one that stays, and minds no other", async () => {
+    it("waits for the evicted pods' volumes to detach, refuses if one stays, and ignores others", async () => {
         const host = new RebootingHost("w1");
         host.pod("db-0", { claims: ["shop/data-db-0"] });
         await evictRest.run(host.scope);
@@ -306,8 +306,8 @@ describe("draining a host", () => {
     });
 });
 
-describe("waiting for a proof", () => {
-    it("tells what is missing, and nothing when it passes", async () => {
+describe("waiting for a connectivity check", () => {
+    it("reports what is missing, and nothing once it passes", async () => {
         const host = new RebootingHost("w1");
         const answers = [
             { passed: false, seen: "no route to pod a" },
@@ -331,7 +331,7 @@ function returning(name: string, change: Parameters<RebootingHost["pod"]>[1]): R
     return host;
 }
 
-/** Lets everything that does not wait for time get on. */
+/** Lets all pending promise callbacks run. */
 async function severalTurns(): Promise<void> {
     for (let turn = 0; turn < 20; turn++) await new Promise(setImmediate);
 }

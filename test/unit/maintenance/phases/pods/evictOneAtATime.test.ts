@@ -5,7 +5,7 @@ import { RebootingHost } from "../rebootingHost";
 
 const START_MILLISECONDS = 10_000;
 
-/** Owners that make a replacement for each evicted pod, ready some time later; what was the least that each of them had. */
+/** Owners that replace each evicted pod after a delay, and record their lowest number of ready pods. */
 function replacing(hosts: readonly RebootingHost[], missing: Readonly<Record<string, number>> = {}) {
     const least: Record<string, number> = {};
     const evictedAt: { readonly owner: string; readonly time: number }[] = [];
@@ -30,7 +30,7 @@ const web = { owner: "Deployment/web" };
 const evictions = ({ done }: RebootingHost) => done.filter((what) => what.startsWith("evict "));
 
 describe("pods of one owner on a host that is drained", () => {
-    it("go one after the other, each when the replacement of the one before is ready, without any budget", async () => {
+    it("are evicted one at a time, each after the previous replacement is ready, even without a PDB", async () => {
         const host = new RebootingHost("w1");
         for (const name of ["web-1", "web-2", "web-3"]) host.pod(name, web);
         const { mostAway } = replacing([host]);
@@ -39,7 +39,7 @@ describe("pods of one owner on a host that is drained", () => {
         assert.deepEqual(evictions(host), ["evict web-1", "evict web-2", "evict web-3"]);
     });
 
-    it("go side by side with those of others", async () => {
+    it("are evicted concurrently with those of other owners", async () => {
         const host = new RebootingHost("w1");
         for (const app of ["a", "b", "c"]) host.pod(app, { owner: `Deployment/${app}` });
         const { evictedAt } = replacing([host]);
@@ -50,7 +50,7 @@ describe("pods of one owner on a host that is drained", () => {
         );
     });
 
-    it("do not go at the same time on two hosts that go together", async () => {
+    it("are not evicted at the same time on two hosts of a batch", async () => {
         const hosts = ["w1", "w2"].map((name) => new RebootingHost(name));
         for (const host of hosts) for (const index of [1, 2]) host.pod(`${host.name}-${index}`, web);
         const { mostAway, evictedAt } = replacing(hosts);
@@ -58,7 +58,7 @@ describe("pods of one owner on a host that is drained", () => {
         assert.deepEqual([mostAway, evictedAt.length], [{ "Deployment/web": 1 }, 4]);
     });
 
-    it("wait for the grace of one that ends on a host beside theirs", async () => {
+    it("wait for the grace period of one that terminates on another host of the batch", async () => {
         const hosts = ["w1", "w2"].map((name) => new RebootingHost(name));
         for (const host of hosts) host.pod(host.name, { ...web, graceSeconds: 120 });
         const { evictedAt } = replacing(hosts);
@@ -68,7 +68,7 @@ describe("pods of one owner on a host that is drained", () => {
         assert.equal(evictedAt.length, 2);
     });
 
-    it("take as long as they need together: the time counts for each", async () => {
+    it("each get their own timeout", async () => {
         const host = new RebootingHost("w1");
         for (let index = 0; index < 12; index++) host.pod(`web-${index}`, web);
         replacing([host]);
@@ -77,7 +77,7 @@ describe("pods of one owner on a host that is drained", () => {
         assert.equal(evictions(host).length, 12);
     });
 
-    it("go at once when they serve nobody anyway, or do a Job's work", async () => {
+    it("are evicted immediately if they serve no traffic or belong to a Job", async () => {
         const host = new RebootingHost("w1");
         host.pod("web-1", { ...web, serves: false });
         host.pod("web-2", { ...web, serves: false });
@@ -88,7 +88,7 @@ describe("pods of one owner on a host that is drained", () => {
         assert.deepEqual([evictions(host).length, host.clock.monotonic()], [4, 0]);
     });
 
-    it("stay, and put the host back in the drain's time, where the owner is short and stays so", async () => {
+    it("stay, and roll the host back at the drain timeout, if the owner stays short of replicas", async () => {
         const host = new RebootingHost("w1");
         for (const name of ["web-1", "web-2"]) host.pod(name, web);
         replacing([host], { "Deployment/web": 1 });
@@ -100,7 +100,7 @@ describe("pods of one owner on a host that is drained", () => {
         assert.ok(host.clock.monotonic() <= host.scope.settings.deadlines.drain.milliseconds);
     });
 
-    it("go with a warning, after one wait, where the owner stays short and the policy is to force", async () => {
+    it("are evicted with a warning under policy force, after one wait, if the owner stays short", async () => {
         const host = new RebootingHost("w1");
         host.policy = "force";
         for (const name of ["web-1", "web-2", "web-3"]) host.pod(name, web);
@@ -111,7 +111,7 @@ describe("pods of one owner on a host that is drained", () => {
         assert.ok(host.clock.monotonic() <= host.scope.settings.deadlines.drain.milliseconds);
     });
 
-    it("are deleted one after the other, too, where a budget holds them and the policy is to force", async () => {
+    it("are also deleted one at a time under policy force if a PDB blocks them", async () => {
         const host = new RebootingHost("w1");
         host.policy = "force";
         for (const name of ["web-1", "web-2"]) host.pod(name, web);
@@ -128,7 +128,7 @@ describe("pods of one owner on a host that is drained", () => {
         ["was evicted", false],
         ["was ending already", true],
     ] as const) {
-        it(`stay where the owner is of an unknown kind, and one that ${what} does not end`, async () => {
+        it(`stay if the owner is of an unknown kind, and one that ${what} does not terminate`, async () => {
             const host = new RebootingHost("w1");
             const owner = "StrimziPodSet.core.strimzi.io/kafka";
             host.endless.add(host.pod("k-0", { owner, ending }).uid);
@@ -141,7 +141,7 @@ describe("pods of one owner on a host that is drained", () => {
         });
     }
 
-    it("end one after the other where the owner is of a kind that does not say how many it wants", async () => {
+    it("terminate one at a time if the owner does not report its desired replicas", async () => {
         const host = new RebootingHost("w1");
         const pods = ["web-1", "web-2"].map((name) => host.pod(name, { owner: "CloneSet.apps.kruise.io/web" }));
         const grace = 5000;

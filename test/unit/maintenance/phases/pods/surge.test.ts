@@ -13,7 +13,7 @@ import { quietWorld, type World } from "../../engine/simulation/world";
 import { healthyPods } from "../../engine/simulation/worldRules";
 import { RebootingHost } from "../rebootingHost";
 
-/** w1 is cordoned and has the only pod of a Deployment. Remembers how few pods of it were ready at any time. */
+/** w1 is cordoned and has a Deployment's only pod. Records the lowest number of ready pods. */
 function setUp(together = ["w1"]) {
     const world: World = { ...quietWorld(sampleInventory()), surge: true, singles: new Set(["web"]) };
     world.hosts.get("w1")!.cordonedBy = RUN_ID;
@@ -33,13 +33,13 @@ function setUp(together = ["w1"]) {
 }
 
 describe("the only pod of a Deployment", () => {
-    it("moves only when the run is told to surge", () => {
+    it("is moved only with --surge", () => {
         const { scope } = setUp();
         assert.equal(surge.shouldRun?.(scope), true);
         assert.equal(surge.shouldRun?.({ ...scope, settings: SETTINGS }), false);
     });
 
-    it("is there until the new one serves elsewhere, so that the drain finds nothing of it", async () => {
+    it("keeps running until the new one serves elsewhere, so that the drain has nothing to evict", async () => {
         const { world, ports, scope, nodes, leastReady } = setUp();
         await surge.run(scope);
         assert.deepEqual(await ports.pods.evictable(["w1"]), []);
@@ -78,7 +78,7 @@ describe("the only pod of a Deployment", () => {
     it("needs no pause if it has a preStop hook", async () =>
         assert.deepEqual(await delayAfter(3000, { sleepSeconds: 5 }), { seconds: 0, warnings: "" }));
 
-    it("is left to the drain where its owner cannot make the new one first", async () => {
+    it("is left to the drain if its owner cannot create the new one first", async () => {
         const { world, ports, notes, scope } = setUp();
         const { singles } = ports.rollouts;
         ports.rollouts.singles = async (pods) =>
@@ -94,7 +94,7 @@ describe("the only pod of a Deployment", () => {
             async (order: () => Promise<void>) => order().then(() => Promise.reject(new LockLostError("killed"))),
         ],
     ] as const) {
-        it(`is made anew once, also when the run died right ${when} the order`, async () => {
+        it(`is restarted once, even if the run died right ${when} the request`, async () => {
             const { world, ports, scope, nodes, leastReady } = setUp();
             const { restart } = ports.rollouts;
             ports.rollouts.restart = (...order) => dies(() => restart(...order));
@@ -108,7 +108,7 @@ describe("the only pod of a Deployment", () => {
         });
     }
 
-    it("is moved after a rollout of somebody else that has left it there, not during it", async () => {
+    it("is moved only after another rollout has finished and left it there", async () => {
         const { world, ports, scope, nodes } = setUp();
         const end = world.now + 20_000;
         const { unfinished, restart } = ports.rollouts;
@@ -122,7 +122,7 @@ describe("the only pod of a Deployment", () => {
         assert.deepEqual([nodes(), world.restarts.length], [["w2"], 1]);
     });
 
-    it("keeps the host when the new one does not come, and the Deployment is named", async () => {
+    it("blocks the host if the new one does not become ready, and names the Deployment", async () => {
         const { world, ports, scope, warnings } = setUp();
         const why = "Deployment default/web has made 0 of 1 new pods (exceeded quota: small)";
         const { unfinished } = ports.rollouts;
@@ -171,7 +171,7 @@ describe("the only pod of a Deployment", () => {
         assert.match(warnings.join(), /was paused; pod web-0 is evicted instead/);
     });
 
-    it("is made anew although an API server was away when that was ordered", async () => {
+    it("is restarted although an API server was down at the request", async () => {
         const { ports, scope, nodes } = setUp();
         const { restart } = ports.rollouts;
         let refusals = 3;
@@ -181,7 +181,7 @@ describe("the only pod of a Deployment", () => {
         assert.deepEqual(nodes(), ["w2"]);
     });
 
-    it("keeps the host when its Deployment may not be changed, and says who is against it", async () => {
+    it("blocks the host if its Deployment may not be changed, and says what denies it", async () => {
         const { ports, scope, warnings } = setUp();
         const denial = 'admission webhook "labels.example.org" denied the request: label team is missing';
         ports.rollouts.restart = () => Promise.reject(new ApiError(403, denial, []));
@@ -193,7 +193,7 @@ describe("the only pod of a Deployment", () => {
         assert.match(warnings.join(), /label team is missing/);
     });
 
-    it("does not move to a host that goes at the same time", async () => {
+    it("does not move to another host of the same batch", async () => {
         const { world, ports, scope, nodes } = setUp(["w1", "w2"]);
         const { pause } = ports.clock;
         const cordoned = world.now + 10_000;
@@ -205,7 +205,7 @@ describe("the only pod of a Deployment", () => {
         assert.deepEqual([nodes(), world.restarts.length], [["w3"], 1]);
     });
 
-    it("waits no longer for such a host than that may take to be cordoned", async () => {
+    it("waits for such a host no longer than its cordon may take", async () => {
         const { world, scope, nodes } = setUp(["w1", "w2"]);
         const before = world.now;
         await surge.run(scope);

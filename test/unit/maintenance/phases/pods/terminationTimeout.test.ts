@@ -5,7 +5,7 @@ import { evictStorage } from "../../../../../maintenance/phases/pods/evictStorag
 import { surge } from "../../../../../maintenance/phases/pods/surge";
 import { RebootingHost } from "../rebootingHost";
 
-/** A host whose drain timeout is 60 s, with pods that end so long after their eviction, at the same time all. */
+/** A host with a drain timeout of 60 s, whose pods all terminate this long after their eviction. */
 function hostWithPods(endAfter: number, ...pods: Partial<EvictablePod>[]): RebootingHost {
     const host = new RebootingHost("w1");
     for (const [index, change] of pods.entries()) host.endless.add(host.pod(`db-${index}`, change).uid);
@@ -20,14 +20,14 @@ function hostWithPods(endAfter: number, ...pods: Partial<EvictablePod>[]): Reboo
     return host;
 }
 
-describe("a pod whose own grace is longer than the drain timeout", () => {
+describe("a pod whose grace period is longer than the drain timeout", () => {
     it("may use all of it", async () => {
         const host = hostWithPods(90, { storage: true, graceSeconds: 90 });
         await evictStorage.run(host.scope);
         assert.equal(host.clock.monotonic(), 90_000);
     });
 
-    it("is not waited for without end", async () => {
+    it("is not waited for forever", async () => {
         const host = hostWithPods(3600, { graceSeconds: 90 });
         await assert.rejects(evictRest.run(host.scope), {
             name: "BlockedError",
@@ -35,7 +35,7 @@ describe("a pod whose own grace is longer than the drain timeout", () => {
         });
     });
 
-    it("holds up its sibling for as long, which its owner cannot spare before", async () => {
+    it("delays the eviction of its sibling for as long", async () => {
         const host = hostWithPods(3600, { graceSeconds: 90, owner: "StatefulSet/db" });
         const [first] = host.pods;
         host.pod("db-1", { graceSeconds: 90, owner: "StatefulSet/db" });
@@ -59,13 +59,13 @@ describe("a pod whose own grace is longer than the drain timeout", () => {
         assert.equal(host.clock.monotonic(), 60_000);
     });
 
-    it("may use it, too, when a rollout has made the new one", async () => {
+    it("may also use it after a rollout has created the new pod", async () => {
         const host = hostWithPods(100, { graceSeconds: 90, owner: "Deployment/db" });
         await surge.run(host.scope);
         assert.equal(host.clock.monotonic(), 100_000);
     });
 
-    it("is asked for again when an API server does not answer at once", async () => {
+    it("is queried again if an API server does not respond", async () => {
         for (const failing of [1, 2, 3, 4]) {
             const host = hostWithPods(100, { graceSeconds: 90, owner: "Deployment/db" });
             const { pods } = host.scope.ports;

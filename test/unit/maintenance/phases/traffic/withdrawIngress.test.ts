@@ -2,22 +2,22 @@ import assert from "node:assert/strict";
 import { withdrawIngress } from "../../../../../maintenance/phases/traffic/withdrawIngress";
 import { RebootingHost } from "../rebootingHost";
 
-describe("going back into ingress without a reboot", () => {
-    it("waits until the ingress answers: its pods were ended with the API server (TRAPS 63)", async () => {
+describe("returning to ingress rotation without a reboot", () => {
+    it("waits until the ingress responds, because its pods stopped with the API server (TRAPS 63)", async () => {
         const host = new RebootingHost("cp1");
         host.proofs = [false, false, true];
         await withdrawIngress.undo?.(host.scope);
         assert.deepEqual([host.proofs, host.done, host.warnings], [[true], ["cp1 ready"], []]);
     });
 
-    it("takes no time when the ingress answers", async () => {
+    it("takes no time if the ingress responds", async () => {
         const host = new RebootingHost("cp1");
         const began = host.clock.now();
         await withdrawIngress.undo?.(host.scope);
         assert.deepEqual([host.done, host.clock.now()], [["cp1 ready"], began]);
     });
 
-    it("does not wait for ever: users are let in all the same, and the person is told", async () => {
+    it("returns the host to rotation at the timeout anyway, with a warning", async () => {
         const host = new RebootingHost("cp1");
         host.proofs = [false];
         await withdrawIngress.undo?.(host.scope);

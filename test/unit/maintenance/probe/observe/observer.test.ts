@@ -13,7 +13,7 @@ import { blindLaneSources, simLaneSources } from "./simLaneSources";
 
 const inventory = sampleInventory();
 
-/** Lets time pass by hand; everything that waits for it then runs on. */
+/** A clock that the test advances by hand. */
 class HandClock {
     private time = 0;
     private waiting: { readonly at: number; go(): void }[] = [];
@@ -37,7 +37,7 @@ class HandClock {
 
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-/** A question whose answer is what `state` says at that moment. */
+/** A query that returns the current value of `state`. */
 function question(state: () => Promise<string>, subjects = ["w1"]): LaneQuery {
     return {
         lane: "node",
@@ -66,7 +66,7 @@ describe("the observer of a run", () => {
         return events.map((event) => `${event.time} ${event.lane} ${event.subject} ${event.value}`);
     }
 
-    it("tells the first state, then what changes, with the time of asking", async () => {
+    it("emits the first state and then each change, with the time of the poll", async () => {
         assert.deepEqual(await seenOf(["Ready", "Ready", "NotReady", "NotReady", "Ready"], clock()), [
             "0 node w1 Ready",
             "2000 node w1 NotReady",
@@ -74,7 +74,7 @@ describe("the observer of a run", () => {
         ]);
     });
 
-    it("takes a question that fails for no answer, and asks again", async () => {
+    it("reports a failed query as no answer, and polls again", async () => {
         assert.deepEqual(await seenOf(["throws", "Ready", "throws", "throws", "Ready"], clock()), [
             "0 node w1 no answer",
             "1000 node w1 Ready",
@@ -83,7 +83,7 @@ describe("the observer of a run", () => {
         ]);
     });
 
-    it("asks nothing of a kind while such a question is under way, and other kinds all the same", async () => {
+    it("does not overlap polls of one query, and keeps polling the others", async () => {
         const time = clock();
         let slow = 0;
         let quick = 0;
@@ -101,7 +101,7 @@ describe("the observer of a run", () => {
         assert.deepEqual(events.find(({ subject }) => subject === "w1")?.time, 0);
     });
 
-    it("tells nothing after its end, not even of a question that was under way", async () => {
+    it("emits nothing after it is stopped, even for a poll in flight", async () => {
         const time = clock();
         const answer: { give?: (value: string) => void } = {};
         const events: LaneEvent[] = [];
@@ -115,7 +115,7 @@ describe("the observer of a run", () => {
         assert.deepEqual([events, asked], [[], 1]);
     });
 
-    it("ends quietly when events cannot be written", async () => {
+    it("stops quietly if events cannot be written", async () => {
         const time = clock();
         let asked = 0;
         observeLanes([question(() => (asked++, Promise.resolve("Ready")))], time, () => {
@@ -125,7 +125,7 @@ describe("the observer of a run", () => {
         assert.equal(asked, 1);
     });
 
-    it("tells as much as is needed to know every state at any time", () => {
+    it("emits enough to reconstruct every state at any time", () => {
         const value = fc.constantFrom("up", "down", "maint");
         const round = fc.array(fc.record({ subject: fc.constantFrom("a", "b", "c"), value }), { maxLength: 3 });
         const distinct = round.map((values) => [...new Map(values.map((one) => [one.subject, one])).values()]);
@@ -146,13 +146,13 @@ describe("the observer of a run", () => {
     });
 });
 
-describe("what is looked at during a run", () => {
+describe("the lane queries of a run", () => {
     const asked = async (sources: LaneSources) => {
         const answers = laneQueries(inventory, sources).map(async (one) => [one.lane, await one.poll()] as const);
         return new Map(await Promise.all(answers));
     };
 
-    it("is the address, every server of every balancer, etcd's leader, and the nodes", async () => {
+    it("cover the VIP, every server of every load balancer, etcd's leader and the nodes", async () => {
         const answers = await asked(simLaneSources(quietWorld(inventory)));
         assert.deepEqual(answers.get("virtual-address"), [{ subject: "10.89.0.10", value: "lb1" }]);
         assert.deepEqual(answers.get("etcd-leader"), [{ subject: "sample", value: "cp1" }]);
@@ -164,13 +164,13 @@ describe("what is looked at during a run", () => {
         );
     });
 
-    it("is no balancer and no address where the cluster has none of its own", () => {
+    it("omit the VIP and load balancers if the inventory has none", () => {
         const external = { ...inventory, loadBalancers: [] };
         const lanes = laneQueries(external, blindLaneSources).map(({ lane }) => lane);
         assert.deepEqual(lanes, ["etcd-leader", "node"]);
     });
 
-    it("names nobody where nobody has the address or leads", async () => {
+    it("report nobody if there is no VIP owner or leader", async () => {
         const world = quietWorld(inventory);
         const nobody = () => Promise.resolve(undefined);
         const answers = await asked({ ...simLaneSources(world), addressOwner: nobody, etcdLeader: nobody });
@@ -178,7 +178,7 @@ describe("what is looked at during a run", () => {
         assert.deepEqual(answers.get("etcd-leader"), [{ subject: "sample", value: "nobody" }]);
     });
 
-    it("tells servers that are set aside, down, missing, or on a balancer that does not answer", () => {
+    it("report servers that are out of rotation, down, missing, or on an unreachable load balancer", () => {
         const server = { balancer: "lb1", purpose: "ingress", backend: "ingress-http", sessions: 0 } as const;
         const values = serverValues(inventory, [
             {
@@ -198,7 +198,7 @@ describe("what is looked at during a run", () => {
         assert.equal(of("lb2/ingress-http/cp1"), "no answer");
     });
 
-    it("tells nodes that are cordoned, not ready, or not there", () => {
+    it("report nodes that are cordoned, not ready or missing", () => {
         const values = nodeValues(inventory, [
             { name: "cp1", condition: "Ready", cordoned: false },
             { name: "cp2", condition: "Ready", cordoned: true },

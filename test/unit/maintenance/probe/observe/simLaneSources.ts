@@ -2,7 +2,7 @@ import type { LaneSources } from "../../../../../maintenance/cluster/laneSources
 import type { World } from "../../engine/simulation/world";
 import { isReady } from "../../engine/simulation/worldRules";
 
-/** What can be seen of a simulated cluster; looking takes no time there and changes nothing. */
+/** The lane sources of a simulated cluster. Queries take no time and change nothing. */
 export function simLaneSources(world: World): LaneSources {
     const { hosts, inventory } = world;
     const ready = (name: string) => isReady(world, hosts.get(name)!);
@@ -44,7 +44,7 @@ export function simLaneSources(world: World): LaneSources {
 
 const silent = () => Promise.reject(new Error("no answer"));
 
-/** A cluster of which nothing can be seen. */
+/** Lane sources whose queries all fail. */
 export const blindLaneSources: LaneSources = {
     balancers: silent,
     addressOwner: silent,

@@ -31,13 +31,13 @@ const said = (lanes: readonly LaneSpan[]) =>
     );
 
 describe("the states of a host below its phases", () => {
-    it("leave out what kept one state all the time", () => {
+    it("omit lanes that never changed", () => {
         assert.deepEqual(said([...lane("node", "w1", "Ready"), ...lane("node", "w2", "Ready", "NotReady")]), [
             "w2 node: 0 Ready, 1 NotReady",
         ]);
     });
 
-    it("are one for all balancers, the worst, and where when it is not everywhere", () => {
+    it("merge all load balancers into the worst state, and say where unless it is everywhere", () => {
         const lanes = [
             ...lane("balancer-server", "lb1/ingress-http/cp1", "up", "maint", "maint", "up"),
             ...lane("balancer-server", "lb2/ingress-http/cp1", "up", "up", "maint", "up"),
@@ -45,7 +45,7 @@ describe("the states of a host below its phases", () => {
         assert.deepEqual(said(lanes), ["cp1 ingress-http: 0 up, 1 maint at lb1, 2 maint, 3 up"]);
     });
 
-    it("are one for backends with the same states at the same times", () => {
+    it("merge backends with the same states at the same times", () => {
         const lanes = ["ingress-http", "ingress-https", "k8s-api"].flatMap((backend) =>
             lane("balancer-server", `lb1/${backend}/cp1`, "up", backend === "k8s-api" ? "down" : "maint", "up"),
         );
@@ -55,7 +55,7 @@ describe("the states of a host below its phases", () => {
         ]);
     });
 
-    it("tell of a balancer without an answer at that balancer, not at every server", () => {
+    it("show an unreachable load balancer in its own row, not at every server", () => {
         const lanes = ["cp1", "cp2"].flatMap((host) => [
             ...lane("balancer-server", `lb1/k8s-api/${host}`, "up", "no answer", "up"),
             ...lane("balancer-server", `lb2/k8s-api/${host}`, "up", "up", "up"),
@@ -63,18 +63,18 @@ describe("the states of a host below its phases", () => {
         assert.deepEqual(said(lanes), ["lb1 balancer: 0 reachable, 1 no answer, 2 reachable"]);
     });
 
-    it("say no answer of a server when no balancer answers", () => {
+    it("show no answer for a server if no load balancer is reachable", () => {
         const lanes = lane("balancer-server", "lb1/k8s-api/cp1", "up", "no answer");
         assert.ok(said(lanes).includes("cp1 k8s-api: 0 up, 1 no answer"));
     });
 
-    it("come of any subjects, ours or not", () => {
+    it("accept subjects from other programs", () => {
         assert.deepEqual(said(lane("balancer-server", "cp1", "up", "down")), ["cp1 server: 0 up, 1 down"]);
     });
 });
 
-describe("lanes as one", () => {
-    it("have at each time what joins the values of that time, and no two neighbours alike", () => {
+describe("merged lanes", () => {
+    it("have the joined value at each time, and no equal neighbours", () => {
         const cuts = fc
             .uniqueArray(fc.nat(50), { minLength: 2, maxLength: 8 })
             .map((list) => list.toSorted((a, b) => a - b));
@@ -116,7 +116,7 @@ describe("lanes as one", () => {
     });
 });
 
-describe("phases side by side", () => {
+describe("overlapping phases", () => {
     const span = (start: number, end: number) => ({ start, end });
 
     it("share the height only while they overlap", () => {
@@ -147,14 +147,14 @@ describe("phases side by side", () => {
     });
 });
 
-describe("the looks of the chart", () => {
-    it("put phases with others of their purpose, their undoing as well, and what all is for by itself", () => {
+describe("the styles of the chart", () => {
+    it("group phases and their undo by purpose, and show the main change by itself", () => {
         const words = PURPOSES.map((purpose) => purposeOf({ phase: "undo-reboot", purpose }));
         assert.equal(new Set(words).size, PURPOSES.length);
         assert.equal(words[PURPOSES.indexOf("change")], "reboot");
     });
 
-    it("give phases of others a colour by themselves", () => {
+    it("give other programs' phases their own colours", () => {
         const phases = ["reboot", "drain", "upgrade"].map((phase): PhaseSpan => ({
             host: "w1",
             phase,
@@ -166,7 +166,7 @@ describe("the looks of the chart", () => {
         assert.equal(new Set(purposes(phases).values()).size, 3);
     });
 
-    it("know every state that a run's observer tells", () => {
+    it("cover every state that the observer emits", () => {
         const inventory = sampleInventory();
         const node = (condition: string, cordoned = false) =>
             nodeValues(inventory, [{ name: "w1", condition, cordoned }]).find(({ subject }) => subject === "w1")!.value;
@@ -188,7 +188,7 @@ describe("the looks of the chart", () => {
 });
 
 describe("the chart of a rolling reboot", () => {
-    it("has the cluster's own rows first, then each host with its states", async () => {
+    it("has the cluster-wide rows first, then each host with its states", async () => {
         const budget = { failed: 0, outage: undefined, minRate: 0.98, maxStall: Duration.milliseconds(500) };
         const rows = chartRows(probeReport(await rebootedRun({ failing: true }), budget));
         const node = ["  node"];
@@ -204,7 +204,7 @@ describe("the chart of a rolling reboot", () => {
         );
     });
 
-    it("names the host of a state where nothing was done to the host", () => {
+    it("names the host of a state if that host has no phases", () => {
         const report = { phases: [], lanes: lane("node", "w1", "Ready", "NotReady") };
         const rows = chartRows(report as unknown as Parameters<typeof chartRows>[0]);
         assert.deepEqual(
