@@ -21,6 +21,8 @@ export const SUPPORTED_COMMANDS: readonly string[] = [
         "reboot",
         "drain",
         "undrain",
+        "fence",
+        "repair",
         "upgrade --packages",
         "resume",
         "abort",

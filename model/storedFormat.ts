@@ -28,6 +28,7 @@ export const STORED_FORMATS = {
     unattended: { field: ANNOTATION, version: 1 },
     /** Version 2 only while it has a fenced host, whose taint an older `undrain` would leave. */
     drainRecord: { field: ANNOTATION, version: 2 },
+    powerRecord: { field: ANNOTATION, version: 1 },
     hostLock: { field: "formatVersion", version: 1 },
     /** The host scripts steps.sh, accept.sh and reset.sh check it, too. */
     ownerFile: { field: "format", version: 1 },

@@ -1,4 +1,6 @@
 import { HOST_ACTIONS, ROLLING_ACTIONS } from "../../maintenance/actions/actions";
+import { FENCE_HOST } from "../../maintenance/actions/drain/fence";
+import { FENCE_SEQUENCE } from "../../maintenance/actions/drain/fencePhases";
 import { departureOf } from "../../maintenance/actions/leave/departure";
 import { DESTROY } from "../../maintenance/actions/leave/destroy";
 import { REBOOT } from "../../maintenance/actions/reboot/reboot";
@@ -66,6 +68,8 @@ export function phasesPage(): string {
         "The phases of each command, in order. Phases with the same step number run concurrently. In a lockstep sequence, each phase finishes on all hosts before the next one starts. [Rolling reboots](../guide/reboot.md) and [Disaster recovery](../operations/disaster-recovery.md) explain them. On the lab, `quorate reboot --dry-run` prints:",
         `\`\`\`\n${planHeading(REBOOT)}\n${planText(LAB, REBOOT)}\n\`\`\``,
         ...[...ROLLING_ACTIONS, ...HOST_ACTIONS].flatMap((action) => section(titleOf(action), action.sequences)),
+        ...section(FENCE_HOST.command, { "any role": FENCE_SEQUENCE }),
+        "`quorate repair` runs these phases, and then those of `quorate undrain`.",
         ...section("A host leaves", departures()),
         "A dead host skips the phases that need it. The next `pulumi up` finishes an interrupted removal.",
         ...section(DESTROY.command, DESTROY.sequences),

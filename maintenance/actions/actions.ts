@@ -25,6 +25,7 @@ import {
 } from "./etcd/members";
 import { REPAIR, repairJob } from "./etcd/repair";
 import { REBOOT } from "./reboot/reboot";
+import { VERIFY_POWER } from "./reboot/verifyPower";
 import { RECONCILE_WITHOUT_API, reconcileWithoutApiJob } from "./reconcile/withoutApi";
 import { RECOVER } from "./recover/phases";
 import { recoverJob } from "./recover/recover";
@@ -38,6 +39,7 @@ export { compactJob, defragJob } from "./etcd/defrag";
 export { moveLeaderJob, promoteJob, removeJob, replaceJob } from "./etcd/members";
 export { repairJob } from "./etcd/repair";
 export { rebootJob } from "./reboot/reboot";
+export { verifyPowerJob } from "./reboot/verifyPower";
 export { recoverJob } from "./recover/recover";
 export { restoreFileJob, restoreJob, undoRestoreJob } from "./restore/restore";
 export { upgradeJob } from "./upgrade/upgrade";
@@ -45,6 +47,7 @@ export { upgradeJob } from "./upgrade/upgrade";
 /** The actions that are resumed from a journal, which names them. */
 export const ROLLING_ACTIONS: readonly RollingAction[] = [
     REBOOT,
+    VERIFY_POWER,
     UPGRADE,
     CERTS,
     CERTS_IN_PLACE,

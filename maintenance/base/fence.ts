@@ -1,5 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 
+// This fences commands with the cluster lock. `quorate fence`, which turns hosts off, is in actions/drain/fence.ts.
+
 /** Verifies that this run still holds the cluster lock. @throws LockLostError if it does not */
 type LockCheck = () => Promise<void>;
 

@@ -13,7 +13,7 @@ import { completionCommand } from "./commands/completionCommand";
 import { diffCommand, reconcileCommand } from "./commands/diffCommand";
 import { discoverCommand } from "./commands/discoverCommand";
 import { doctorCommand } from "./commands/doctorCommand";
-import { drainCommand, undrainCommand } from "./commands/drainCommand";
+import { drainCommand, fenceCommand, repairCommand, undrainCommand } from "./commands/drainCommand";
 import { drillCommand } from "./commands/drillCommand";
 import { etcdCommand } from "./commands/etcdCommand";
 import { exportCommand } from "./commands/exportCommand";
@@ -70,6 +70,8 @@ export function program(io: Io): Command {
                 rebootCommand(io),
                 drainCommand(io),
                 undrainCommand(io),
+                fenceCommand(io),
+                repairCommand(io),
                 upgradeCommand(io),
                 reconcileCommand(io),
                 certsCommand(io),

@@ -164,7 +164,11 @@ export async function rebootCluster(
     io: Io,
 ): Promise<number> {
     return run(
-        actions.rebootJob(cluster, await resolveHosts(options, cluster), io),
+        (options.verifyPower ? actions.verifyPowerJob : actions.rebootJob)(
+            cluster,
+            await resolveHosts(options, cluster),
+            io,
+        ),
         await probedSession(cluster, options, io),
     );
 }

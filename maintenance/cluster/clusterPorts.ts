@@ -16,6 +16,7 @@ import type { KubernetesPackages } from "./kubernetesPackages";
 import type { LeaderReadings } from "./leaders";
 import type { NodeControl } from "./nodes";
 import type { PodControl } from "./pods";
+import type { PowerControl } from "./power";
 import type { ProxyControl } from "./proxies";
 import type { AddonControl, PackageControl, ReleaseControl } from "./releases";
 import type { ReplacementPodReadings } from "./replacementPods";
@@ -42,6 +43,7 @@ export interface ClusterPorts {
     readonly leaders: LeaderReadings;
     readonly etcd: EtcdControl;
     readonly hosts: HostControl;
+    readonly power: PowerControl;
     readonly kubelets: KubeletControl;
     readonly certificates: CertificateControl;
     readonly packages: PackageControl;

@@ -33,6 +33,9 @@ export const ABANDONED_BY = "quorate abort";
 /** See {@link drainRecordSchema}. */
 export type DrainRecord = z.output<typeof drainRecordSchema>;
 
+/** How far the fence of a host has come. */
+export type Fence = NonNullable<DrainRecord[string]["fence"]>;
+
 /** ConfigMap `quorate-drained` in kube-system. Only the holder of the cluster lock writes it. */
 export interface DrainStore {
     /** @throws StoredFormatError if it is damaged or newer */

@@ -157,7 +157,7 @@ export interface HostChanges {
      * @returns whether it responded
      * @throws RebootInhibitedError
      */
-    reboot(host: string): Promise<boolean>;
+    reboot(host: string, verb?: "reboot" | "poweroff"): Promise<boolean>;
     /** Stops kubelet permanently, so that a removed node does not register again. */
     stopKubelet(host: string): Promise<void>;
     /**

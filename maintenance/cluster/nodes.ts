@@ -15,6 +15,25 @@ export const REMEDIATION_EXCLUSION = {
     marker: "quorate.dev/excluded-from-remediation",
 } as const;
 
+/** Makes Kubernetes delete a node's pods and detach their volumes. On a host that still runs, it corrupts data. */
+export const OUT_OF_SERVICE_TAINT = {
+    key: "node.kubernetes.io/out-of-service",
+    value: "nodeshutdown",
+    effect: "NoExecute",
+} as const;
+
+/** The unfinished pods of a node whose host has died. Names are `namespace/name`. */
+export interface StrandedPods {
+    /** Those that the out-of-service taint deletes, apart from DaemonSet pods. */
+    readonly leaving: readonly string[];
+    /** Those that tolerate it, apart from DaemonSet and static pods. */
+    readonly tolerating: readonly string[];
+    /** The PVCs of the former. */
+    readonly claims: readonly string[];
+    /** The DaemonSet and static pods that were not ready before, by their keys in a run's baseline. */
+    readonly unready: readonly string[];
+}
+
 /** CPU in millicores, memory in bytes. */
 export interface Resources {
     readonly cpu: number;
@@ -28,6 +47,10 @@ export interface NodeView extends NodeFacts {
     readonly address?: string;
     /** Its label `topology.kubernetes.io/zone`, unless that is empty. */
     readonly zone?: string;
+    /** Missing while it is Ready. */
+    readonly notReadySince?: Date;
+    /** Whether it has the out-of-service taint. */
+    readonly outOfService?: true;
     readonly podCidr: string | undefined;
     /** Ready, but flannel has not announced its podCIDR. */
     readonly lacksFlannel: boolean;
@@ -118,6 +141,7 @@ export interface NodeReadings {
     /** The other tools that may reboot a node now. */
     rebooters(): Promise<readonly Rebooter[]>;
     remediators(): Promise<Remediators>;
+    strandedPods(name: string): Promise<StrandedPods>;
     /** The node's current DaemonSet pods and static pods. */
     nodeLocalPods(name: string): Promise<NodeLocalPods>;
     /**
@@ -154,6 +178,8 @@ export interface NodeChanges {
      * (`failedPodsBackoff` in Kubernetes' daemon_controller.go).
      */
     removeEnded(name: string): Promise<readonly string[]>;
+    /** Sets or removes the out-of-service taint. Set it only if the host is known to be off. */
+    setOutOfService(name: string, isOut: boolean): Promise<void>;
     /** Deletes the Node. Succeeds if it is already gone. */
     remove(name: string): Promise<void>;
 }

@@ -1,5 +1,8 @@
 import { z } from "zod";
 
+/** Of a stored reason. A ConfigMap holds 1 MiB, and a refusal can name hundreds of hosts. */
+export const MAX_REASON = 2000;
+
 const time = z.iso.datetime();
 
 const schedule = z.object({

@@ -1,6 +1,6 @@
 import { INVENTORY_RECORD } from "../../model/inventory";
 import { PROXY_SERVER } from "../../steps/localBalancer/localBalancerScripts";
-import { DRAINED_NAME, FAULTS_NAME, MIRROR_NAME } from "../adapters/kubernetes/runRecords";
+import { DRAINED_NAME, FAULTS_NAME, MIRROR_NAME, POWER_NAME } from "../adapters/kubernetes/runRecords";
 import { UNATTENDED_NAME } from "../adapters/kubernetes/unattendedStore";
 import { groupKind, isRecord, objectKey, type ApiObject } from "./apiObject";
 
@@ -179,6 +179,7 @@ function isMaintenanceObject({ kind, metadata: { name, labels } }: ApiObject): b
         (name === MIRROR_NAME ||
             name === FAULTS_NAME ||
             name === DRAINED_NAME ||
+            name === POWER_NAME ||
             name === UNATTENDED_NAME ||
             labels?.["app.kubernetes.io/name"] === "quorate-probe")
     );

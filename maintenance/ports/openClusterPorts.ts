@@ -20,10 +20,17 @@ import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import { openLeaders } from "../adapters/kubernetes/leaderLeases";
 import { openNodeControl } from "../adapters/kubernetes/nodeControl";
 import { openPodControl } from "../adapters/kubernetes/podControl";
+import { openPowerControl } from "../adapters/power/powerControl";
 import type { Remote } from "../adapters/ssh/remote";
 import { openReplacementPods } from "../adapters/kubernetes/replacementPods";
 import { openRolloutControl } from "../adapters/kubernetes/rolloutControl";
-import { openDrainStore, openFaultStore, openRunLease, openRunMirror } from "../adapters/kubernetes/runRecords";
+import {
+    openDrainStore,
+    openFaultStore,
+    openPowerStore,
+    openRunLease,
+    openRunMirror,
+} from "../adapters/kubernetes/runRecords";
 import { openUnattendedStore } from "../adapters/kubernetes/unattendedStore";
 import { openServiceReadings } from "../adapters/kubernetes/serviceReadings";
 import { sharedReads } from "../adapters/kubernetes/sharedReads";
@@ -65,6 +72,7 @@ export function openClusterPorts(
         leaders: openLeaders(api),
         etcd: openEtcdControl(openEtcd(remote), inventory, clock),
         hosts,
+        power: openPowerControl(remote, inventory, openPowerStore(api)),
         kubelets: openKubeletControl(remote, inventory, api),
         certificates: openCertificateControl(remote, { inventory, api, clock }),
         packages: openPackageControl(remote, inventory),

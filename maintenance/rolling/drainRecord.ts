@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { ABANDONED_BY, type DrainRecord } from "../cluster/drains";
+import { ABANDONED_BY, type DrainRecord, type Fence } from "../cluster/drains";
 import { readSettings, type RunSettings } from "../phases/runSettings";
 import { BOOT_ID_NOTE } from "../phases/host/rebootHost";
 import type { HostScope } from "../phases/hostScope";
@@ -50,6 +50,17 @@ export function recordAbandoned(scope: HostScope, reason: string): Promise<void>
             ...(timedOut && { [TIMED_OUT_NOTE]: timedOut }),
         };
         return Promise.resolve(earlier ?? { ...first, by: ABANDONED_BY, reason, bootId: bootId ?? "", notes });
+    });
+}
+
+/** Records a host as dead, or how far its fence has come. The host need not respond. */
+export function recordFence(scope: HostScope, fence: Fence): Promise<void> {
+    const { drain }: DrainSettings = scope.settings;
+    return update(scope, (earlier) => {
+        const entry = earlier ?? { ...firstEntry(scope), bootId: "" };
+        // An operator who fences the host again takes it over from the timer.
+        const declared = fence.stage === "declared" && drain && { by: drain.by, reason: drain.reason ?? entry.reason };
+        return Promise.resolve({ ...entry, ...declared, fence });
     });
 }
 

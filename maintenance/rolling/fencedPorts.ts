@@ -12,6 +12,7 @@ import type { KubernetesPackages } from "../cluster/kubernetesPackages";
 import type { LeaderReadings } from "../cluster/leaders";
 import type { NodeReadings } from "../cluster/nodes";
 import type { PodReadings } from "../cluster/pods";
+import type { PowerReadings } from "../cluster/power";
 import type { ProxyReadings } from "../cluster/proxies";
 import type { AddonControl, PackageControl, ReleaseReadings } from "../cluster/releases";
 import type { ReplacementPodReadings } from "../cluster/replacementPods";
@@ -46,6 +47,7 @@ const READINGS: Record<
         missingLocalPods: true,
         rebooters: true,
         remediators: true,
+        strandedPods: true,
     } satisfies Names<NodeReadings>,
     pods: {
         evictable: true,
@@ -91,6 +93,13 @@ const READINGS: Record<
         closedIngress: true,
         whyIngressInconclusive: true,
     } satisfies Names<HostReadings>,
+    power: {
+        read: true,
+        status: true,
+        settingsHash: true,
+        respondsTo: true,
+        previousKernelLog: true,
+    } satisfies Names<PowerReadings>,
     kubelets: {},
     certificates: { onHost: true } satisfies Names<CertificateReadings>,
     packages: { updates: true } satisfies Names<Pick<PackageControl, "updates">>,

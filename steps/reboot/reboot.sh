@@ -23,7 +23,7 @@ if [ -n "$etcd_unit" ]; then
 fi
 if [ -n "$before" ]; then
     systemd-run --quiet --collect --no-block --unit=$unit \
-        sh -c "$before timeout 60 systemctl reboot || timeout 60 systemctl start$undo"
+        sh -c "$before timeout 60 systemctl $verb || timeout 60 systemctl start$undo"
     exit
 fi
-systemd-run --quiet --collect --no-block --unit=$unit systemctl reboot
+systemd-run --quiet --collect --no-block --unit=$unit systemctl "$verb"

@@ -18,11 +18,16 @@ export const REBOOT_REQUIRED = maintenanceScript(
  * not boot.
  * @param stopsApiServer for the only control plane, whose API server serves until now
  */
-export function rebootScript({ layout }: Pick<InventoryHost, "layout">, stopsApiServer = false): string {
+export function rebootScript(
+    { layout }: Pick<InventoryHost, "layout">,
+    stopsApiServer = false,
+    verb: "reboot" | "poweroff" = "reboot",
+): string {
     const settings = {
         finish_installation: FINISH_INSTALLATION,
         etcd_unit: layout?.etcdUnit ?? "",
         stops_api_server: stopsApiServer,
+        verb,
     };
     return maintenanceScript(
         "reboot",

@@ -1,10 +1,9 @@
-import { ConfigError } from "../../../model/configError";
 import { isNode } from "../../../model/hosts";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import type { Io } from "../../base/io";
 import { drainedText, type DrainRecord } from "../../cluster/drains";
 import { baselineOf, type RunBaseline } from "../../cluster/runBaseline";
-import { distributionOf, remediesFor } from "../../distributions/distribution";
+import { distributionOf } from "../../distributions/distribution";
 import { awaitWorkloads } from "../../rolling/awaitWorkloads";
 import { recordRemainingFaults } from "../../rolling/causedFaults";
 import { drainSettings } from "../../rolling/draining";
@@ -19,6 +18,7 @@ import type { MaintenanceCluster } from "../../engine/session";
 import { settleAfter } from "../../rolling/settle";
 import { readDownServers } from "../../facts/disruption/readDownServers";
 import type { RollingContext } from "../../phases/hostScope";
+import { refuseDeclaredOut } from "./deadHostJob";
 import type { HostRequest } from "./drain";
 import { UNDRAIN_SEQUENCES } from "./undrainPhases";
 
@@ -56,10 +56,7 @@ export function undrainJob(
     options: HostRequest,
     io: Io,
 ): Job<RollingContext> {
-    if (cluster.inventory.outOfService?.includes(host)) {
-        const edit = remediesFor(cluster.inventory).editKey("remove its `outOfService` key");
-        throw new ConfigError("command line", [{ path: host, message: `is declared out of service; first ${edit}` }]);
-    }
+    refuseDeclaredOut(cluster, host);
     refuseUnknownHosts([host], withoutDeclared(cluster, options).inventory, "");
     const settings = { ...drainSettings(options), sigtermDelay: undefined };
     const request = { ...options, host: [host] };
@@ -74,7 +71,10 @@ export function undrainJob(
             const plan = { steps: entry ? [{ role, hosts: [host] }] : [], skipped: [] };
             if (entry === undefined) return { plan, findings: [], settings, text: words.nothing };
             const isAccepted = options.acceptFaults?.includes(entry.runId) === true;
-            const lines = stepLines(plan.steps, () => `${host} (${role}): ${possibleSteps(words.sequences)[role]}`);
+            const lines = stepLines(
+                plan.steps,
+                () => `${host} (${role}): ${entry.fence ? "turn it on, " : ""}${possibleSteps(words.sequences)[role]}`,
+            );
             const baseline = await baselineFor(context, host, isAccepted ? undefined : entry);
             return {
                 plan,
@@ -88,7 +88,7 @@ export function undrainJob(
 }
 
 /** The other hosts count as they are now. So does this one, unless `before` has its state before the drain. */
-async function baselineFor(
+export async function baselineFor(
     { inventory, ports }: RollingContext,
     host: string,
     before: DrainRecord[string] | undefined,

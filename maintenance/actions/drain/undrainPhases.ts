@@ -1,4 +1,6 @@
 import type { Phase } from "../../base/phase";
+import { DeadlineError } from "../../base/until";
+import { remediesFor } from "../../distributions/distribution";
 import { vipOf } from "../../endpoints/design";
 import type { HostSequence, Sequences, Steps } from "../../engine/action";
 import { startApiServer } from "../../phases/apiServer/stopApiServer";
@@ -17,18 +19,26 @@ import { restoreIngress } from "../../phases/traffic/restoreIngress";
 import { withdrawDrained } from "../../phases/traffic/withdrawDrained";
 import { retryUntilAccepted } from "../../phases/retryUntilAccepted";
 import { forgetDrain, restoreNotes } from "../../rolling/drainRecord";
+import { liftFence } from "./powerOn";
 
-const awaitHost: Phase<HostScope> = {
+/** Waits for the host, and takes over the notes of its drain. */
+export const awaitHost: Phase<HostScope> = {
     name: "await-host",
     purpose: "check",
-    title: ({ host }) => `wait for ${host.name} to respond over SSH`,
+    title: ({ host }) =>
+        `wait for ${host.name} to respond over SSH; if it is fenced, first remove its taint and turn it on`,
     deadline: ({ settings }) => settings.deadlines.boot,
-    run: (scope) =>
-        retryUntilAccepted(
-            scope,
-            { what: `${scope.host.name} to be turned on`, deadline: scope.settings.deadlines.boot },
-            () => restoreNotes(scope),
-        ),
+    async run(scope) {
+        const { host, inventory, settings } = scope;
+        const power = await liftFence(scope);
+        const wait = { what: `${host.name} to be turned on`, deadline: settings.deadlines.boot };
+        await retryUntilAccepted(scope, wait, () => restoreNotes(scope)).catch((error: unknown) => {
+            if (power === undefined || !(error instanceof DeadlineError)) throw error;
+            const found = `${host.name} did not come back within ${wait.deadline} (${power}; ${error.lastObservation})`;
+            const replace = `to replace it, ${remediesFor(inventory).removeHost}, then add a new host`;
+            throw new Error(`${found}; check its console; ${replace}`, { cause: error });
+        });
+    },
 };
 
 /** Other hosts may have been drained or returned while this load balancer was out of service. */
@@ -78,7 +88,8 @@ const uncordonDrained: Phase<HostScope> = {
     },
 };
 
-const forget: Phase<HostScope> = {
+/** Ends the host's drain or fence. */
+export const forget: Phase<HostScope> = {
     name: "forget-drain",
     purpose: "change",
     title: ({ host }) => `record ${host.name} as in service`,

@@ -20,6 +20,8 @@ export interface RebootSelection {
     readonly hosts: readonly string[];
     readonly roles: readonly InventoryHost["role"][];
     readonly onlyRequired: boolean;
+    /** Selected hosts that are left out all the same. */
+    readonly skipped?: RunPlan["skipped"];
 }
 
 export interface PlanOptions {
@@ -57,6 +59,8 @@ function selected(facts: DisruptionFacts, { selection, policy, runId }: PlanOpti
     const { hosts, roles, onlyRequired } = selection;
     const meant = selectedHosts(facts.inventory, hosts, roles);
     const reasonToSkip = ({ name }: InventoryHost): string | undefined => {
+        const given = selection.skipped?.find(({ host }) => host === name);
+        if (given) return given.why;
         if (onlyRequired && !mayNeedReboot(facts, name)) return "needs no reboot";
         if (isOwnMachine(facts.bootIds[name])) return ownMachineAdvice(name);
         if (policy !== "skip") return undefined;

@@ -1,15 +1,16 @@
 import { isNode } from "../../../model/hosts";
 import { BlockedError } from "../../base/blockedError";
 import type { Io } from "../../base/io";
+import type { Finding } from "../../checks/check";
 import { outagesOf } from "../../cluster/outages";
 import type { Sequences } from "../../engine/action";
 import { rollingDowntime } from "../../rolling/downtime";
 import { DRAINING, type DrainRequest, drainSettings, isSelectedWorker, selectedHosts } from "../../rolling/draining";
 import { declaredGates } from "../../preflight/gates";
-import { plannedHosts } from "../../engine/plan";
+import { plannedHosts, type RunPlan } from "../../engine/plan";
 import { MOVE } from "../../rolling/planText";
 import { rollingJob } from "../../rolling/jobs";
-import { rollingAction } from "../../rolling/rolling";
+import { type RollingAction, rollingAction } from "../../rolling/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { settleBefore } from "../../rolling/settle";
@@ -32,6 +33,7 @@ import { planReboot } from "./planReboot";
 /** What the operator asks of `quorate reboot`. */
 export interface RebootRequest extends DrainRequest {
     readonly onlyRequired: boolean;
+    readonly verifyPower?: boolean;
 }
 
 /** What a reboot does with a host of each role. */
@@ -90,14 +92,37 @@ export const REBOOT = rollingAction({
     skips: ({ settings }, because) => because instanceof BlockedError && settings.policy === "skip",
 });
 
+/** Another action that plans like a reboot. */
+interface RebootVariant {
+    readonly action: RollingAction;
+    /** Which of the selected hosts it leaves out, and what else it finds. */
+    select(
+        context: RollingContext,
+        selected: readonly string[],
+    ): Promise<Pick<RunPlan, "skipped"> & { readonly findings: readonly Finding[] }>;
+}
+
 /** @throws ConfigError for an unknown host */
-export function rebootJob(cluster: MaintenanceCluster, request: RebootRequest, io: Io): Job<RollingContext> {
+export function rebootJob(
+    cluster: MaintenanceCluster,
+    request: RebootRequest,
+    io: Io,
+    variant?: RebootVariant,
+): Job<RollingContext> {
     const { host: hosts, role: roles, onlyRequired, maxParallelWorkers, policy, surge: withSurge } = request;
     return rollingJob(
         cluster,
-        { action: REBOOT, settings: drainSettings(request), request, needs: isSelectedWorker(request) },
+        {
+            action: variant?.action ?? REBOOT,
+            settings: drainSettings(request),
+            request,
+            needs: isSelectedWorker(request),
+        },
         io,
-        async ({ inventory, ports }, runId, report) => {
+        async (context, runId, report) => {
+            const { inventory, ports } = context;
+            const selected = selectedHosts(inventory, hosts, roles).map(({ name }) => name);
+            const { skipped = [], findings = [] } = (await variant?.select(context, selected)) ?? {};
             const wanted = {
                 drained: selectedHosts(inventory, hosts, roles)
                     .filter(isNode)
@@ -108,13 +133,14 @@ export function rebootJob(cluster: MaintenanceCluster, request: RebootRequest, i
             };
             const gather = () => gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
             const facts = await settleBefore(gather, ports, report);
-            const selection = { hosts, roles, onlyRequired };
+            const selection = { hosts, roles, onlyRequired, skipped };
             const planned = planReboot(facts, { selection, maxParallelWorkers, policy, surge: withSurge, runId });
             const going = plannedHosts(planned.plan);
             const restarts = going.map((host) => ({ host, boots: true }));
             const probed = wanted.drained.filter((name) => going.includes(name));
             return {
                 ...planned,
+                findings: [...findings, ...planned.findings],
                 disruption: { facts, drains: true, restarts },
                 verification: { sequences: REBOOT_SEQUENCES, probed },
             };

@@ -112,11 +112,11 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
         async startApiServer(host, report) {
             await change(host, { ...START, script: startApiServerScript(at(host)) }, report);
         },
-        async reboot(host) {
+        async reboot(host, verb) {
             try {
                 const output = await run(
                     host,
-                    rebootScript(at(host), isOnlyControlPlane(inventory, host)),
+                    rebootScript(at(host), isOnlyControlPlane(inventory, host), verb),
                     "ordering a reboot",
                 );
                 const [, inhibitors] = /^inhibited (.*)/.exec(output) ?? [];

@@ -22,7 +22,9 @@ export interface NodeStatus {
     readonly nodeInfo?: NodeInfo;
 }
 
-export type NodeCondition = Pick<V1NodeCondition, "type" | "status" | "message">;
+export type NodeCondition = Pick<V1NodeCondition, "type" | "status" | "message"> & {
+    readonly lastTransitionTime?: string | Date;
+};
 export type NodeInfo = Pick<V1NodeSystemInfo, "bootID" | "kubeletVersion" | "containerRuntimeVersion">;
 
 /** What `quorate` reads from a Node object. */

@@ -1,7 +1,14 @@
 import type { V1Node, V1Taint } from "@kubernetes/client-node";
 import pLimit from "p-limit";
 import { ZONE_LABEL } from "../../../model/spread";
-import { EXCLUSION, type NodeControl, type NodeView, REMEDIATION_EXCLUSION, type Resources } from "../../cluster/nodes";
+import {
+    EXCLUSION,
+    type NodeControl,
+    type NodeView,
+    OUT_OF_SERVICE_TAINT,
+    REMEDIATION_EXCLUSION,
+    type Resources,
+} from "../../cluster/nodes";
 import { orUndefined, type ApiCaller } from "./apiCaller";
 import { attachedVolumes } from "./attachedVolumes";
 import { retryOnConflict } from "./retryOnConflict";
@@ -26,12 +33,14 @@ import {
 } from "./podView";
 import { readRebooters } from "./rebooters";
 import { readRemediators } from "./remediation";
+import { strandedPods } from "./strandedPods";
 
 /** The annotation with the ID of the run that cordoned a node (TRAPS 36). */
 export const CORDONED_BY = "quorate.dev/cordoned-by-run";
 
 /** Taints nodes that are still to be rebooted, so that the scheduler prefers the others. */
 export const AVOIDED_TAINT = "quorate.dev/reboot-pending";
+const AVOIDED = { key: AVOIDED_TAINT, effect: "PreferNoSchedule" } as const;
 
 /**
  * Control planes have this taint unless they run ordinary pods
@@ -105,11 +114,16 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
         uncordon: (name, runId) => patchIfExists(name, (node) => uncordonPatch(node, runId)),
         async setAvoided(names, avoided) {
             const limit = pLimit(PARALLEL);
-            const patches = names.map((name) => limit(() => patchIfExists(name, (node) => taintPatch(node, avoided))));
+            const patches = names.map((name) =>
+                limit(() => patchIfExists(name, (node) => taintPatch(node, AVOIDED, avoided))),
+            );
             // Wait for every patch before throwing. A patch still in flight could be applied after its rollback.
             await Promise.allSettled(patches);
             await Promise.all(patches);
         },
+        setOutOfService: async (name, isOut) =>
+            void (await patchIfExists(name, (node) => taintPatch(node, OUT_OF_SERVICE_TAINT, isOut))),
+        strandedPods: async (name) => strandedPods(await podsOnNodes(reads, [name])),
         async removeEnded(name) {
             const ended = (await podsOnNodes(reads, [name])).filter(
                 (pod) => belongsToNode(pod) && !isMirror(pod) && isEndedByShutdown(pod),
@@ -142,8 +156,11 @@ function nodeView(node: Node, { requested, pods }: Load = UNKNOWN): NodeView {
     const taints = node.spec?.taints ?? [];
     const address = node.status?.addresses?.find(({ type }) => type === "InternalIP")?.address;
     const zone = node.metadata?.labels?.[ZONE_LABEL];
+    const since = node.status?.conditions?.find(({ type }) => type === "Ready")?.lastTransitionTime;
     return {
         ...facts,
+        ...(!facts.ready && since !== undefined && { notReadySince: new Date(since) }),
+        ...(taints.some(({ key }) => key === OUT_OF_SERVICE_TAINT.key) && { outOfService: true }),
         ...(zone && { zone }),
         ...(address !== undefined && { address }),
         podCidr: node.spec?.podCIDR,
@@ -206,11 +223,10 @@ function labelPatch(labels: Readonly<Record<string, string | null>>): object | u
     return Object.keys(labels).length === 0 ? undefined : { labels };
 }
 
-function taintPatch(node: V1Node, avoided: boolean): object | undefined {
-    const others = taintsExcept(node, AVOIDED_TAINT);
-    if (avoided === others.length < (node.spec?.taints ?? []).length) return undefined;
-    const ours = avoided ? [{ key: AVOIDED_TAINT, effect: "PreferNoSchedule" }] : [];
-    return { spec: { taints: [...others, ...ours] } };
+function taintPatch(node: V1Node, taint: V1Taint, isWanted: boolean): object | undefined {
+    const others = taintsExcept(node, taint.key);
+    if (isWanted === others.length < (node.spec?.taints ?? []).length) return undefined;
+    return { spec: { taints: [...others, ...(isWanted ? [taint] : [])] } };
 }
 
 function taintsExcept({ spec }: V1Node, key: string): V1Taint[] {

@@ -3,6 +3,7 @@ import { V1MicroTime } from "@kubernetes/client-node/dist/types.js";
 import { refuseNewerFormat, STORED_FORMATS, StoredFormatError } from "../../../model/storedFormat";
 import { drainRecordSchema, type DrainStore } from "../../cluster/drains";
 import { faultRecordSchema, type FaultStore } from "../../cluster/faultRecord";
+import { powerRecordSchema, type PowerStore } from "../../cluster/power";
 import type { LeaseRecord, RunLease, RunMirror } from "../../cluster/runStore";
 import { ApiError, CONFLICT, NOT_FOUND, orUndefined, type ApiCaller } from "./apiCaller";
 import { readJson, writeJson } from "./apiRead";
@@ -15,8 +16,10 @@ export const MIRROR_NAME = "quorate-run";
 export const FAULTS_NAME = "quorate-faults";
 /** The ConfigMap with the hosts that are drained. */
 export const DRAINED_NAME = "quorate-drained";
+/** The ConfigMap with the verified power settings. */
+export const POWER_NAME = "quorate-power";
 
-type ConfigMapFormat = "runStatus" | "faultRecord" | "drainRecord";
+type ConfigMapFormat = "runStatus" | "faultRecord" | "drainRecord" | "powerRecord";
 
 /** An annotation, because a Lease's spec has no field for the run from which the lock is borrowed. */
 const LENDER = "quorate.dev/lender";
@@ -61,6 +64,11 @@ export function openDrainStore(api: ApiCaller): DrainStore {
     return configMapRecord(api, DRAINED_NAME, "hosts", "drainRecord", drainRecordSchema, (record) =>
         Object.values(record).some(({ fence }) => fence) ? STORED_FORMATS.drainRecord.version : 1,
     );
+}
+
+/** The verified power settings and the unattended repairs, as a ConfigMap. */
+export function openPowerStore(api: ApiCaller): PowerStore {
+    return configMapRecord(api, POWER_NAME, "hosts", "powerRecord", powerRecordSchema);
 }
 
 /** @param versionOf the oldest format version that can hold a record; by default the newest */

@@ -32,8 +32,9 @@ export interface FenceAgent {
  * Calls a ClusterLabs fence agent, with its options on standard input. It never sends `reboot`, which reports success
  * even if the host stays off, and lets the host return before its pods are deleted.
  * @param timeouts for tests
+ * @param beforeChange throws to prevent `off` and `on`
  */
-export function openFenceAgent(power: HostPower, timeouts = TIMEOUTS): FenceAgent {
+export function openFenceAgent(power: HostPower, timeouts = TIMEOUTS, beforeChange?: () => Promise<void>): FenceAgent {
     async function call(action: PowerState | "status", accepts: (result: ProgramResult) => boolean) {
         const fail = (why: string) => new PowerError(`${basename(power.agent)} ${action} ${why}`);
         const options = optionsOf(power);
@@ -48,12 +49,13 @@ export function openFenceAgent(power: HostPower, timeouts = TIMEOUTS): FenceAgen
             throw fail(`ignored the option ${[...ignored].join(", ")}; see \`${power.agent} -o metadata\``);
         if (accepts(result)) return result;
         const expected = action === "status" ? ", and did not report the power status" : "";
-        throw fail(`exited with ${result.exit}${lastError(result, options)}${expected}`);
+        throw fail(`failed with ${result.exit}${lastError(result, options)}${expected}`);
     }
     const status = async () => stateOf(await call("status", (result) => stateOf(result) !== undefined)) as PowerState;
     async function set(wanted: PowerState): Promise<void> {
         // An agent acts even if it has ignored an option, so a harmless call comes first.
         if ((await status()) === wanted) return;
+        await beforeChange?.();
         await call(wanted, ({ code }) => code === 0);
         if ((await status()) !== wanted)
             throw new PowerError(`${basename(power.agent)} ${wanted} succeeded, but the power is not ${wanted}`);
@@ -61,11 +63,15 @@ export function openFenceAgent(power: HostPower, timeouts = TIMEOUTS): FenceAgen
     return { status, off: () => set("off"), on: () => set("on") };
 }
 
-/** A hash of the settings that select the machine. Credentials are left out, so they can be rotated. @throws PowerError */
-export function settingsHash(power: HostPower): string {
+/**
+ * A hash of the settings that select the machine. Credentials are left out, so they can be rotated.
+ * @param machine what identifies the host
+ * @throws PowerError
+ */
+export function settingsHash(power: HostPower, machine: readonly (string | undefined)[] = []): string {
     const selecting = [...new Map(optionsOf(power))].filter(([name]) => !isSecretOption(name)).sort();
     return createHash("sha256")
-        .update(JSON.stringify([basename(power.agent), selecting]))
+        .update(JSON.stringify([basename(power.agent), selecting, machine]))
         .digest("hex");
 }
 

@@ -22,6 +22,12 @@ const REBOOT_OPTIONS: readonly Option[] = [
         new Option("--only-required", "only hosts whose packages or kernel require a reboot").default(false),
     ]),
     ...NEW_RUN_OPTIONS,
+    new Option(
+        "--verify-power",
+        "shut each host down, and turn it on with its fence agent, to verify its power settings; skips verified hosts unless they are named",
+    )
+        .conflicts(["unattended", "onlyRequired", "maxParallelWorkers"])
+        .helpGroup("The run:"),
     ...unattendedOptions("implies --only-required", { onlyRequired: true }),
     ...drainOptions(
         policyOption("when pods cannot be evicted: stop, skip that host, or delete the pods", [

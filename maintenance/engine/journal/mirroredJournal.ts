@@ -1,5 +1,8 @@
+import { z } from "zod";
 import type { Journal, JournalEntry, NewEntry } from "./journal";
 import type { RunMirror } from "../../cluster/runStore";
+
+const statusSchema = z.object({ runId: z.string(), hosts: z.record(z.string(), z.string()) });
 
 /** A journal that also publishes each host's latest state to a ConfigMap in the cluster. */
 export interface MirroredJournal extends Journal {
@@ -41,6 +44,17 @@ export function mirroredJournal(
             if (remove) await mirror.remove();
         },
     };
+}
+
+/** The run and its unfinished hosts, according to the published status; none if that is missing or damaged. */
+export function hostsInProgress(status: string | undefined): { readonly runId: string; readonly hosts: string[] } {
+    try {
+        const { runId, hosts } = statusSchema.parse(JSON.parse(status ?? ""));
+        const over = ["done", "skipped", "put-back"];
+        return { runId, hosts: Object.keys(hosts).filter((host) => !over.includes(hosts[host] ?? "")) };
+    } catch {
+        return { runId: "", hosts: [] };
+    }
 }
 
 /** Records the host state that an entry contains, and returns whether it has one. */

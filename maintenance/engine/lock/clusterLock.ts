@@ -25,6 +25,8 @@ export type LockRequest =
     | {
           readonly kind: "lease" | "up" | "transient";
           readonly lease: RunLease;
+          /** Whether it borrows the Lease from a stopped run. */
+          readonly borrows?: true;
           /** @throws LockHeldError while a host has a host lock */
           refuseHostLock(): Promise<void>;
       }
@@ -159,6 +161,7 @@ export class ClusterLock {
             runId,
             isNew,
             isTransient,
+            borrows: "borrows" in request,
             stop,
             isInOutage: () => this.isInOutage(),
             runs: () => runsFolder(clusterName, io.environment),

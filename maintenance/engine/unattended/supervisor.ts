@@ -7,6 +7,7 @@ import type { ClusterPorts } from "../../cluster/clusterPorts";
 import {
     activePause,
     faultText,
+    MAX_REASON,
     pauseText,
     type RunFault,
     type Schedule,
@@ -21,8 +22,6 @@ import type { OwnRuns } from "./ownRuns";
 
 /** For an API server that restarts. */
 const RETRY = Duration.seconds(30);
-/** A ConfigMap holds 1 MiB, and a refusal can name hundreds of hosts. */
-const MAX_REASON = 2000;
 
 interface SupervisedRun {
     readonly runId: string;

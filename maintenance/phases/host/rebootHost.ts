@@ -45,16 +45,18 @@ export const rebootHost: Phase<HostScope> = {
     deadline: ({ settings }) => settings.deadlines.boot,
     pending: hasNotRebootedYet,
 
-    async run(scope) {
-        const noted = scope.notes.read(BOOT_ID_NOTE);
-        const before = noted ?? (await noteBootId(scope));
-        const isDue = (await scope.confirmOut()) && (noted === undefined || (await hasNotRebootedYet(scope)));
-        const isRequested =
-            isDue && (await orReconnect(scope, () => requestWhenUninhibited(scope, noted !== undefined)));
-        if (!isRequested && noted === undefined) throw new Error(notRequestedMessage(scope.host.name));
-        await awaitNewBoot(scope, before);
-    },
+    run: async (scope) => awaitNewBoot(scope, await requestRebootOnce(scope)),
 };
+
+/** Requests the reboot, unless an earlier process has. Returns the boot ID from before it. */
+export async function requestRebootOnce(scope: HostScope): Promise<string> {
+    const noted = scope.notes.read(BOOT_ID_NOTE);
+    const before = noted ?? (await noteBootId(scope));
+    const isDue = (await scope.confirmOut()) && (noted === undefined || (await hasNotRebootedYet(scope)));
+    const isRequested = isDue && (await orReconnect(scope, () => requestWhenUninhibited(scope, noted !== undefined)));
+    if (!isRequested && noted === undefined) throw new Error(notRequestedMessage(scope.host.name));
+    return before;
+}
 
 /** @returns whether the reboot was requested @throws DeadlineError naming the inhibitors */
 async function requestWhenUninhibited(scope: HostScope, isResumed: boolean): Promise<boolean> {
@@ -157,7 +159,8 @@ export async function withdrawAgain(scope: HostScope): Promise<void> {
     if (runsMember(scope)) await ensureNotLeader(scope);
 }
 
-async function awaitNewBoot(scope: HostScope, before: string): Promise<void> {
+/** Waits until the host responds with another boot ID. */
+export async function awaitNewBoot(scope: HostScope, before: string): Promise<void> {
     const { host, ports, settings, progress } = scope;
     let last: BootIdResult = { bootId: before };
     let lastAt = 0;
@@ -182,7 +185,7 @@ async function awaitNewBoot(scope: HostScope, before: string): Promise<void> {
         });
     } catch (error) {
         if (!(error instanceof DeadlineError)) throw error;
-        throw new Error(timeoutMessage(host.name, last, before, settings.deadlines.boot));
+        throw new Error(timeoutMessage(scope, last, before));
     }
 }
 
@@ -227,7 +230,11 @@ function notRequestedMessage(host: string): string {
     );
 }
 
-function timeoutMessage(host: string, last: BootIdResult, before: string, deadline: Duration): string {
+function timeoutMessage(scope: HostScope, last: BootIdResult, before: string): string {
+    const [host, deadline] = [scope.host.name, scope.settings.deadlines.boot];
+    // A slow boot looks the same, so a run never cycles the power itself. A repair needs the API.
+    const canRepair = scope.host.power !== undefined && !scope.outages?.some(stopsApi);
+    const start = canRepair ? `start it, or power-cycle it with \`quorate repair ${host}\`` : "start it";
     if ("bootId" in last) {
         return (
             `${host} still has boot ID ${before}, ${deadline} after the reboot was requested; expected a new ` +
@@ -237,6 +244,6 @@ function timeoutMessage(host: string, last: BootIdResult, before: string, deadli
     }
     return (
         `${host} did not come back: no response with a new boot ID within ${deadline} of the reboot ` +
-        `(${last.silent}); check its console, start it, then run \`quorate resume\``
+        `(${last.silent}); check its console, ${start}, then run \`quorate resume\``
     );
 }

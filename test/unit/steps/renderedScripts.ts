@@ -63,6 +63,7 @@ import {
 } from "../../../steps/localBalancer/localBalancerScripts";
 import { renderAddons } from "../../../steps/network/addonsScript";
 import { closedPortsScript, ingressChoiceScript, ingressScript } from "../../../steps/proofs/ingressScripts";
+import { respondsScript, SHOW_PREVIOUS_KERNEL_LOG } from "../../../steps/power/powerScripts";
 import { networkScript } from "../../../steps/proofs/networkScript";
 import { showProxiesScript } from "../../../steps/proofs/proxyScripts";
 import { inPodScript, SHOW_SANDBOX_IMAGE } from "../../../steps/proofs/podScripts";
@@ -204,6 +205,8 @@ export const SENT: readonly string[] = [
     runtimeQueryScript(layoutOf({})),
     showServicesScript(["kubelet"], true),
     connectScript("10.244.1.2", 80),
+        respondsScript("192.0.2.31", [22, 10250]),
+        SHOW_PREVIOUS_KERNEL_LOG,
     pauseCommand("12 13", 1000),
     pauseKubeletScript({ shortest: 8000, longest: 12_000, leaseDeadline: 1 }),
     DISCONNECT_KUBELET,

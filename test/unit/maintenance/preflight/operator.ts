@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { drainJob } from "../../../../maintenance/actions/drain/drain";
 import { undrainJob } from "../../../../maintenance/actions/drain/undrain";
 import { exitCodeOf, messageOf } from "../../../../maintenance/base/exitCodes";
+import { fenceHost, repairHost, repairUnattended } from "../../../../maintenance/cli/commands/runRepair";
 import { continueRun } from "../../../../maintenance/cli/commands/runResume";
 import { program } from "../../../../maintenance/cli/main";
 import { rebootCluster, renewCerts, sessionOf, upgradeCluster } from "../../../../maintenance/cli/session";
@@ -11,6 +12,7 @@ import { run } from "../../../../maintenance/engine/run";
 import { fakeIo } from "../../../fakes/fakeIo";
 import { OLD_RELEASE } from "../../../fakes/sampleReleases";
 import { simCluster } from "../cli/simExecution";
+import { changeable } from "../engine/simulation/invariants";
 import { random } from "../engine/simulation/random";
 import { shapedWorld } from "../engine/simulation/shapedWorld";
 import { simPorts } from "../engine/simulation/simPorts";
@@ -22,6 +24,9 @@ const COMMANDS = {
     certs: renewCerts,
     drain: (cluster, options, io, host) => run(drainJob(cluster, host, options, io), sessionOf(options, io)),
     undrain: (cluster, options, io, host) => run(undrainJob(cluster, host, options, io), sessionOf(options, io)),
+    fence: (cluster, options, io, host) => fenceHost(cluster, host, options, io),
+    repair: (cluster, options, io, host) =>
+        options.unattended ? repairUnattended(cluster, options, io) : repairHost(cluster, host, options, io),
     resume: (cluster, options, io) => continueRun(cluster, "resume", options, io),
     abort: (cluster, options, io) => continueRun(cluster, "abort", options, io),
 };
@@ -77,6 +82,27 @@ export class Operator {
         });
         const seconds = (this.world.now - start) / 1000;
         return { code, error, seconds, text: printed().out + printed().err + error };
+    }
+
+    /** Kills a command without a journal right after its nth change to the cluster. Returns false if it has finished before. */
+    async killed(line: string, changes: number): Promise<boolean> {
+        const { world } = this;
+        const state = () => changeable(world) + JSON.stringify([world.drains, world.power]);
+        let [last, count, lease] = [state(), 0, world.lease];
+        const alive = () => {
+            if (count < changes && last !== (last = state()) && ++count === changes) lease = world.lease;
+            if (count === changes) throw new Error("killed");
+        };
+        // The engine retries its release in real time, so that succeeds, and is reverted below.
+        const remove = this.inject((ports) => {
+            for (const port of Object.values(ports).filter((each) => each !== ports.lease))
+                for (const [name, call] of Object.entries(port).filter(([key]) => !["now", "monotonic"].includes(key)))
+                    port[name] = async (...args) => (alive(), call(...args));
+        });
+        await this.quorate(line);
+        remove();
+        if (count === changes) world.lease = lease;
+        return count === changes;
     }
 
     /** Like the real ports, these know only the load balancers that are in service. */

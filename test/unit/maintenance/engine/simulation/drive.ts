@@ -29,6 +29,8 @@ interface Drive {
     /** Default: a reboot. */
     readonly action?: Action;
     readonly settings?: DisruptionSettings;
+    /** Whether an operator fixes stuck hosts between two quorate processes. Default: true. */
+    readonly repairs?: boolean;
     /** What happens between two quorate processes. */
     readonly meanwhile?: () => void;
 }
@@ -37,7 +39,7 @@ interface Drive {
 export async function driveToTheEnd(
     world: World,
     dice: Random,
-    { plan, entries = [], fates, meanwhile, action = REBOOT, settings }: Drive,
+    { plan, entries = [], fates, meanwhile, action = REBOOT, settings, repairs = true }: Drive,
 ): Promise<void> {
     for (let attempt = 0; ; attempt++) {
         try {
@@ -53,7 +55,7 @@ export async function driveToTheEnd(
                 error instanceof Killed || error instanceof TurnFailed || /connection refused/.test(String(error));
             if (!isExpected) throw error;
         }
-        repairHosts(world);
+        if (repairs) repairHosts(world);
         meanwhile?.();
     }
 }

@@ -8,6 +8,7 @@ import { CLEAN_PACKAGES } from "../../../../fakes/sampleReleases";
 import { withApiOutages } from "./apiOutage";
 import type { Random } from "./random";
 import { pods } from "./simPods";
+import { boot, INGRESS_MILLISECONDS, outOfService, power, READY_MILLISECONDS, turnOff } from "./simPower";
 import { withReleases } from "./simReleases";
 import { rollouts, settle } from "./simRollouts";
 import { ALLOCATABLE, POD_REQUESTS, type SimHost, type World } from "./world";
@@ -34,13 +35,9 @@ import {
 /** Called before every request. Throws if the simulated quorate process is dead. */
 export type Alive = () => void;
 
-const BOOT_MILLISECONDS = 4000;
 /** Where requests overlap. */
 const REQUEST_MILLISECONDS = 20;
 const YEAR_MILLISECONDS = 365 * 24 * 3_600_000;
-const READY_MILLISECONDS = 6000;
-/** The time from a node's readiness, or kubelet's return, until its ingress controller responds. */
-const INGRESS_MILLISECONDS = 2000;
 
 /** The ports of one quorate process to the simulated cluster. Every request takes time, and may fail at random. */
 export function simPorts(world: World, random: Random, alive: Alive): ClusterPorts {
@@ -52,7 +49,7 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             if (world.pause) return world.pause(REQUEST_MILLISECONDS).then(() => (alive(), work(...args)));
             world.now += 5;
             if (random.chance(world.apiErrors)) return Promise.reject(new Error("connection refused"));
-            return Promise.resolve(work(...args));
+            return new Promise((resolve) => resolve(work(...args)));
         };
     /** The process can be killed between a VIP move and the removal of its forwarding rules. */
     const thenStopForwarding =
@@ -146,6 +143,11 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             }),
         },
         hosts: hosts(world, request),
+        power: power(world, request),
+        unattended: {
+            read: request(() => world.unattended ?? { schedules: {} }),
+            update: request((change) => (world.unattended = change(world.unattended ?? { schedules: {} }))),
+        },
         kubelets: {
             pause: request((name: string, { longest }) => {
                 if (world.now < (host(name).pausedUntil ?? 0)) return { kind: "retry", reason: "still paused" };
@@ -266,6 +268,8 @@ function nodes(world: World, request: Request): ClusterPorts["nodes"] {
         notReadyReason: isReady(world, node) ? "" : "kubelet stopped posting",
         cordoned: node.cordonedBy !== undefined,
         cordonedByRun: node.cordonedBy === "human" ? undefined : node.cordonedBy,
+        ...(!isReady(world, node) && { notReadySince: new Date(node.notReadyAt ?? world.now) }),
+        ...(node.taintedAt !== undefined && { outOfService: true }),
         notReadyTaints: [],
         avoided: node.avoided,
         reserved: node.host.role === "control-plane",
@@ -294,6 +298,7 @@ function nodes(world: World, request: Request): ClusterPorts["nodes"] {
         setAvoided: request((names: readonly string[], avoided: boolean) => {
             for (const name of names) world.hosts.get(name)!.avoided = avoided;
         }),
+        ...outOfService(world, request),
         rebooters: () => Promise.resolve([]),
         remediators: () => Promise.resolve({ healthChecks: [], machines: [] }),
         removeEnded: request(() => []),
@@ -334,18 +339,12 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
             host(name).apiStoppedAt = undefined;
             delete host(name).disconnectedUntil;
         }),
-        reboot: request((name: string) => {
+        reboot: request((name: string, verb?: string) => {
             const going = host(name);
             world.violations.push(...brokenByReboot(world, going));
             if (going.trouble === "same-boot-id") return true;
-            going.boots++;
-            delete going.disconnectedUntil;
-            world.handWritten?.stoppedAt.delete(name);
-            going.apiStoppedAt = undefined;
-            going.upAt =
-                going.trouble === "never-back" ? Infinity : world.now + (world.bootMilliseconds ?? BOOT_MILLISECONDS);
-            going.readyAt = going.trouble === "none" ? going.upAt + READY_MILLISECONDS : Infinity;
-            going.ingressReadyAt = going.readyAt + INGRESS_MILLISECONDS;
+            if (verb === "poweroff") turnOff(world, going);
+            else boot(world, going);
             return true;
         }),
         stopKubelet: request((name: string) => {

@@ -2,7 +2,9 @@ import type { ServerAdminState } from "../../../../../maintenance/cluster/balanc
 import type { DrainRecord } from "../../../../../maintenance/cluster/drains";
 import type { FaultRecord } from "../../../../../maintenance/cluster/faultRecord";
 import type { Resources } from "../../../../../maintenance/cluster/nodes";
+import type { PowerRecord } from "../../../../../maintenance/cluster/power";
 import type { LeaseRecord } from "../../../../../maintenance/cluster/runStore";
+import type { UnattendedState } from "../../../../../maintenance/cluster/unattended";
 import { isNode } from "../../../../../model/hosts";
 import { inventoryMembers, type ClusterInventory, type InventoryHost } from "../../../../../model/inventory";
 import { memberOn } from "../../../../../steps/cluster/inventory";
@@ -24,6 +26,15 @@ export interface SimHost {
     upAt: number;
     /** Its node and pods are ready from then on. */
     readyAt: number;
+    notReadyAt?: number;
+    /** It has no power. A host that hangs has. */
+    isOff?: boolean;
+    /** How often a fence agent has turned it off. */
+    powerCuts?: number;
+    hasDeadBmc?: boolean;
+    /** Since when its node has the out-of-service taint. */
+    taintedAt?: number;
+    kernelLog?: string[];
     /** Run, `human`, or nobody. */
     cordonedBy: string | undefined;
     avoided: boolean;
@@ -118,6 +129,8 @@ export interface World {
     mirror: string | undefined;
     drains?: DrainRecord;
     faults?: FaultRecord;
+    power?: PowerRecord;
+    unattended?: UnattendedState;
     /** Share of requests that fail for no reason. */
     apiErrors: number;
     /** Share of evictions that something else than a budget refuses. */

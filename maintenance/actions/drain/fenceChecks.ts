@@ -1,0 +1,197 @@
+import { Duration } from "../../../model/duration";
+import { isNode } from "../../../model/hosts";
+import { hasMember, type InventoryHost, inventoryHosts } from "../../../model/inventory";
+import { errorLine } from "../../base/errorLine";
+import { shortList } from "../../base/shortList";
+import { blocker, type Finding, findingsOf } from "../../checks/check";
+import { drainedText, type DrainRecord } from "../../cluster/drains";
+import type { NodeView } from "../../cluster/nodes";
+import { isVerified, PowerError } from "../../cluster/power";
+import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
+import type { HostContext } from "../../phases/hostScope";
+
+/** An unattended repair needs this many other hosts to confirm that they get no response either. */
+const WITNESSES = 2;
+/** Between two unattended repairs of one host. */
+const REPAIR_INTERVAL = Duration.seconds(24 * 3600);
+
+/** What responds of a host. */
+export interface Liveness {
+    readonly node: NodeView | undefined;
+    /** A clause for each machine that gets a response from it. */
+    readonly responses: readonly string[];
+    /** The other hosts that have probed it. */
+    readonly witnesses: readonly string[];
+}
+
+/** Probes a host from this machine, and from other hosts. @throws if the API cannot be read */
+export async function liveness({ host, inventory, ports }: HostContext): Promise<Liveness> {
+    // Nodes come first, because a firewall may separate the others from it.
+    const ordered = inventory.hosts.toSorted((left, right) => Number(isNode(right)) - Number(isNode(left)));
+    const peers = ordered.map(({ name }) => name).filter((name) => name !== host.name);
+    const [node, own, { answers }] = await Promise.all([
+        isNode(host) ? ports.nodes.node(host.name) : undefined,
+        queryEach([host.name], (name) => ports.hosts.bootId(name)),
+        // Two more, in case some are down as well.
+        queryEach(peers.slice(0, WITNESSES + 2), (peer) => ports.power.respondsTo(host.name, peer)),
+    ]);
+    const witnesses = Object.keys(answers).sort();
+    const reaching = witnesses.filter((peer) => answers[peer]);
+    const responses = [
+        ...(host.name in own.answers ? ["it responds over SSH"] : []),
+        ...(reaching.length > 0 ? [`it responds to ${reaching.join(", ")}`] : []),
+    ];
+    return { node, responses, witnesses };
+}
+
+/** Why the host is certainly not off. */
+export function signsOfLife({ node, responses }: Liveness): string[] {
+    return [...(node?.ready ? ["its node is Ready"] : []), ...responses];
+}
+
+/** Why the host is not dead. A node whose kubelet has failed counts as dead even if it responds, because its pods are stuck. */
+export function signsOfHealth({ node, responses }: Liveness): readonly string[] {
+    if (node === undefined) return responses;
+    return node.ready ? ["its node is Ready"] : [];
+}
+
+/** The other hosts in service that this machine cannot reach. */
+export async function unreachableOthers({ host, inventory, ports }: HostContext): Promise<string[]> {
+    const others = inventory.hosts.map(({ name }) => name).filter((name) => name !== host.name);
+    const { failed } = await queryEach(others, (name) => ports.hosts.bootId(name));
+    return others.filter((name) => name in failed);
+}
+
+/** The way forward whenever quorate may not turn a host off. */
+export function byHandAdvice({ name }: InventoryHost): string {
+    return `turn ${name} off by hand, then run \`quorate fence ${name} --is-off\``;
+}
+
+/** What the host's power settings allow. */
+export interface PowerCheck {
+    readonly findings: readonly Finding[];
+    readonly isVerified: boolean;
+}
+
+/** Whether the fence agent may turn the host off. */
+export async function checkAgent(context: HostContext): Promise<PowerCheck> {
+    const { host, ports } = context;
+    const refusal = (found: string, next: string) => ({ findings: [blocker(found, next)], isVerified: false });
+    if (host.power === undefined) return refusal(`${host.name} has no power settings`, byHandAdvice(host));
+    try {
+        const verified = await isVerified(ports.power, await ports.power.read(), host.name);
+        const isOn = (await ports.power.status(host.name)) === "on";
+        const findings = [
+            ...(verified ? [] : await unverifiedFindings(context)),
+            ...(isOn ? (await lastInstances(context)).map((found) => blocker(found, byHandAdvice(host))) : []),
+        ];
+        return { findings, isVerified: verified };
+    } catch (error) {
+        if (!(error instanceof PowerError)) throw error;
+        return refusal(error.message, `fix that, or ${byHandAdvice(host)}`);
+    }
+}
+
+/** Unverified settings may control another host. That shows only as long as every other host responds. */
+async function unverifiedFindings(context: HostContext): Promise<Finding[]> {
+    const { host } = context;
+    const unverified = `the power settings of ${host.name} are not verified`;
+    const down = await unreachableOthers(context);
+    if (down.length > 0)
+        return [blocker(`${unverified}, and may control the unreachable ${shortList(down)}`, byHandAdvice(host))];
+    const risk = "if they are wrong, another machine loses power, and two pods may write to one volume";
+    return findingsOf("warning", [`${unverified}: ${risk}; check them before you continue`]);
+}
+
+/** What would stop with the host, if it still does its work although it seems dead. */
+async function lastInstances({ host, inventory, ports }: HostContext): Promise<string[]> {
+    const isOther = (name: string | undefined) => name !== host.name;
+    const found: string[] = [];
+    if (hasMember(inventory, host.name)) {
+        const voters = (await ports.etcd.view()).members.filter(({ learner }) => !learner);
+        const healthy = voters.filter((member) => isOther(member.host) && member.unhealthy === "");
+        if (healthy.length * 2 <= voters.length) found.push(`etcd has no quorum without ${host.name}`);
+    }
+    if (host.role === "control-plane") {
+        const others = inventoryHosts(inventory, host.role).map(({ name }) => name);
+        const { answers } = await queryEach(others.filter(isOther), (name) => ports.hosts.unreadyApiServer(name));
+        if (!Object.values(answers).includes("")) found.push(`no API server but that of ${host.name} is ready`);
+    }
+    return found;
+}
+
+/** The operator's word counts, unless the fence agent's verified settings contradict it. */
+export async function checkOperator({ host, ports }: HostContext): Promise<PowerCheck> {
+    const isOn = async () =>
+        (await isVerified(ports.power, await ports.power.read(), host.name)) &&
+        (await ports.power.status(host.name)) === "on";
+    // A BMC that has lost power with its host is a reason to pass --is-off.
+    const isContradicted = host.power !== undefined && (await isOn().catch(() => false));
+    const found = blocker(`the fence agent reports that ${host.name} is on`, "run again without --is-off");
+    return { findings: isContradicted ? [found] : [], isVerified: false };
+}
+
+/** What an unattended repair evaluates. */
+export interface UnattendedFacts {
+    readonly alive: Liveness;
+    readonly drains: DrainRecord;
+    readonly isVerified: boolean;
+}
+
+/** Why a timer must leave the host to an operator. */
+export async function unattendedFindings(context: HostContext, facts: UnattendedFacts): Promise<Finding[]> {
+    const { host, ports } = context;
+    const { node, responses, witnesses } = facts.alive;
+    const [down, { [host.name]: record }] = await Promise.all([
+        otherDownHosts(context, facts.drains),
+        ports.power.read(),
+    ]);
+    const entry = facts.drains[host.name];
+    const isOwn = entry?.fence?.unattended === true;
+    const sinceRepair = ports.clock.now().getTime() - Date.parse(record?.repairedAt ?? "");
+    const reasons = [
+        ...responses,
+        witnesses.length < WITNESSES && `fewer than ${WITNESSES} other hosts could probe it`,
+        down.length > 0 && `other hosts are down or unreachable, too (${shortList(down)})`,
+        !facts.isVerified && "its power settings are not verified",
+        !isOwn && entry !== undefined && `it was ${drainedText(entry)}`,
+        !isOwn && node?.cordoned && `it is cordoned${node.cordonedByRun ? ` by run ${node.cordonedByRun}` : ""}`,
+        !isOwn && sinceRepair < REPAIR_INTERVAL.milliseconds && `it was already repaired at ${record?.repairedAt}`,
+    ].filter((reason) => typeof reason === "string");
+    if (reasons.length === 0) return [];
+    const next = `check the host; to power-cycle it, run \`quorate repair ${host.name}\``;
+    return [blocker(`${host.name} is not Ready, but ${reasons.join(", and ")}`, next)];
+}
+
+/** Hosts that an operator has taken out of service do not count. One that an unattended repair has left off does. */
+async function otherDownHosts(context: HostContext, drains: DrainRecord): Promise<string[]> {
+    const { host, inventory, ports } = context;
+    const [unreachable, nodes] = await Promise.all([
+        unreachableOthers(context),
+        ports.nodes.list({ withRequests: false }),
+    ]);
+    const unready = nodes.filter(({ name, ready }) => !ready && !inventory.outOfService?.includes(name));
+    const unrepaired = Object.keys(drains).filter((name) => drains[name]?.fence?.unattended);
+    const down = new Set([...unreachable, ...unready.map(({ name }) => name), ...unrepaired]);
+    return [...down].filter((name) => name !== host.name);
+}
+
+/** Warns of the pods that the taint does not move. */
+export async function stayingPodWarnings(
+    { host, ports }: HostContext,
+    tolerating: readonly string[],
+): Promise<Finding[]> {
+    const bound = await ports.pods.obstacles([host.name]).then(
+        (obstacles) => obstacles.filter(({ isBound }) => isBound).map(({ pod }) => pod),
+        (error: unknown) => [`unknown (${errorLine(error)})`],
+    );
+    const lines = [
+        tolerating.length > 0 && `pods that tolerate the taint and stay on ${host.name}: ${shortList(tolerating)}`,
+        bound.length > 0 &&
+            `pods that wait for ${host.name}, such as for a local volume: ${shortList([...new Set(bound)])}`,
+    ];
+    return findingsOf(
+        "warning",
+        lines.filter((line) => line !== false),
+    );
+}

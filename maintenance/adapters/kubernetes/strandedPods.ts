@@ -1,0 +1,29 @@
+import { OUT_OF_SERVICE_TAINT, type StrandedPods } from "../../cluster/nodes";
+import { localPodKey } from "./nodeWork";
+import { tolerates } from "./placement";
+import type { Pod } from "./pod";
+import { belongsToNode, claimsOf, isFinished } from "./podView";
+
+/** Sorts the pods of a dead node by what the out-of-service taint does to them. Pure. */
+export function strandedPods(pods: readonly Pod[]): StrandedPods {
+    const running = pods.filter((pod) => !isFinished(pod));
+    const movable = running.filter((pod) => !belongsToNode(pod));
+    // Garbage collection deletes a terminating pod whatever it tolerates.
+    const stays = ({ metadata, spec }: Pod): boolean =>
+        metadata?.deletionTimestamp === undefined &&
+        (spec?.tolerations ?? []).some((toleration) => tolerates(toleration, OUT_OF_SERVICE_TAINT));
+    const leaving = movable.filter((pod) => !stays(pod));
+    // The node controller changes only the condition Ready, so this one is as kubelet last reported it.
+    const wasReady = ({ status }: Pod): boolean =>
+        status?.conditions?.some((each) => each.type === "ContainersReady" && each.status === "True") === true;
+    return {
+        leaving: leaving.map(nameOf),
+        tolerating: movable.filter(stays).map(nameOf),
+        claims: leaving.flatMap(claimsOf),
+        unready: running.filter((pod) => belongsToNode(pod) && !wasReady(pod)).map(localPodKey),
+    };
+}
+
+function nameOf({ metadata }: Pod): string {
+    return `${metadata?.namespace}/${metadata?.name}`;
+}

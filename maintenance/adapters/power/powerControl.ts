@@ -1,0 +1,39 @@
+import { Duration } from "../../../model/duration";
+import type { ClusterInventory } from "../../../model/inventory";
+import { respondsScript, SHOW_PREVIOUS_KERNEL_LOG } from "../../../steps/power/powerScripts";
+import { verifyLock } from "../../base/fence";
+import { type PowerControl, PowerError, type PowerStore } from "../../cluster/power";
+import { openHostScripts } from "../host/hostScripts";
+import type { Remote } from "../ssh/remote";
+import { openFenceAgent, settingsHash } from "./fenceAgent";
+
+const [SSH_PORT, KUBELET_PORT] = [22, 10250];
+const PROBE_TIMEOUT = Duration.seconds(15);
+const LOG_TIMEOUT = Duration.seconds(45);
+
+/** Fence agents on this machine, and SSH. */
+export function openPowerControl(remote: Remote, inventory: ClusterInventory, store: PowerStore): PowerControl {
+    const { run, at } = openHostScripts(remote, inventory, PROBE_TIMEOUT);
+    const settingsOf = (host: string) => {
+        const { power } = at(host);
+        if (power === undefined) throw new PowerError(`${host} has no power settings`);
+        return power;
+    };
+    const agentOf = (host: string) => openFenceAgent(settingsOf(host), undefined, verifyLock);
+    return {
+        ...store,
+        status: async (host) => agentOf(host).status(),
+        off: async (host) => agentOf(host).off(),
+        on: async (host) => agentOf(host).on(),
+        settingsHash: async (host) => settingsHash(settingsOf(host), [at(host).address, at(host).instanceId]),
+        async respondsTo(host, peer) {
+            const { address, ssh } = at(host);
+            const ports = [...new Set([ssh.port ?? SSH_PORT, SSH_PORT, KUBELET_PORT])];
+            return (await run(peer, respondsScript(address, ports), `probing ${host}`)).trim() !== "";
+        },
+        async previousKernelLog(host) {
+            const log = await run(host, SHOW_PREVIOUS_KERNEL_LOG, "reading the previous kernel log", LOG_TIMEOUT);
+            return log.split("\n").filter((line) => line.trim() !== "");
+        },
+    };
+}

@@ -1,0 +1,282 @@
+import assert from "node:assert/strict";
+import { PowerError } from "../../../../../maintenance/cluster/power";
+import { changeable } from "../../engine/simulation/invariants";
+import { boot, hang, turnOff, withPower } from "../../engine/simulation/simPower";
+import { Operator } from "../../preflight/operator";
+
+const MINUTE = 60_000;
+
+describe("a dead host @slow", function () {
+    this.timeout(20_000);
+    let operator, world;
+    const host = (name) => world.hosts.get(name);
+    const tainted = () => [...world.hosts].filter(([, { taintedAt }]) => taintedAt).map(([name]) => name);
+    const dies = (...names) => {
+        names.forEach((name) => hang(world, name));
+        world.now += 6 * MINUTE;
+    };
+    const swap = (a, b) => ([host(a).host.power, host(b).host.power] = [host(b).host.power, host(a).host.power]);
+    const exits = async (code, command, expected = /./) => {
+        const result = await operator.quorate(command);
+        assert.equal(result.code, code, result.text);
+        assert.match(result.text, expected);
+        return result.text;
+    };
+    const changesNothing = async (code, command, expected) => {
+        const before = [changeable(world), world.drains];
+        await exits(code, command, expected);
+        assert.deepEqual([changeable(world), world.drains], before);
+    };
+    beforeEach(() => {
+        operator = new Operator();
+        world = withPower(operator.world);
+    });
+    afterEach(() => {
+        operator.close();
+        assert.deepEqual(world.violations, []);
+    });
+
+    describe("and quorate fence", () => {
+        it("is turned off and tainted, its pods move, and undrain returns it", async () => {
+            dies("w1");
+            await changesNothing(0, "fence w1 --dry-run", /Would fence:\nw1 \(worker\): cut its power, force-delete/);
+            await changesNothing(2, "fence w1", /--yes: is required without a terminal/);
+            await exits(0, "fence w1 --yes --reason PSU", /w1 is off and out of service; `quorate undrain w1`/);
+            assert.deepEqual([tainted(), host("w1").isOff, world.ingress.get("lb1/w1")], [["w1"], true, "maint"]);
+            assert.ok([...world.pods.values()].every(({ node }) => node !== "w1"));
+            await exits(0, "reboot --host w2", /w1 is fenced by .* \(PSU\)/);
+            await exits(0, "undrain w1", /turn it on, verify it/);
+            assert.deepEqual([tainted(), world.drains, host("w1").cordonedBy], [[], {}, undefined]);
+            assert.equal(world.ingress.get("lb1/w1"), "ready");
+        });
+
+        it("is refused while it is healthy, or only unreachable from here", async () => {
+            await changesNothing(4, "fence w1 --yes", /w1 is not dead: its node is Ready: .*`quorate drain w1`/);
+            operator.inject(({ hosts }) => (hosts.bootId = () => Promise.reject(new Error("no route"))));
+            await changesNothing(4, "fence lb1 --yes", /lb1 is not dead: it responds to cp1/);
+        });
+
+        it("needs --is-off without power settings, which is refused while anything responds", async () => {
+            delete host("w1").host.power;
+            host("w1").readyAt = Infinity;
+            await changesNothing(4, "fence w1 --yes", /no power settings: turn w1 off by hand.* --is-off`/);
+            await changesNothing(4, "fence w1 --is-off --yes", /w1 is not off: it responds over SSH/);
+            turnOff(world, host("w1"));
+            await exits(0, "fence w1 --is-off --yes");
+            assert.deepEqual(tainted(), ["w1"]);
+            await exits(1, "undrain w1 --boot-timeout 1m", /turn it on by hand now/);
+            boot(world, host("w1"));
+            await exits(0, "undrain w1");
+        });
+
+        it("is not taken to be off while its verified BMC reports power", async () => {
+            dies("w1");
+            await changesNothing(4, "fence w1 --is-off --yes", /the fence agent reports that w1 is on/);
+        });
+
+        it("gets no taint if its BMC is dead, until the operator has turned it off", async () => {
+            dies("w1");
+            host("w1").hasDeadBmc = true;
+            await changesNothing(4, "fence w1 --yes", /timed out after 60s: fix that, or turn w1 off by hand/);
+            turnOff(world, host("w1"));
+            await exits(0, "fence w1 --is-off --yes");
+        });
+
+        for (const [what, off] of [
+            ["fails", () => Promise.reject(new PowerError("Timed out waiting to power OFF"))],
+            ["only claims to have turned it off", () => Promise.resolve()],
+        ])
+            it(`gets no taint, and does not block other runs, if its BMC ${what}`, async () => {
+                dies("w1");
+                operator.inject(({ power }) => (power.off = off));
+                await exits(1, "fence w1 --yes", /its pods are not released: turn w1 off by hand/);
+                assert.deepEqual([tainted(), world.drains.w1.fence.stage], [[], "declared"]);
+                await exits(0, "reboot --host lb2");
+            });
+
+        it("gets no taint if unverified settings turn another host off, and that host gets its power back", async () => {
+            dies("w1");
+            swap("w1", "w2");
+            await exits(0, "fence w1 --dry-run", /warning: the power settings of w1 are not verified/);
+            await exits(1, "fence w1 --yes", /w2 stopped responding, .*the power is on again/);
+            assert.deepEqual(world.violations.splice(0), ["the healthy w2 has lost power"]);
+            assert.deepEqual([tainted(), host("w2").isOff], [[], false]);
+        });
+
+        it("is refused with unverified settings while another host is down", async () => {
+            dies("w1");
+            swap("w1", "w2");
+            turnOff(world, host("w2"));
+            await changesNothing(4, "fence w1 --yes", /not verified, and may control the unreachable w2/);
+        });
+
+        it("keeps its power while etcd needs its member", async () => {
+            dies("cp1");
+            host("cp2").readyAt = Infinity;
+            await changesNothing(4, "fence cp2 --yes", /etcd has no quorum without cp2/);
+        });
+
+        it("keeps its power if it recovers after the plan", async () => {
+            dies("w1");
+            operator.inject(({ pods }) => {
+                pods.obstacles = async () => (Object.assign(host("w1"), { upAt: 0, readyAt: 0 }), []);
+            });
+            await exits(4, "fence w1 --yes", /its node is Ready; nothing was changed/);
+        });
+    });
+
+    describe("and quorate repair", () => {
+        for (const name of ["w1", "cp1", "lb1"])
+            it(`is power-cycled and returned, with its last kernel log: ${name}`, async () => {
+                dies(name);
+                host(name).kernelLog = ["Kernel panic - not syncing: \u001b[2Jfatal"];
+                const text = await exits(0, `repair ${name} --yes`, /back in service\n.*ends with:\n {2}Kernel panic/);
+                assert.ok(!text.includes("\u001b"));
+                assert.deepEqual([tainted(), world.drains, host(name).boots], [[], {}, 1]);
+            });
+
+        it("stays out of service if it does not come back, with advice on its replacement", async () => {
+            dies("w1");
+            host("w1").trouble = "never-back";
+            await exits(1, "repair w1 --yes", /did not come back within 600s.*to replace it, remove it from the conf/);
+            assert.deepEqual([tainted(), world.drains.w1.fence.stage], [[], "starting"]);
+            await exits(0, "reboot --host w2");
+        });
+
+        describe("after a reboot that it did not come back from", () => {
+            beforeEach(async () => {
+                host("w1").trouble = "never-back";
+                await exits(1, "reboot --host w1 w2", /did not come back.*power-cycle it with `quorate repair w1`/);
+                assert.equal(host("w1").powerCuts, undefined);
+            });
+
+            it("is left alone by the timer", () => changesNothing(75, "repair --unattended", /quorate resume/));
+
+            it("is turned on, and left to the run, which keeps its lock", async () => {
+                host("w1").trouble = "none";
+                await exits(0, "repair w1 --yes", /updating its firmware[^]*`quorate resume` verifies it/);
+                assert.notEqual(host("w1").cordonedBy, undefined);
+                await exits(75, "reboot --host lb1");
+                await exits(0, "resume");
+                assert.deepEqual([host("w1").cordonedBy, host("w2").boots, world.drains], [undefined, 1, {}]);
+            });
+
+            it("is skipped by the run if it stays dead", async () => {
+                await exits(1, "repair w1 --yes", /`quorate resume` continues without it/);
+                await exits(0, "resume", /skipped: w1/);
+                assert.equal(host("w2").boots, 1);
+            });
+        });
+    });
+
+    describe("and quorate repair --unattended", () => {
+        const TIMER = "repair --unattended";
+
+        it("is repaired after five minutes, and not again on the same day", async () => {
+            hang(world, "w1");
+            world.now += 4 * MINUTE;
+            await changesNothing(0, TIMER, /no node in service has been NotReady for 300s/);
+            world.now += MINUTE;
+            await exits(0, TIMER, /w1 is back in service/);
+            dies("w1");
+            await changesNothing(4, TIMER, /it was already repaired at .*`quorate repair w1`/);
+            const { since } = world.unattended.schedules.repair.blocked;
+            dies();
+            await changesNothing(4, TIMER);
+            assert.equal(world.unattended.schedules.repair.blocked.since, since);
+            world.now += 24 * 60 * MINUTE;
+            await exits(0, TIMER, /w1 is back in service/);
+            assert.equal(world.unattended.schedules.repair.blocked, undefined);
+        });
+
+        const cutOff = (ports) => {
+            ports.hosts.bootId = ports.power.respondsTo = () => Promise.reject(new Error("no route"));
+        };
+        const pause = { by: "ann", reason: "freeze", until: "2030-01-01T00:00:00Z" };
+        const medik8s = async () => ({ healthChecks: [{ name: "workers" }], machines: [] });
+        for (const [what, arrange, expected] of [
+            ["a second node is dead", () => hang(world, "w2"), /other hosts are down or unreachable, too \(w2\)/],
+            ["a second node is not Ready", () => (host("w2").readyAt = Infinity), /too \(w2\)/],
+            ["a load balancer is dead", () => hang(world, "lb2"), /too \(lb2\)/],
+            ["this machine is cut off", () => operator.inject(cutOff), /fewer than 2 other hosts could probe it/],
+            ["it responds over SSH", () => (host("w1").upAt = 0), /it responds over SSH/],
+            [
+                "other hosts reach it",
+                () => operator.inject(({ power }) => (power.respondsTo = async () => true)),
+                /it responds to cp1/,
+            ],
+            ["it is cordoned", () => (host("w1").cordonedBy = "human"), /it is cordoned/],
+            ["its settings have changed", () => swap("w1", "w2"), /its power settings are not verified/],
+            ["its BMC is dead", () => (host("w1").hasDeadBmc = true), /fence_ipmilan status timed out/],
+            ["runs are paused", () => (world.unattended = { pause, schedules: {} }), /paused by ann/],
+            [
+                "medik8s is active",
+                () => operator.inject(({ nodes }) => (nodes.remediators = medik8s)),
+                /NodeHealthCheck workers/,
+            ],
+        ])
+            it(`is only reported if ${what}`, async () => {
+                dies("w1");
+                arrange();
+                await changesNothing(4, TIMER, expected);
+                assert.match(world.unattended.schedules.repair.blocked.reason, expected);
+            });
+
+        it("stays off if an operator has drained it, and does not prevent the repair of another", async () => {
+            await exits(0, "drain w1");
+            turnOff(world, host("w1"));
+            dies();
+            await changesNothing(0, TIMER, /w1 is left as it is: it was drained by/);
+            dies("w2");
+            await exits(0, TIMER, /w2 is back in service/);
+            assert.equal(host("w1").isOff, true);
+        });
+
+        it("stops all repairs if it does not come back, until an operator takes over", async () => {
+            dies("w1");
+            host("w1").trouble = "never-back";
+            await exits(1, TIMER, /did not come back/);
+            dies("w2");
+            await changesNothing(4, TIMER, /repair of w1 did not finish, so w2 is not repaired.*`quorate fence w1`/);
+            await exits(0, "fence w1 --yes");
+            await exits(0, TIMER, /w2 is back in service/);
+        });
+    });
+
+    describe("and quorate reboot --verify-power", () => {
+        const verified = () => Object.keys(world.power).filter((name) => world.power[name].verified);
+        beforeEach(() => void (world.power = {}));
+        afterEach(() => assert.ok([...world.hosts.values()].every(({ powerCuts }) => powerCuts === undefined)));
+
+        it("verifies each host once, and skips those without settings", async () => {
+            delete host("lb2").host.power;
+            await changesNothing(4, "reboot --host lb2 --verify-power", /lb2 has no power settings/);
+            await exits(0, "reboot --verify-power", /the power settings of all hosts of the plan are verified/);
+            assert.deepEqual(verified().sort(), ["cp1", "cp2", "cp3", "lb1", "w1", "w2", "w3"]);
+            await changesNothing(0, "reboot --verify-power", /Nothing to verify/);
+        });
+
+        it("fails for swapped settings, and returns both hosts", async () => {
+            swap("w1", "w2");
+            const expected = /w1 is not verified: the power settings of w2 control w1; w2 is not verified/;
+            await exits(4, "reboot --role worker --verify-power", expected);
+            assert.deepEqual(verified(), ["w3"]);
+            assert.ok(["w1", "w2"].every((name) => !host(name).isOff && host(name).cordonedBy === undefined));
+        });
+
+        it("fails for settings of a foreign machine, once the operator has turned the host on", async () => {
+            operator.inject(({ power }) => (power.status = async () => "on"));
+            await exits(1, "reboot --host w1 --verify-power", /may be wrong, so turn it on by hand/);
+            boot(world, host("w1"));
+            await exits(4, "resume", /w1 is not verified: the fence agent did not report w1 as off/);
+            assert.deepEqual(verified(), []);
+        });
+
+        it("is refused for an agent that fails, or reports a running host as off", async () => {
+            host("w1").hasDeadBmc = true;
+            await changesNothing(4, "reboot --host w1 --verify-power", /w1: fence_ipmilan status timed out/);
+            operator.inject(({ power }) => (power.status = async () => "off"));
+            await changesNothing(4, "reboot --host w1 --verify-power", /w1: its fence agent reports that it is off/);
+        });
+    });
+});
