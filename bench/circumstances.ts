@@ -1,6 +1,6 @@
 import os from "node:os";
 
-/** When and on what a bench ran, for the file with its results. */
+/** The date and the machine of a benchmark run, for its results file. */
 export function circumstances() {
     const machine = { processors: os.availableParallelism(), memoryBytes: os.totalmem() };
     return { at: new Date().toISOString(), machine };

@@ -2,7 +2,7 @@ import { type Command, CommanderError, InvalidArgumentError } from "commander";
 import { LabError, exitCode } from "../lab/errors";
 import { handleInterrupts } from "../lab/interrupts";
 
-/** Runs a comparison's command line to its end, clean interrupts included. @returns its exit status */
+/** Runs a benchmark's command line, and handles interrupts. @returns its exit status */
 export async function runComparison(program: Command): Promise<number> {
     const interrupts = handleInterrupts();
     try {

@@ -1,7 +1,7 @@
 import Table from "cli-table3";
 import { summarise } from "./create/statistics";
 
-/** A table for people: the first column to the left, figures to the right. */
+/** A text table with a left-aligned first column and right-aligned figures. */
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
     const aligned = new Table({
         head: [...head],
@@ -12,7 +12,7 @@ export function table(head: readonly string[], rows: readonly (readonly string[]
     return aligned.toString();
 }
 
-/** One value, or the median of several and, behind it, the smallest and the largest; `-` when there is none. */
+/** One value, or the median of several followed by their minimum and maximum; `-` if there is none. */
 export function spreadText(values: readonly number[], digits: number): string {
     if (values.length === 0) return "-";
     const text = (value: number): string => value.toFixed(digits);

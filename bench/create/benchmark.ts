@@ -19,8 +19,8 @@ import { type Results, type Round, type Way, evaluate } from "./results";
 const CREATE = { kubeadm: createByHand, quorate: createWithQuorate } as const;
 
 /**
- * Creates clusters on new hosts of the lab, in each round once in each way, and compares the times. The last cluster, one
- * of quorate's, stays as the lab's.
+ * Creates clusters on new lab hosts, once per method in each round, and compares the times. The last cluster, which
+ * quorate creates, stays as the lab's.
  */
 export async function measure(rounds: number, progress: Progress): Promise<Results> {
     const lab = await prepareLab(progress);
@@ -59,7 +59,7 @@ async function creation(
     return { ...created, preparation };
 }
 
-/** From here on the lab's hosts are not what its records say; running spare hosts would share the processors. */
+/** Clears the lab's records, which no longer match its hosts, and stops spare hosts, which would use CPU time. */
 async function forgetCluster(): Promise<void> {
     await forgetApplied();
     await Promise.all([outputsPath(), kubeconfigPath()].map((file) => rm(file, { force: true })));

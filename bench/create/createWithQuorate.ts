@@ -6,9 +6,9 @@ import { awaitComplete } from "./readiness";
 import { type Creation, Stopwatch } from "./stopwatch";
 
 /**
- * Creates a cluster on prepared hosts with `pulumi up`, whose own verification is part of the time, and then asks for the
- * same condition as the other way.
- * @throws LabError when `pulumi up` fails
+ * Creates a cluster on prepared hosts with `pulumi up`, including its verification, and then waits for the same
+ * condition as the kubeadm method.
+ * @throws LabError if `pulumi up` fails
  */
 export async function createWithQuorate(config: ClusterConfig): Promise<Creation> {
     const [first] = hostsWithRole(config, "control-plane");

@@ -1,7 +1,7 @@
 /** A line that `pulumi up --json` printed. */
 export interface StampedLine {
     readonly text: string;
-    /** When it came, in seconds since the start of the clock: the engine's own time stamps are whole seconds. */
+    /** When it arrived, in seconds since the start. The engine's own timestamps have only whole seconds. */
     readonly at: number;
 }
 
@@ -27,7 +27,7 @@ interface EngineEvent {
     readonly diagnosticEvent?: { readonly severity: string; readonly message: string; readonly urn?: string };
 }
 
-/** Every step that began and ended, in the order of their ends. Lines that are no events are passed over. */
+/** Every finished step, in the order of completion. Lines that are not events are skipped. */
 export function resourceSteps(lines: readonly StampedLine[]): ResourceStep[] {
     const begun = new Map<string, number>();
     return lines.flatMap(({ text, at }) => {
@@ -39,7 +39,7 @@ export function resourceSteps(lines: readonly StampedLine[]): ResourceStep[] {
     });
 }
 
-/** What the engine and the program complained about. */
+/** The errors of the engine and the program. */
 export function engineErrors(lines: readonly StampedLine[]): string[] {
     return lines.flatMap(({ text }) => {
         const { diagnosticEvent } = parseEvent(text);

@@ -13,9 +13,9 @@ const withConfig = (command: string): string =>
     `umask 077; cat >${CONFIG_FILE} && ${command} --config ${CONFIG_FILE}; status=$?; rm -f ${CONFIG_FILE}; exit $status`;
 
 /**
- * Creates a cluster on prepared hosts as kubeadm's pages say: init on the first control plane, the pod network, then every
- * other host joins, one after the other.
- * @throws RemoteError with the end of kubeadm's output
+ * Creates a cluster on prepared hosts as kubeadm's documentation says: init on the first control plane, the pod
+ * network, and then the other hosts join one at a time.
+ * @throws RemoteError with the tail of kubeadm's output
  */
 export async function createByHand(config: ClusterConfig): Promise<Creation> {
     const [first, ...controlPlanes] = hostsWithRole(config, "control-plane");

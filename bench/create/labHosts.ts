@@ -9,7 +9,7 @@ export function remoteHost({ name, address, hostKey }: HostConfig, { ssh }: Clus
     return { name, address, ssh: { user: ssh.user, port: ssh.port, hostKey } };
 }
 
-/** Works on the lab's hosts over SSH; an interruption ends what runs there. Connections live no longer than the work. */
+/** Runs `work` with SSH connections to the lab's hosts, and then closes them. An interrupt stops its commands. */
 export async function withSsh<T>(work: (remote: Remote) => Promise<T>): Promise<T> {
     const remote = openSsh({ identity: { privateKey: await readFile(privateKeyPath(), "utf8") } });
     const stop = (): void => remote.close();

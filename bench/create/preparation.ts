@@ -10,15 +10,15 @@ import { Stopwatch } from "./stopwatch";
 
 /** Seconds of the work before the clock starts. */
 export interface Preparation {
-    /** New hosts, from the image to an SSH answer. */
+    /** Creating new hosts, until they accept SSH. */
     readonly hosts: number;
     /** `pulumi up` for everything that is in place before a cluster is created, engine included. */
     readonly components: number;
 }
 
 /**
- * The starting point of every creation: new hosts and a new stack, every host prepared, programs and containerd with
- * images in place, both load balancers up, all by quorate's own steps.
+ * The starting point of every creation, set up by quorate's own steps: new hosts and a new stack, with binaries,
+ * containerd and images installed, and both load balancers running.
  */
 export async function prepareHosts(image: HostImage, cluster: ClusterConfigInput): Promise<Preparation> {
     const watch = new Stopwatch();

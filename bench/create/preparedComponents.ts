@@ -1,4 +1,4 @@
-/** Components that the preparation puts in place before the clock starts, for both ways of creating a cluster. */
+/** The components that are set up before the measured time, for both methods. */
 export const preparedComponents: readonly string[] = ["Host", "LoadBalancer"].map((name) => `quorate:index:${name}`);
 
 /** Values of `--target` for the prepared components, everything in them, and the component that holds them. */

@@ -2,7 +2,7 @@ import type { ResourceStep } from "./engineEvents";
 import { preparedComponents } from "./preparedComponents";
 import type { Phase } from "./stopwatch";
 
-/** The phases of quorate's creation, and how the names of their steps end. */
+/** The phases of quorate's creation, each with the suffixes of its steps' names. */
 const PHASES: readonly (readonly [name: string, suffix: string])[] = [
     ["pki", "-pki"],
     ["control planes founded", "-found"],
@@ -18,12 +18,10 @@ const PHASES: readonly (readonly [name: string, suffix: string])[] = [
 const HOST_COMMAND = "command:remote:Command";
 
 /**
- * What `pulumi up` spent its time on: the engine's start until the first resource is registered, the program's until the
- * first step on a host, each phase from its first step's begin to its last one's end, and the engine's end. A step of no
- * known phase is a phase of its own, so that no time is hidden.
- *
- * @param exited when `pulumi` ended, in seconds of the steps' clock
- * @throws Error when the preparation left something undone, so that it happened inside the clock
+ * Where `pulumi up` spent its time: the engine's startup, the program's startup, each phase from its first step to its
+ * last, and the engine's shutdown. An unknown step is its own phase, so that no time is hidden.
+ * @param exited when `pulumi` exited, in seconds on the steps' clock
+ * @throws Error if part of the preparation ran within the measured time
  */
 export function quoratePhases(steps: readonly ResourceStep[], exited: number): Phase[] {
     const worked = steps.filter(({ types, operation }) => types.at(-1) === HOST_COMMAND && operation !== "same");

@@ -18,10 +18,9 @@ const OBSERVE =
 const DEADLINE_MS = 300_000;
 
 /**
- * What a cluster still lacks: a node that is not there or not Ready, CoreDNS with a replica that is not available. Empty
- * when it is complete: the end of the clock for every way of creating it.
- *
- * @param list what {@link OBSERVE} prints
+ * What a cluster still lacks: missing or unready nodes, and unavailable CoreDNS replicas. The measured time stops when
+ * this is empty, for both methods.
+ * @param list the output of {@link OBSERVE}
  */
 export function lacking(list: string, nodes: readonly string[]): string[] {
     const { items } = JSON.parse(list) as { items: readonly ClusterObject[] };
@@ -46,7 +45,7 @@ function isAvailable(deployment: ClusterObject | undefined): boolean {
     return observedGeneration >= (deployment.metadata.generation ?? 0) && availableReplicas >= wanted;
 }
 
-/** Asks a control plane until the cluster lacks nothing. @throws LabError after five minutes, saying what it lacks */
+/** Polls a control plane until the cluster is complete. @throws LabError after five minutes, saying what it lacks */
 export async function awaitComplete(remote: Remote, host: RemoteHost, nodes: readonly string[]): Promise<void> {
     await until({
         what: "all nodes to be Ready and CoreDNS to be available",

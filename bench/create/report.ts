@@ -11,7 +11,7 @@ const COLUMNS = ["median", "min", "max"] as const;
 const seconds = (value: number): string => value.toFixed(1);
 const spread = (summary: Summary): string[] => COLUMNS.map((column) => seconds(summary[column]));
 
-/** The results for people; all times in seconds. */
+/** The results as text. All times are in seconds. */
 export function renderReport(results: Results): string {
     return [
         renderWay("kubeadm", results.kubeadm),

@@ -2,26 +2,26 @@ import type { Preparation } from "./preparation";
 import { type Summary, median, summarise } from "./statistics";
 import type { Creation } from "./stopwatch";
 
-/** The two ways of creating a cluster, in the order in which each round does them. */
+/** The two methods of creating a cluster, in the order in which each round runs them. */
 export const ways = ["kubeadm", "quorate"] as const;
 export type Way = (typeof ways)[number];
 
-/** One round: each way once. */
+/** One round: each method once. */
 export type Round = Readonly<Record<Way, Creation & { readonly preparation: Preparation }>>;
 
-/** quorate's time may be this part of kubeadm's (TARGETS). */
+/** The target for quorate's time, as a share of kubeadm's. */
 export const TARGET_RATIO = 0.5;
 
 /** One phase over all rounds, in seconds. */
 export interface PhaseResult extends Summary {
     readonly name: string;
-    /** Median of when it began. */
+    /** The median of its start times. */
     readonly startsAt: number;
     /** By round; null where the phase did not happen. */
     readonly seconds: readonly (number | null)[];
 }
 
-/** One way over all rounds, in seconds. */
+/** One method over all rounds, in seconds. */
 export interface WayResult extends Summary {
     readonly seconds: readonly number[];
     readonly phases: readonly PhaseResult[];

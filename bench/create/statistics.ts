@@ -1,4 +1,4 @@
-/** What several measurements of the same thing say together. */
+/** Statistics of repeated measurements. */
 export interface Summary {
     readonly median: number;
     readonly min: number;

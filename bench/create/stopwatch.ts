@@ -9,16 +9,16 @@ export interface Phase {
 export interface Creation {
     /** Seconds from the start of the clock to the condition that ends it. */
     readonly seconds: number;
-    /** In the order in which they began; they may overlap and need not cover the whole. */
+    /** Sorted by start. They may overlap, and need not cover the whole time. */
     readonly phases: readonly Phase[];
 }
 
-/** A clock that starts when it is made and remembers what was done while it ran. */
+/** Measures the phases of a creation, from the time at which it is constructed. */
 export class Stopwatch {
     private readonly phases: Phase[] = [];
     private readonly started: number;
 
-    /** @param now milliseconds of a clock that never goes back */
+    /** @param now a monotonic clock, in milliseconds */
     constructor(private readonly now: () => number = () => performance.now()) {
         this.started = now();
     }
@@ -28,7 +28,7 @@ export class Stopwatch {
         return (this.now() - this.started) / 1000;
     }
 
-    /** Does one part of the work and notes when it began and ended. */
+    /** Runs one phase, and records its start and end. */
     async phase<T>(name: string, work: () => Promise<T>): Promise<T> {
         const start = this.elapsed();
         const result = await work();

@@ -19,14 +19,14 @@ export interface BenchOptions {
     readonly ways: readonly WayName[];
     /** By default, the loops reboot all nodes and quorate all hosts. */
     readonly hosts: readonly string[] | undefined;
-    /** Between two hosts, where a way has one. */
+    /** The pause between two hosts, for methods that have one. */
     readonly pause: Duration;
     readonly stop: AbortSignal;
-    /** Told of each way as soon as it is measured. @param round counted from 0 */
+    /** Called as soon as a method is measured. @param round counted from 0 */
     readonly measured: (round: number, way: WayName, figures: Figures) => void;
 }
 
-/** Goes the ways one after the other on the lab, round by round. The lab is started where it is not up and healthy. */
+/** Measures each method on the lab, round by round. Starts the lab unless it is up and healthy. */
 export async function measure({ rounds, ways, hosts, pause, stop, measured }: BenchOptions): Promise<void> {
     const progress = new Progress();
     await ensureUp(progress);

@@ -9,7 +9,7 @@ export interface EventLog {
     copy(line: string): void;
 }
 
-/** Events as NDJSON, as `quorate` writes them; each is in the file when the call returns. */
+/** Writes events as NDJSON, like `quorate`. Each is in the file when the call returns. */
 export function openEventLog(file: string, clock: Clock): EventLog {
     const copy = (line: string): void => appendFileSync(file, `${line}\n`);
     return {
@@ -18,7 +18,7 @@ export function openEventLog(file: string, clock: Clock): EventLog {
     };
 }
 
-/** Does one phase of a host and records when it began and ended, and whether it failed. */
+/** Runs one phase of a host, and records its start, its end and whether it failed. */
 export async function during<T>(log: EventLog, host: string, phase: string, work: () => Promise<T>): Promise<T> {
     log.record(host, phase, "started");
     try {

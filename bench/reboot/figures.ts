@@ -5,13 +5,13 @@ import { phaseSpans } from "../../maintenance/probe/spans";
 import { type Overhead, type Window, overhead } from "./overhead";
 import { movedTwice } from "./podMoves";
 
-/** One way, once, as it was measured. */
+/** The raw measurement of one run of a method. */
 export interface Measured {
     readonly report: ProbeReport;
     /** Of the prober that measured the ordinary application at the same time. */
     readonly ordinary: ProbeReport;
     readonly phases: readonly PhaseEvent[];
-    /** From the beginning of the work to its end; the prober ran longer. */
+    /** From the start of the work to its end. The prober ran longer. */
     readonly window: Window;
     readonly pods: { readonly created: number; readonly byNode: readonly number[] };
     /** Hosts that are load balancers. */
@@ -24,7 +24,7 @@ export interface Requests {
     readonly sent: number;
 }
 
-/** What one way came to, once. Times in seconds. */
+/** The results of one run of a method. Times are in seconds. */
 export interface Figures {
     /** To `web`, which has a PDB and a preStop hook. */
     readonly ingress: Requests;
@@ -33,15 +33,15 @@ export interface Figures {
     readonly api: Requests;
     /** One ingress request a second, as the article measured. */
     readonly closedLoop: Requests;
-    /** Longest span from a failure to the next success, of every target that users come by. */
+    /** The longest time from a failure to the next success, over all counted targets. */
     readonly longestOutage: number;
     readonly time: Time;
     readonly podsMovedTwice: number;
     /** Only in a stateful profile. */
     readonly stateful?: StatefulFigures;
-    /** Why the measurement proves nothing; empty for a valid one. */
+    /** Why the measurement is inconclusive; empty if it is valid. */
     readonly invalid: readonly string[];
-    /** The same without the balancers' turns, which come last; absent when they were not rebooted. */
+    /** The figures without the load balancers' reboots, which come last; absent if they were not rebooted. */
     readonly withoutBalancers?: { readonly ingressFailed: number; readonly apiFailed: number; readonly time: Time };
 }
 
@@ -56,7 +56,7 @@ export interface Time {
 type Group = "ingress" | "api";
 const groupOf = (target: string): Group => (target.startsWith("ingress") ? "ingress" : "api");
 
-/** What the prober and the run's events say together. Only requests that users would send are counted. */
+/** Combines the prober's report with the run's events. Only counted targets are included. */
 export function figures({ report, ordinary, phases, window, pods, balancers }: Measured): Figures {
     const counted = [...report.targets, ...ordinary.targets].filter(({ counted: counts }) => counts);
     const closed = report.closedLoop.filter(({ target }) => target === "ingress/new");

@@ -8,7 +8,7 @@ import { rebootHost } from "./hostReturn";
 import type { Window } from "./overhead";
 import { type HandStep, handPlan } from "./ways";
 
-/** The article's wait after the order to reboot. */
+/** The article's wait after the reboot command. */
 const FIXED_WAIT = Duration.seconds(30);
 const DRAIN = ["--ignore-daemonsets", "--delete-emptydir-data", "--force"];
 const KUBECTL_DEADLINE = Duration.parse("10m");
@@ -25,15 +25,15 @@ interface Turn {
     readonly pause: Duration;
     readonly ports: HandPorts;
     readonly log: EventLog;
-    /** Boots that were ordered, by host. */
+    /** The requested boots, by host. */
     readonly returns: Map<string, Promise<void>>;
 }
 
 /**
- * Reboots hosts one after the other as a loop written by hand does, and then waits for every host to be back, also after an
- * interruption or a failure.
- * @returns when the loop began and ended, without that last wait
- * @throws Error when a host or a node does not come back, or kubectl does not succeed, within 10 minutes
+ * Reboots hosts one at a time like a hand-written loop. Then waits for every host to be back, even after an interrupt
+ * or a failure.
+ * @returns the loop's start and end, without that last wait
+ * @throws Error if a host or node does not come back, or kubectl does not succeed, within 10 minutes
  */
 export async function handLoop({ steps, hosts, pause }: HandLoop, ports: HandPorts, log: EventLog): Promise<Window> {
     const returns = new Map<string, Promise<void>>();
@@ -71,7 +71,7 @@ function setIngress({ host, ports, log }: Turn, phase: string, state: "maint" | 
     return during(log, host, phase, () => ports.balancers.setIngress(host, state));
 }
 
-/** A command that met an API server on its way down is given again, as a person would: that helps the loop. */
+/** Retries a command that hit a stopping API server, as an operator would. This favours the loop. */
 function kubectl({ host, ports, log }: Turn, phase: string, commands: readonly (readonly string[])[]): Promise<void> {
     return during(log, host, phase, async () => {
         for (const args of commands) {

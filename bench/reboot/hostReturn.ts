@@ -8,8 +8,8 @@ const INTERVAL = Duration.milliseconds(250);
 const DEADLINE = Duration.parse("10m");
 
 /**
- * Orders a reboot. The returned `back` watches until the host has booted and its node is Ready in that boot, and records
- * both, whether or not somebody waits for it: without that nobody could say how much of a fixed wait was needed.
+ * Requests a reboot. The returned `back` records when the host has booted and its node is Ready, even if nothing awaits
+ * it, to show how much of a fixed wait was needed.
  */
 export async function rebootHost(
     host: string,
@@ -25,7 +25,7 @@ export async function rebootHost(
         throw error;
     }
     const back = watch(host, before, ports, log);
-    // Whoever needs it awaits it; until then a failure is not unhandled.
+    // Avoids an unhandled rejection until the caller awaits it.
     back.catch(() => undefined);
     return { back };
 }
@@ -39,7 +39,7 @@ async function watch(host: string, before: string, ports: HandPorts, log: EventL
     await during(log, host, "node-back", () => nodeReady(host, bootId, ports));
 }
 
-/** What a host said of itself. */
+/** The result of polling a host. */
 type Seen = { readonly bootId: string } | { readonly silent: string };
 
 async function newBoot(host: string, before: string, { hosts, patientClock }: HandPorts): Promise<string> {

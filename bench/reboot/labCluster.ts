@@ -14,16 +14,16 @@ import { Duration } from "../../model/duration";
 import type { ClusterInventory } from "../../model/inventory";
 import { type Kubectl, openKubectl } from "./kubectl";
 
-/** Bound of each request to the API. */
+/** The timeout of each API request. */
 const TIMEOUT = Duration.seconds(10);
 
-/** The lab's cluster, with open connections that an interruption leaves open, so that things can be put back. */
+/** The lab's cluster. Its connections survive an interrupt, so that changes can be rolled back. */
 export interface LabCluster {
     readonly inventory: ClusterInventory;
     readonly ports: ClusterPorts;
-    /** For what no port does. */
+    /** For commands that no port offers. */
     readonly remote: Remote;
-    /** Through the endpoint, as users go. */
+    /** Through the endpoint, like users' requests. */
     readonly api: ApiCaller;
     readonly kubectl: Kubectl;
 }

@@ -32,7 +32,7 @@ const DESCRIPTION = `Reboots the lab's hosts in several ways under the same load
 ${wayNames.map((way) => `(${way}) ${WAYS[way].title}`).join("\n")}
 In the profile stateful, all ways reboot the same nodes under writes, and the loops wait for the database after each node.`;
 
-/** What is measured is reported, also when a later way fails or the person interrupts. */
+/** Reports what was measured, even if a later method fails or is interrupted. */
 async function bench({ rounds, pause, json, ...options }: Options): Promise<void> {
     if (options.batches !== undefined) {
         process.stdout.write(`${await compareBatches(options.batches, rounds)}\n`);

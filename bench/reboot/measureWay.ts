@@ -45,16 +45,16 @@ export interface WayRun {
     readonly hosts: readonly string[] | undefined;
     /** Whether the lab has a database. */
     readonly stateful: boolean;
-    /** Made for the events and what the prober writes. */
+    /** The directory for the events and the prober's report. */
     readonly folder: string;
     readonly pause: Duration;
-    /** Ends the way; what it has changed is put back all the same. */
+    /** Stops the run. Its changes are still rolled back. */
     readonly stop: AbortSignal;
     readonly detail: Detail;
 }
 
 /**
- * Goes one way under load, from a healthy cluster to one that is whole again. Whatever happens, every node is uncordoned and every
+ * Measures one method under load, from a healthy cluster until it is healthy again. Every node is uncordoned and every
  * ingress server ready when this returns or throws.
  */
 export async function measureWay(run: WayRun): Promise<Figures> {

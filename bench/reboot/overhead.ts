@@ -1,9 +1,9 @@
 import type { PhaseSpan } from "../../maintenance/probe/spans";
 
 /**
- * Phases in which a host itself does what cannot be left out: its pods are evicted and take their preStop time, its API server
- * waits out its shutdown delay, it boots, its node or balancer comes back. A node is not back before its pod network is: most of
- * the proof is the wait for that, its last tenth asks again and again.
+ * The phases that no method can avoid: pods are evicted and take their preStop time, the API server waits out its
+ * shutdown delay, the host boots, and its node or load balancer comes back. The pod network check counts too, because
+ * it mostly waits for that network.
  */
 export const NEEDED: readonly string[] = [
     "drain",
@@ -30,7 +30,7 @@ export interface Overhead {
     readonly needed: number;
     /** `wall / needed`; null when nothing was needed. */
     readonly ratio: number | null;
-    /** The rest by phase, summed over hosts, the longest first. */
+    /** The remaining time by phase, summed over hosts, longest first. */
     readonly rest: readonly { readonly phase: string; readonly milliseconds: number }[];
 }
 
@@ -38,9 +38,9 @@ export interface Overhead {
 export const BETWEEN = "between phases";
 
 /**
- * Wall time over the physically needed time on the critical path. Needed is all time in which at least one host is in a
- * {@link NEEDED} phase: hosts that go together count once. Everything else is overhead. Of another phase counts what lies
- * outside the needed time, so that for hosts that go one at a time the rest adds up to `wall - needed`.
+ * Wall time divided by the unavoidable time, which is all time in which at least one host is in a {@link NEEDED} phase.
+ * A batch counts once. Other phases count only outside that time, so for hosts that go one at a time the rest adds up
+ * to `wall - needed`.
  */
 export function overhead(spans: readonly PhaseSpan[], window: Window): Overhead {
     const clipped = spans.map((span) => ({ phase: span.phase, ...clip(span, window) }));
@@ -64,13 +64,13 @@ export function overhead(spans: readonly PhaseSpan[], window: Window): Overhead 
     };
 }
 
-/** What of a window lies in another one; empty at its border where nothing does. */
+/** The part of a window inside another one; empty if they do not overlap. */
 function clip({ start, end }: Window, into: Window): Window {
     const from = Math.min(Math.max(start, into.start), into.end);
     return { start: from, end: Math.max(from, Math.min(end, into.end)) };
 }
 
-/** The same time in windows that do not overlap. */
+/** Merges overlapping windows. */
 function union(windows: readonly Window[]): Window[] {
     const joined: Window[] = [];
     for (const window of windows.toSorted((left, right) => left.start - right.start)) {

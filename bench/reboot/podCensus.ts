@@ -7,20 +7,20 @@ export interface SeenPod {
     readonly node: string;
 }
 
-/** Pods of an application, counted while something is done to their nodes. */
+/** Counts an application's pods during maintenance of their nodes. */
 export interface PodCensus {
-    /** Ends it. @returns pods created since the start, and how many stood on each of the nodes then */
+    /** Stops counting. @returns the pods created since the start, and how many each node had at the start */
     stop(): Promise<{ readonly created: number; readonly byNode: readonly number[] }>;
 }
 
-/** A pod that is created and gone again in between is not seen; even a failing one lives longer. */
+/** A pod that lives shorter than this is missed, but even a failing one lives longer. */
 const INTERVAL = Duration.milliseconds(500);
 
 /**
- * Starts with the pods that there are. While the API does not answer nothing is seen, which is what the ways are measured by.
- * @param list the application's pods now
- * @param nodes nodes that may run them
- * @throws Error when the pods cannot be listed at the start
+ * Starts counting from the existing pods. Nothing is seen while the API is unreachable.
+ * @param list the application's current pods
+ * @param nodes the nodes that may run them
+ * @throws Error if the pods cannot be listed at the start
  */
 export async function startCensus(
     list: () => Promise<readonly SeenPod[]>,

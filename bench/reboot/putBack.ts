@@ -8,7 +8,7 @@ import type { LabCluster } from "./labCluster";
 
 const DEADLINE = Duration.parse("10m");
 
-/** Everything that a way may have left changed, as it was: ingress servers ready, nodes uncordoned; then waits for the nodes. */
+/** Reverts what a method may have left: returns ingress servers to rotation, uncordons nodes, and waits for them. */
 export async function putBack(cluster: LabCluster, clock: Clock): Promise<void> {
     const nodes = handHosts(cluster.inventory);
     const servers = cluster.inventory.hosts.filter(({ ingress }) => ingress);
@@ -19,7 +19,7 @@ export async function putBack(cluster: LabCluster, clock: Clock): Promise<void> 
     await awaitNodes(cluster, clock);
 }
 
-/** Does something until it succeeds, for 10 minutes. @throws DeadlineError with its last failure */
+/** Retries for up to 10 minutes. @throws DeadlineError with the last failure */
 export async function again(what: string, clock: Clock, work: () => Promise<void>): Promise<void> {
     await until({
         what,

@@ -9,7 +9,7 @@ import { tail } from "../../maintenance/adapters/ssh/remote";
 import type { EventLog } from "./eventLog";
 import { type Ended, type ProgramOptions, runProgram } from "./runProgram";
 
-/** Statuses of `quorate reboot` after which nothing is left half done and the lock is free. */
+/** The exit statuses of `quorate reboot` after which no host is unfinished and the lock is free. */
 const NOTHING_LEFT: readonly number[] = [
     EXIT.ok,
     EXIT.usage,
@@ -21,7 +21,7 @@ const NOTHING_LEFT: readonly number[] = [
 
 const ERROR_LINES = 12;
 
-/** A command of quorate with its options; returns its end, whatever the status. */
+/** Runs a quorate command, and returns its result whatever the exit status. */
 export type Quorate = (command: string, args: readonly string[], options?: ProgramOptions) => Promise<Ended>;
 
 /** Runs the compiled `quorate` on the lab's cluster. */
@@ -37,14 +37,14 @@ export interface QuorateReboot {
     /** Gets the run's events. */
     readonly log: Pick<EventLog, "copy">;
     readonly stop: AbortSignal;
-    /** Told of what the run says. */
+    /** Called with the run's output. */
     readonly detail: (line: string) => void;
 }
 
 /**
- * `quorate reboot` of all hosts, or another command that reboots them; its events go to the log. Its own prober stays out: the bench measures every way alike. What
- * it leaves half done is put back.
- * @throws LabError with the end of its output when it does not exit with 0
+ * Runs `quorate reboot`, or another command that reboots all hosts, and logs its events. Its own prober is off, so that
+ * every method is measured alike. An unfinished run is aborted.
+ * @throws LabError with the tail of its output unless it exits with 0
  */
 export async function quorateReboot(
     { run, log, stop, detail }: QuorateReboot,

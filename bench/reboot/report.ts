@@ -26,7 +26,7 @@ interface Settings {
     readonly hosts?: readonly string[] | undefined;
 }
 
-/** The results for people. Over several rounds a cell is the median and, behind it, the smallest and the largest. */
+/** The results as text. With several rounds, a cell has the median, then the minimum and maximum. */
 export function renderReport(rounds: readonly Round[], settings: Settings): string {
     const ways = measuredWays(rounds);
     const quorate = runsOf(rounds, "d");
@@ -107,7 +107,7 @@ function renderStatefulVerdict(loop: readonly Figures[], quorate: readonly Figur
     ].join("\n");
 }
 
-/** Runs whose figures prove nothing, with the prober's reasons. */
+/** The inconclusive runs, with the prober's reasons. */
 function renderInvalid(rounds: readonly Round[], ways: readonly WayName[]): string[] {
     const lines = rounds.flatMap((round, index) =>
         ways.flatMap((way) =>

@@ -5,10 +5,10 @@ import { type WayName, wayNames } from "./ways";
 /** One round: each chosen way once. */
 export type Round = Readonly<Partial<Record<WayName, Figures>>>;
 
-/** quorate's wall time may be this many times the physically needed time (TARGETS). */
+/** The target for quorate's wall time, as a multiple of the unavoidable time. */
 export const TARGET_RATIO = 1.15;
 
-/** A figure of the table: its title, how to read it from one run (null: there is none), and the digits behind the point. */
+/** A row of the table: its title, its value in one run (null if there is none), and its decimal places. */
 export interface Metric {
     readonly title: string;
     readonly of: (run: Figures) => number | null;
@@ -46,7 +46,7 @@ export const STATEFUL_METRICS: readonly Metric[] = [
 /** In a stateful profile, quorate's wall time may be this many times that of the kubectl drain loop. */
 export const STATEFUL_TARGET_RATIO = 1.1;
 
-/** The rows of quorate without the balancers' turns. */
+/** The rows for quorate without the load balancers' reboots. */
 export const WITHOUT_BALANCERS: readonly Metric[] = [
     { title: "ingress requests failed", of: (run) => run.withoutBalancers?.ingressFailed ?? null, digits: 0 },
     { title: "API requests failed", of: (run) => run.withoutBalancers?.apiFailed ?? null, digits: 0 },

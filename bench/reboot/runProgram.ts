@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { LabError, exitCode } from "../../lab/errors";
 
-/** What a program left behind. */
+/** The result of a finished program. */
 export interface Ended {
     readonly status: number;
     readonly stdout: string;
@@ -12,16 +12,16 @@ export interface Ended {
 export interface ProgramOptions {
     /** Written to its standard input. */
     readonly input?: string;
-    /** Asks it to end with SIGINT, once; it may still take its time to put things back. */
+    /** Sends it one SIGINT. It may take time to roll back. */
     readonly stop?: AbortSignal;
     readonly onStdoutLine?: (line: string) => void;
     readonly onStderrLine?: (line: string) => void;
 }
 
 /**
- * Runs a program to its end, whatever its status. A Ctrl-C at the terminal does not reach it: only `stop` does, and the end of
- * this process.
- * @throws LabError when it cannot be started, or was stopped before its start
+ * Runs a program until it exits, whatever its status. Ctrl-C does not reach it; only `stop` and the exit of this
+ * process do.
+ * @throws LabError if it cannot be started, or was stopped before its start
  */
 export function runProgram(command: string, args: readonly string[], options: ProgramOptions = {}): Promise<Ended> {
     const { input = "", stop, onStdoutLine, onStderrLine } = options;

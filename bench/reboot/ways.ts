@@ -1,16 +1,16 @@
 import type { ClusterInventory } from "../../model/inventory";
 import { inventoryHosts } from "../../model/inventory";
 
-/** The ways of rebooting. */
+/** The methods of rebooting. */
 export const wayNames = ["a", "b", "c", "d"] as const;
 export type WayName = (typeof wayNames)[number];
 
-/** One thing that a loop written by hand does with a host. */
+/** One step of a hand-written loop on a host. */
 export type HandStep =
     /** The host's ingress servers to maint on every balancer. */
     | "withdraw-ingress"
     | "drain"
-    /** The order to reboot; nobody waits for it. */
+    /** Requests the reboot without waiting for it. */
     | "reboot"
     /** 30 s, whatever the host does meanwhile. */
     | "fixed-wait"
@@ -23,18 +23,18 @@ export type HandStep =
     /** Before the next host; not after the last. */
     | "pause";
 
-/** How one way goes about it. */
+/** One method of rebooting. */
 export interface Way {
     readonly title: string;
-    /** What is done with each node in turn; undefined for quorate, which has its own plan and all hosts. */
+    /** The steps for each node; undefined for quorate, which has its own plan. */
     readonly steps: readonly HandStep[] | undefined;
 }
 
 const ARTICLE = ["drain", "reboot", "fixed-wait", "uncordon"] as const;
 
 /**
- * The ways side by side: (a) the loop of the article about rebooting such clusters, (b) the same with balancer control, (c)
- * a loop that waits for nodes but not for endpoints, (d) quorate.
+ * The compared methods: (a) the loop from an article about rebooting such clusters, (b) the same with load balancer
+ * control, (c) a loop that waits for nodes but not for endpoints, (d) quorate.
  */
 export const WAYS: Readonly<Record<WayName, Way>> = {
     a: { title: "the article's loop", steps: [...ARTICLE, "pause"] },
@@ -60,7 +60,7 @@ export function withDatabase(steps: readonly HandStep[]): HandStep[] {
     return steps.flatMap((step): HandStep[] => (step === "uncordon" ? [step, "await-database"] : [step]));
 }
 
-/** Hosts that a loop by hand reboots, one after the other: workers, then control planes; balancers are left out. */
+/** The hosts that a hand-written loop reboots: workers, then control planes, and no load balancers. */
 export function handHosts(inventory: ClusterInventory): string[] {
     const roles = ["worker", "control-plane"] as const;
     return roles.flatMap((role) => inventoryHosts(inventory, role).map(({ name }) => name));

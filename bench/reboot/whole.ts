@@ -12,12 +12,12 @@ import type { LabCluster } from "./labCluster";
 import { quorate } from "./quorateProgram";
 
 const DEADLINE = Duration.parse("10m");
-/** Each look at everything is a program of its own, which takes processors from a machine that may carry the cluster as well. */
-const LOOKS = Duration.seconds(5);
+/** Each status check is a separate process, which takes CPU time from the lab. */
+const POLL_INTERVAL = Duration.seconds(5);
 const GOOD_ANSWERS = 10;
 const ANSWER_MILLISECONDS = 2000;
 
-/** Waits until every node is Ready and open to pods. @throws LabError after 10 minutes, saying which is not */
+/** Waits until every node is Ready and uncordoned. @throws LabError after 10 minutes, saying which is not */
 export function awaitNodes({ ports }: LabCluster, clock: Clock): Promise<void> {
     return awaitNothingMissing("every node to be Ready and uncordoned", clock, async () =>
         (await ports.nodes.list()).flatMap(missingOfNode),
@@ -41,10 +41,10 @@ export function awaitHealthy(clock: Clock): Promise<void> {
         const { status, stdout, stderr } = await quorate("status", []);
         return isHealthy({ status, stdout }) ? [] : [`it ends with status ${status}:\n${stdout || stderr}`];
     };
-    return awaitNothingMissing("quorate status to be healthy", clock, look, LOOKS);
+    return awaitNothingMissing("quorate status to be healthy", clock, look, POLL_INTERVAL);
 }
 
-/** What a node lacks, in words; empty: nothing. */
+/** What a node lacks; empty if it is ready. */
 export function missingOfNode({ name, ready, notReadyReason, cordoned }: NodeView): string[] {
     return [
         ...(ready ? [] : [`${name} is not Ready: ${notReadyReason}`]),
@@ -52,7 +52,7 @@ export function missingOfNode({ name, ready, notReadyReason, cordoned }: NodeVie
     ];
 }
 
-/** What a Deployment lacks, in words; empty: nothing. */
+/** What a Deployment lacks; empty if it is ready. */
 export function missingOfDeployment({ metadata, spec, status }: V1Deployment): string[] {
     const wanted = spec?.replicas ?? 1;
     const seen = (status?.observedGeneration ?? 0) >= (metadata?.generation ?? 0);

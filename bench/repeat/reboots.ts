@@ -6,7 +6,7 @@ import { attack, ensureVegeta, type Attack, type Seen } from "../../test/lab/veg
 const REBOOTS = 10;
 /** In each of them, at least. */
 const REQUESTS = 20_000;
-/** How the other generator asks, again and again until the run has ended. */
+/** The settings of the independent load generator, which is rerun until the reboot has finished. */
 const ATTACK = { rate: 10, seconds: 20 };
 const CONNECTIONS: readonly Attack["connection"][] = ["new", "reused"];
 
@@ -22,7 +22,7 @@ describe(`${REBOOTS} reboots of all hosts in a row`, function () {
         program = await ensureVegeta();
     });
 
-    /** What a generator that shares nothing with the prober sees until some work has ended. */
+    /** What an independent load generator sees until the work has finished. */
     async function seenBeside(work: Promise<unknown>): Promise<Seen[]> {
         const seen: Seen[] = [];
         let hasEnded = false;

@@ -3,10 +3,10 @@ import path from "node:path";
 import { LabError } from "../../lab/errors";
 import type { Told, Traffic } from "./apiProcess";
 
-/** The API of the recorded cluster, served by a process of its own: what it costs is nobody's who asks. */
+/** The recorded cluster's API, in its own process so that its CPU time is not measured. */
 export interface ApiChild {
     readonly kubeconfig: string;
-    /** What it was asked since the last call. */
+    /** Its traffic since the last call. */
     traffic(): Promise<Traffic>;
     close(): void;
 }

@@ -4,18 +4,21 @@ import { constants, gzipSync } from "node:zlib";
 import { testAuthority } from "../../test/fakes/testCertificates";
 import { recordedApi } from "./recordedApi";
 
-/** As API servers do it: larger answers at this level (apiserver's `defaultGzipThresholdBytes`, `defaultGzipContentEncodingLevel`). */
+/**
+ * Like an API server, it compresses larger responses at this level (`defaultGzipThresholdBytes`,
+ * `defaultGzipContentEncodingLevel`).
+ */
 const GZIP_FROM_BYTES = 128 * 1024;
 const GZIP = { level: constants.Z_BEST_SPEED };
 
-/** What the server has been asked since it was last asked for this. */
+/** The server's traffic since the previous query for it. */
 export interface Traffic {
     readonly requests: number;
-    /** Before they are packed. */
+    /** Before compression. */
     readonly bytes: number;
 }
 
-/** Messages of this process to the one that has started it. */
+/** The messages from this process to its parent. */
 export type Told = { readonly kubeconfig: string } | Traffic;
 
 /** Serves the recorded cluster on loopback until its parent goes. */

@@ -5,9 +5,9 @@ import type { ApiChild } from "./apiChild";
 import type { Cost, Time } from "./measure";
 
 /**
- * One plan of all hosts in a process that has made none before, as every user gets it: a second one in the same process costs
- * half as much, because its code is compiled by then.
- * @throws LabError when the process ends without a plan
+ * The cost of planning all hosts in a fresh process, as users get it. A second plan costs half as much, because the
+ * code is compiled by then.
+ * @throws LabError if the process exits without a plan
  */
 export async function firstPlanCost(api: ApiChild): Promise<Cost> {
     await api.traffic();

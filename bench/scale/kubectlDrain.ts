@@ -10,7 +10,7 @@ import type { ApiChild } from "./apiChild";
 import type { Cost } from "./measure";
 import { WORKERS } from "./size";
 
-/** Programs tell their own processor time to nobody; bash tells that of what it has run. */
+/** Uses bash's `time`, because Node.js does not report a child's CPU time. */
 const TIMED = 'TIMEFORMAT="processor %3U %3S"; time "$@"';
 
 /** The lab's kubectl; undefined when the lab has made none yet. */

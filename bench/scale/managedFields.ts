@@ -1,4 +1,4 @@
-/** What the API server notes about who has set which fields of an object: a third of most objects. */
+/** An entry of managedFields, which make up a third of most objects. */
 export interface ManagedFields {
     readonly manager: string;
     readonly operation: "Update";

@@ -1,27 +1,27 @@
 import type { ApiChild } from "./apiChild";
 import type { Traffic } from "./apiProcess";
 
-/** What one piece of work has taken. */
+/** The time that a piece of work took. */
 export interface Time {
-    /** Milliseconds of processor time, the kernel's part included. */
+    /** Milliseconds of CPU time, user and system. */
     readonly processor: number;
     /** Milliseconds that passed. */
     readonly wall: number;
 }
 
-/** The same, and what it has read. */
+/** Its time and its API traffic. */
 export interface Cost extends Time, Traffic {
     /** The peak resident set in MiB; only for work that is a whole process. */
     readonly memory?: number;
 }
 
-/** Does it once, in this process. */
+/** Measures one run, in this process. */
 export async function costOf(api: ApiChild, work: () => Promise<unknown>): Promise<Cost> {
     await api.traffic();
     return { ...(await timeOf(work)), ...(await api.traffic()) };
 }
 
-/** The same without what it has read. */
+/** Like {@link costOf}, without the traffic. */
 export async function timeOf(work: () => Promise<unknown>): Promise<Time> {
     const [processor, start] = [process.cpuUsage(), performance.now()];
     await work();

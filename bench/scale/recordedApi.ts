@@ -1,7 +1,7 @@
 import { recordedCluster } from "./recordedCluster";
 import type { RecordedObject } from "./recordedObject";
 
-/** What a request asks for. */
+/** A request to the recorded API. */
 export interface Asked {
     readonly method: string;
     /** With the query. */
@@ -15,7 +15,7 @@ export interface Answered {
     readonly body: string;
 }
 
-/** An object, written out once: a server of thousands of answers must not take the processor from those who are measured. */
+/** An object that is serialized only once, so that the server takes little CPU time from the measured process. */
 interface Written {
     readonly object: RecordedObject;
     readonly whole: string;
@@ -45,7 +45,9 @@ const KINDS: Readonly<Record<string, string>> = {
 const PATH =
     /^\/(?:api\/(?=v1)|apis\/(?=[^/]+\/))((?:[^/]+\/)?v\d+)(?:\/namespaces\/([^/]+))?\/([^/]+)(?:\/([^/]+)(?:\/([^/]+))?)?$/;
 
-/** Answers requests as an API server of the recorded cluster does. Nothing changes it: evictions are granted and not done, patches only tried. */
+/**
+ * Responds like an API server of the recorded cluster. It never changes: evictions and patches succeed without effect.
+ */
 export function recordedApi(): (asked: Asked) => Answered {
     const objects = new Map(
         [...recordedCluster()].map(([resource, all]) => [resource, all.map((one) => written(resource, one))]),
@@ -98,7 +100,7 @@ function listOf(found: readonly Written[], query: URLSearchParams, { form, versi
     return { status: 200, body: `${head},"items":[${page.map((one) => one[form]).join(",")}]}` };
 }
 
-/** Fields as far as an API server of all versions knows them, and labels by equality. */
+/** Supports the field selectors that all API server versions have, and equality label selectors. */
 function selection(query: URLSearchParams): (one: Written) => boolean {
     const fields = pairs(query.get("fieldSelector"));
     const labels = pairs(query.get("labelSelector"));
@@ -125,7 +127,7 @@ function pairs(selector: string | null): [string, string][] {
         });
 }
 
-/** What kubectl asks before it asks for anything else. */
+/** The discovery responses that kubectl requests first. */
 function discovery(path: string, resources: readonly string[]): Answered | undefined {
     const groups = new Set(resources.filter((one) => one.includes("/")).map((one) => one.replace(/\/[^/]+$/, "")));
     if (path === "/version") return json({ major: "1", minor: "36", gitVersion: "v1.36.3" });

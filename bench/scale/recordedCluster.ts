@@ -10,7 +10,7 @@ export type RecordedCluster = ReadonlyMap<string, readonly RecordedObject[]>;
 type Part = readonly (readonly [resource: string, object: RecordedObject])[];
 
 const OPEN = WORKERS.filter((name) => name !== DRAINED);
-/** Asked for, and found to be none. */
+/** Resources that are listed, but have no objects. */
 const ABSENT = [
     "resourcequotas",
     "services",
@@ -21,7 +21,7 @@ const ABSENT = [
 ];
 const STATIC = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 
-/** A cluster of {@link SIZE}, the same at every start: nothing in it is left to chance. */
+/** A deterministic cluster of {@link SIZE}. */
 export function recordedCluster(): RecordedCluster {
     const nodes = [...CONTROL_PLANES, ...WORKERS];
     const parts = [
@@ -185,7 +185,7 @@ function persistentVolume(name: string, claim: { readonly namespace: string; rea
     });
 }
 
-/** Workers in turn, as an even scheduler fills them. */
+/** Assigns workers round-robin, like an even scheduler. */
 function nodeFor(index: number): string {
     return OPEN[index % OPEN.length] ?? "";
 }

@@ -12,7 +12,7 @@ export function bootIdOf(node: string): string {
     return uidOf("boot", "", node);
 }
 
-/** A node that is well, with the images that it holds: about 20 kB of JSON. */
+/** A healthy node with its images: about 20 kB of JSON. */
 export function recordedNode(name: string): RecordedObject {
     const isControlPlane = CONTROL_PLANES.includes(name);
     const isDrained = name === DRAINED;

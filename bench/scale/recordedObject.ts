@@ -37,7 +37,7 @@ export interface ObjectParts {
 const CREATED = "2026-11-02T07:14:55Z";
 const REPORTED = "2026-12-01T10:02:11Z";
 
-/** The same id for the same object at every start. */
+/** A deterministic UID. */
 export function uidOf(kind: string, namespace: string, name: string): string {
     const hex = createHash("sha256").update(`${kind} ${namespace}/${name}`).digest("hex");
     return [

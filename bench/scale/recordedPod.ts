@@ -40,7 +40,7 @@ export function labelsOf(app: string): Record<string, string> {
     return { "app.kubernetes.io/name": app, "app.kubernetes.io/instance": app, "app.kubernetes.io/managed-by": "Helm" };
 }
 
-/** The part of a pod that stands in its owner's template. */
+/** The part of a pod that is in its owner's template. */
 export function podSpec(app: string, volume?: string): object {
     const environment = ["DATABASE_HOST", "DATABASE_NAME", "CACHE_URL", "LOG_LEVEL", "REGION", "OTEL_ENDPOINT"];
     const probe = { httpGet: { path: "/healthz", port: "http", scheme: "HTTP" }, timeoutSeconds: 1, periodSeconds: 10 };

@@ -15,7 +15,7 @@ import { addressOf, CONTROL_PLANES, WORKERS } from "./size";
 
 const TIMEOUT = Duration.seconds(60);
 
-/** The inventory of the recorded cluster: nodes only, behind a balancer of somebody else. */
+/** The inventory of the recorded cluster: only nodes, behind an external load balancer. */
 export function recordedInventory(): ClusterInventory {
     const sample = sampleInventory();
     const ssh = sample.hosts[0]?.ssh;
@@ -41,7 +41,7 @@ export function recordedCaller(kubeconfig: string): ApiCaller {
     return openApiCaller(access, [access.server], TIMEOUT);
 }
 
-/** The real ports to the Kubernetes API; hosts and etcd say at once that they are well, and can do nothing else. */
+/** The real Kubernetes ports. The ports for hosts and etcd only report health, immediately. */
 export function recordedPorts(api: ApiCaller): ClusterPorts {
     const members = CONTROL_PLANES.map((host) => ({ host, id: host, started: true, learner: false, unhealthy: "" }));
     const ports = {

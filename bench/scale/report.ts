@@ -5,14 +5,14 @@ import type { Cost } from "./measure";
 /** One row: the same work, measured several times. */
 export interface Measured {
     readonly title: string;
-    /** Milliseconds of processor time. */
+    /** Milliseconds of CPU time. */
     readonly target?: number | undefined;
     readonly costs: readonly Cost[];
 }
 
 const whole = (value: number): string => value.toFixed(0);
 
-/** The results for people. @param without a sentence on what was left out */
+/** The results as text. @param without a sentence on what was left out */
 export function renderReport(rows: readonly Measured[], without = ""): string {
     const table = new Table({
         head: ["", "requests", "MB read", "processor, ms", "min", "max", "wall, ms", "peak MiB", "target"],

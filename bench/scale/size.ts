@@ -1,4 +1,4 @@
-/** How much there is in the recorded cluster. The pods of DaemonSets and the static ones come on top of the Deployments'. */
+/** The size of the recorded cluster. DaemonSet and static pods are additional to the Deployments'. */
 export const SIZE = {
     controlPlanes: 3,
     workers: 297,

@@ -17,7 +17,7 @@ import { refuseProblems } from "../../maintenance/preflight/preflight";
 /** A piece of work that is measured. */
 export interface Work {
     readonly title: string;
-    /** Milliseconds of processor time that it may take. */
+    /** The target, in milliseconds of CPU time. */
     readonly target: number;
     run(): Promise<unknown>;
 }
@@ -30,10 +30,10 @@ const EVICTED: Readonly<Record<string, string>> = {
 };
 
 const LOOK_TARGET = 300;
-/** Milliseconds of processor time for a plan of all hosts. */
+/** The target for a plan of all hosts, in milliseconds of CPU time. */
 export const PLAN_TARGET = 3000;
 
-/** What `quorate reboot` asks twice a second while a host goes and comes, each once. */
+/** The queries that `quorate reboot` makes twice a second during a host's maintenance, each once. */
 export function works(ports: ClusterPorts, inventory: ClusterInventory): readonly Work[] {
     const scope = drainedHost(ports, inventory);
     const full = WORKERS[0] ?? "";
@@ -49,7 +49,7 @@ export function works(ports: ClusterPorts, inventory: ClusterInventory): readonl
     ];
 }
 
-/** The host that has been drained, and is back: every look at it finds at once that all is well. */
+/** A host that was drained and is back, so that every check passes immediately. */
 function drainedHost(ports: ClusterPorts, inventory: ClusterInventory): HostScope {
     const host = inventory.hosts.find(({ name }) => name === DRAINED);
     if (host === undefined) throw new LabError(`the recorded cluster has no host ${DRAINED}`);

@@ -16,14 +16,14 @@ import { EtcdClient } from "./etcdClient";
 
 const run = promisify(execFile);
 
-/** Of one object; hex digits, which compress to about half, as objects of clusters do at least. */
+/** The size of one object. It consists of hex digits, which compress to about half, as real objects do at least. */
 const OBJECT_BYTES = 32 * 1024;
-/** Writers side by side, while the database is filled. */
+/** Concurrent writers that fill the database. */
 const WRITERS = 32;
 const OWN_DISK = "/var/backups/quorate";
 const PLAIN = "/var/lib/plain.db";
 
-/** A control plane made of a folder, with a real etcd member on loopback and the program that takes its snapshots. */
+/** A control plane in a directory, with a real etcd member on loopback and the snapshot script. */
 export class BenchMember {
     readonly etcd: EtcdClient;
     private objects = 0;
@@ -138,7 +138,7 @@ export class BenchMember {
         await run(this.member.tool("etcdctl"), [...options, ...words]);
     }
 
-    /** Beside this process, which measures meanwhile. */
+    /** Runs asynchronously, because this process measures meanwhile. */
     private bash(command: string): Promise<{ readonly stdout: string; readonly stderr: string }> {
         const PATH = `${this.host.at("/fakes")}:${process.env["PATH"]}`;
         return run("/bin/bash", ["--norc", "-c", command], { env: { PATH, LC_ALL: "C.UTF-8" } });

@@ -7,7 +7,7 @@ export interface Credentials {
     readonly key: string;
 }
 
-/** Speaks JSON with an etcd member over connections that stay open, so that only the requests are measured. */
+/** A JSON client for an etcd member, with keep-alive connections so that only the requests are measured. */
 export class EtcdClient {
     private readonly agent: https.Agent;
 
@@ -22,7 +22,7 @@ export class EtcdClient {
         await this.ask("kv/put", { key: base64(key), value: value.toString("base64") });
     }
 
-    /** Through consensus. */
+    /** A linearizable read. */
     async get(key: string): Promise<void> {
         await this.ask("kv/range", { key: base64(key) });
     }

@@ -11,7 +11,7 @@ const PAUSE_MS = 5;
 const KEY = "/registry/configmaps/bench/small";
 const SMALL = Buffer.alloc(500, "x");
 
-/** Asks for a small object and writes it, one after the other, for as long as some work lasts. */
+/** Alternately reads and writes a small object until the work has finished. */
 export async function latenciesDuring(etcd: EtcdClient, work: Promise<unknown>): Promise<Latencies> {
     const [reads, writes]: [number[], number[]] = [[], []];
     let isOver = false;
@@ -33,7 +33,7 @@ export async function timed(work: () => Promise<unknown>): Promise<number> {
     return performance.now() - begun;
 }
 
-/** The value that so many of them do not exceed, by the nearest rank. @param share from 0 to 1 @throws RangeError without values */
+/** A percentile by nearest rank. @param share from 0 to 1 @throws RangeError without values */
 export function percentile(values: readonly number[], share: number): number {
     const sorted = [...values].sort((left, right) => left - right);
     const value = sorted[Math.max(Math.ceil(share * sorted.length) - 1, 0)];

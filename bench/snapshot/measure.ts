@@ -17,14 +17,14 @@ export interface Measured {
     readonly mebibytes: number;
     readonly save: Pair;
     readonly restore: Pair;
-    /** Of small requests while nothing else goes on, and while a snapshot is taken in each way. */
+    /** The latencies of small requests without a snapshot, and during each kind of snapshot. */
     readonly latencies: Readonly<Record<"without" | "alone" | "ours", Latencies>>;
 }
 
 /** How long requests are measured without a snapshot, in each round. */
 const STILL_MS = 5000;
 
-/** Both ways in turns, so that what else the machine does meets both. */
+/** Alternates both methods, so that other load on the machine affects both. */
 export async function measure(member: BenchMember, mebibytes: number, rounds: number): Promise<Measured> {
     await member.fill(mebibytes * 2 ** 20);
     const save: Pair = { alone: [], ours: [] };
@@ -53,7 +53,7 @@ async function measureRestores(member: BenchMember, rounds: number): Promise<Pai
     return restore;
 }
 
-/** Whoever was first in one round is second in the next. */
+/** The method that ran first in one round runs second in the next. */
 function inTurn(round: number): readonly ("alone" | "ours")[] {
     return round % 2 === 0 ? ["alone", "ours"] : ["ours", "alone"];
 }

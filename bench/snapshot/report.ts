@@ -3,12 +3,12 @@ import { median } from "../create/statistics";
 import { percentile } from "./latency";
 import { RESTORES, SAVES, type Measured } from "./measure";
 
-/** Taking a verified and encrypted snapshot may last so many times as long as etcd's own that is neither. */
+/** The target for a verified and encrypted snapshot, as a multiple of the time of a plain etcd snapshot. */
 const TARGET = 2;
 
 const DURING = { without: "no snapshot", alone: SAVES.alone, ours: SAVES.ours } as const;
 
-/** The results for people. Pure. */
+/** The results as text. Pure. */
 export function renderReport(sizes: readonly Measured[]): string {
     const rounds = sizes[0]?.save.ours.length ?? 0;
     return [

@@ -4,10 +4,10 @@ import { groupBy } from "../../model/groupBy";
 import { code, head, table } from "./markdown";
 
 const HEADER = ["Option", "Default", "Variable", "Meaning"];
-/** Defaults that stand in an option's description, because there is no value for them. */
+/** Matches a default that is written in an option's description, because it has no value. */
 const DEFAULT_IN_WORDS = / \(default: (.+)\)$/;
 
-/** Every command, those that the help hides included; of one that has commands of its own, these. */
+/** Every command, including hidden ones. A command with subcommands is replaced by them. */
 export function commands(): readonly Command[] {
     const io = { environment: {}, stdout: process.stdout, stderr: process.stderr };
     const whole = program({ ...io, readStdin: () => Promise.resolve(""), exit: () => undefined });
@@ -76,7 +76,7 @@ function section(command: Command, shared: readonly Option[]): string {
 
 /** The reference of every command, option, default and environment variable. */
 export function commandLinePage(): string {
-    // Commands for people first; `leave`, which stacks run, has no heading in the help.
+    // Users' commands first. `leave`, which only stacks run, has no heading in the help.
     const isHidden = (command: Command) => Number(command.name() === "leave");
     const all = [...commands()].sort((one, other) => isHidden(one) - isHidden(other));
     const shared = sharedOptions(all);

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import ts from "typescript";
 import { code } from "./markdown";
 
-/** Rows of what a component gives out: its public properties, as its source declares them. */
+/** The rows for a component's outputs: its public properties, as its source declares them. */
 export function outputRows(component: string, file: string): string[][] {
     const source = ts.createSourceFile(file, readFileSync(file, "utf8"), ts.ScriptTarget.ES2023, true);
     const declared = source.statements.find(

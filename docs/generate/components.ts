@@ -7,7 +7,7 @@ import { WORKLOAD_READER } from "../../components/workload/workloadArgs";
 import { outputRows } from "./componentOutputs";
 import { code, head, table } from "./markdown";
 
-/** Components for programs of one's own, each with its file and that of its arguments. */
+/** The public components, each with its source file and that of its arguments. */
 const COMPONENTS = [
     { reader: WORKLOAD_READER, args: "PlainWorkloadArgs", made: "haWorkload.ts", file: "workloadArgs.ts" },
     { reader: STATEFUL_READER, args: "PlainStatefulArgs", made: "haStatefulWorkload.ts", file: "statefulArgs.ts" },
@@ -17,7 +17,7 @@ const COMPONENTS = [
 
 const FLAGS = ts.NodeBuilderFlags.NoTruncation | ts.NodeBuilderFlags.InTypeAlias;
 
-/** The types of the arguments alone: Kubernetes' own are large, and no part of them. */
+/** Loads only the arguments' types, without Kubernetes' large ones. */
 function argumentProgram(): ts.Program {
     const { config } = ts.readConfigFile("tsconfig.json", ts.sys.readFile) as { config: { compilerOptions: object } };
     const { options } = ts.convertCompilerOptionsFromJson({ ...config.compilerOptions, types: [] }, ".");
@@ -43,7 +43,7 @@ function argumentProgram(): ts.Program {
     );
 }
 
-/** What must be given, then the others, each by name: the checker's own order depends on how types are built. */
+/** Required arguments first, each group by name. The checker's own order depends on how types are built. */
 function inOrder(one: ts.Symbol, other: ts.Symbol): number {
     return Number(isOptional(one)) - Number(isOptional(other)) || (one.name < other.name ? -1 : 1);
 }
@@ -76,7 +76,7 @@ function outputs(component: string, file: string): string {
     return table(["Output", "Type", "Meaning"], outputRows(component, file));
 }
 
-/** The reference of what components take and give out, from their types and comments. */
+/** The reference of the components' arguments and outputs, from their types and comments. */
 export function componentsPage(): string {
     const program = argumentProgram();
     const checker = program.getTypeChecker();

@@ -2,7 +2,7 @@ import { stringify } from "yaml";
 import { code, head, table } from "./markdown";
 import { CONFIGURATION, type JsonSchema } from "./stackSchema";
 
-/** A key that a person may write. */
+/** A configuration key. */
 export interface Key {
     /** Items of lists share one path: `hosts[].name`. */
     readonly path: string;
@@ -10,7 +10,7 @@ export interface Key {
     readonly schema: JsonSchema;
 }
 
-/** The keys right below an object; of one that has variants, those of all, with what each says of them. */
+/** An object's direct keys. For a union, those of all variants, with each variant's description. */
 function keysOf(schema: JsonSchema): Key[] {
     const keys = new Map<string, Key>();
     for (const { properties = {}, required = [] } of schema.oneOf ?? [schema]) {

@@ -1,4 +1,4 @@
-/** A table in Markdown, without columns in which no row says anything; bars within cells are escaped. */
+/** A Markdown table without empty columns. Pipes within cells are escaped. */
 export function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
     const saysSomething = (_: string, column: number) => rows.some((row) => row[column] !== "");
     const lines = [header, header.map(() => "---"), ...rows.map((row) => row.map(cell))].map((cells) =>

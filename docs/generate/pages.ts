@@ -36,7 +36,7 @@ async function formatted(filepath: string, text: string): Promise<string> {
     return format(text, { ...(await resolveConfig(filepath)), filepath });
 }
 
-/** Every page with a generated table by its path, as it stands in the repository. */
+/** The expected content of every page with a generated table, by path. */
 export async function pagesWithTables(): Promise<ReadonlyMap<string, string>> {
     const written = Object.entries(TABLES).map(async ([path, render]) => {
         const text = readFileSync(path, "utf8").replace(BETWEEN_MARKS, () => `\n\n${render()}\n\n`);
@@ -45,7 +45,7 @@ export async function pagesWithTables(): Promise<ReadonlyMap<string, string>> {
     return new Map(await Promise.all(written));
 }
 
-/** Every generated file by its name, as it stands in the repository. */
+/** The expected content of every generated file, by name. */
 export async function pages(): Promise<ReadonlyMap<string, string>> {
     const written = Object.entries(PAGES).map(
         async ([name, render]) => [name, await formatted(`${REFERENCE}/${name}`, render())] as const,

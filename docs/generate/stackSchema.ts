@@ -39,7 +39,7 @@ function jsonSchema(schema: z.ZodType, override?: (schema: Record<string, unknow
         // Editors' YAML support knows no newer draft.
         target: "draft-7",
         override: ({ jsonSchema }) => {
-            // What zod says of every whole number is noise.
+            // Drops the bounds that zod adds to every integer.
             if (jsonSchema.maximum === Number.MAX_SAFE_INTEGER) delete jsonSchema.maximum;
             if (jsonSchema.minimum === Number.MIN_SAFE_INTEGER) delete jsonSchema.minimum;
             override?.(jsonSchema);
@@ -67,8 +67,8 @@ function without$schema(schema: JsonSchema): JsonSchema {
 const ENCRYPTED = { type: "object", required: ["secure"], properties: { secure: { type: "string" } } } as const;
 
 /**
- * The JSON schema of a whole `Pulumi.<stack>.yaml`: what stands there under `quorate:`, and whatever Pulumi and other programs
- * keep beside it. Rules between keys are not part of it: `pulumi preview` tells those.
+ * The JSON schema of a whole `Pulumi.<stack>.yaml`: the `quorate:` keys, and those of Pulumi and other programs.
+ * Cross-field rules are left to `pulumi preview`.
  */
 export function stackSchema(): object {
     const keys = {

@@ -4,7 +4,7 @@ import { ESLint } from "eslint";
 
 const ARROWS = ["no-restricted-syntax", "no-restricted-imports"];
 
-/** Arrows need no types, and without them the answer comes at once. */
+/** The import rules need no types, and are much faster without them. */
 const eslint = new ESLint({
     cwd: path.resolve(__dirname, "../.."),
     overrideConfig: { files: ["**/*.ts"], languageOptions: { parserOptions: { projectService: false } } },
@@ -63,7 +63,7 @@ describe("an import", () => {
             "@pulumi/pulumi/automation",
             /Only maintenance\/adapters\/pulumi\/stackOutputs\.ts talks to Pulumi/,
         ],
-        // Adapters are what phases stand on, and phases are what actions are made of: the other way round would be a circle.
+        // Actions import phases, and phases import adapters. The other direction would be a cycle.
         [
             "maintenance/adapters/etcd/etcdControl.ts",
             "../../phases/gate/gate",

@@ -67,7 +67,7 @@ async function main() {
 void main();
 `;
 
-describe("the package, installed into an empty folder", function () {
+describe("the package, installed into an empty directory", function () {
     this.timeout(0);
     let installed: InstalledPackage;
     /** What the state of a cluster says about a host that leaves. */
@@ -183,7 +183,7 @@ describe("the package, installed into an empty folder", function () {
         assert.ok(Number(pack.stdout) > 0, pack.stderr);
     });
 
-    it("is found by the departures of hosts, from any folder of its user's project and from a checkout", () => {
+    it("is found by host removals, from any directory of its user's project and from a checkout", () => {
         assert.ok(departure);
         installed.write({ "sub/folder/note.txt": "" });
         for (const folder of [installed.folder, join(installed.folder, "sub/folder"), checkout]) {
@@ -193,7 +193,7 @@ describe("the package, installed into an empty folder", function () {
         }
     });
 
-    it("leaves the program where the departures of older clusters look for it, in a checkout", () => {
+    it("keeps the script where older clusters' host removals look for it, in a checkout", () => {
         const { stderr } = run("/bin/sh", ["-c", "node dist/maintenance/cli/main.js leave"], checkout);
         assert.match(stderr, /quorate leave, standard input: 1 problem/);
     });

@@ -31,7 +31,7 @@ describe("the runner behind npm test", function () {
     });
     afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-    /** Runs unit tests of this text; answers the exit code and the last lines. */
+    /** Runs unit tests with this source, and returns the exit code and the last lines. */
     function run(tests: string, selection = "unit", environment: NodeJS.ProcessEnv = {}) {
         writeFileSync(path.join(folder, "test/unit/sample.test.ts"), tests);
         return start(["test/run.ts"], { ...environment, QUORATE_TEST: selection });
@@ -90,13 +90,13 @@ describe("the runner behind npm test", function () {
         ]);
     });
 
-    it("does not take tests for passed that never ended", () => {
+    it("does not count tests that never finished as passed", () => {
         const { status, lines } = run('it("good", () => {}); it("exits", () => process.exit(0));');
         assert.equal(status, 1);
         assert.deepEqual(lines.slice(-2), ["failed: unit 1: mocha ended early", "0 passed, 1 failed, 0 skipped"]);
     });
 
-    it("does not take a file for passed that cannot be read", () => {
+    it("does not count a file that cannot be loaded as passed", () => {
         const { status, lines } = run("this is no test");
         assert.equal(status, 1);
         assert.equal(lines.at(-1), "0 passed, 1 failed, 0 skipped");

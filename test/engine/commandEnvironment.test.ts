@@ -141,7 +141,7 @@ describe("command plugin: environment, logging and cancelling of remote commands
                 describe: String,
             });
 
-        it("ends the commands under way on the host", async function () {
+        it("stops the commands in progress on the host", async function () {
             // The real plugin waits for remote commands to end by themselves.
             if (process.env["QUORATE_COMMAND_PLUGIN"]) this.skip();
             const plugin = await suite.startPlugin();
@@ -156,7 +156,7 @@ describe("command plugin: environment, logging and cancelling of remote commands
             await plugin.stop();
         });
 
-        it("stops dialling", async () => {
+        it("stops connecting", async () => {
             const plugin = await suite.startPlugin();
             const dead = await suite.host({ refuseFirst: 1000 });
             const urn = urnOf(type, "cancelDial");
@@ -169,14 +169,14 @@ describe("command plugin: environment, logging and cancelling of remote commands
             await plugin.stop();
         });
 
-        it("ends a command whose own timeout is over", async function () {
+        it("stops a command at its own timeout", async function () {
             if (process.env["QUORATE_COMMAND_PLUGIN"]) this.skip();
             const urn = urnOf(type, "timeout");
             const inputs = await suite.checked(urn, { connection: suite.connection(host), create: "sleep 30" });
             await assert.rejects(suite.plugin.create(urn, inputs, { timeout: 1 }), /timeout of 1 s/);
         });
 
-        it("the plugin ends when the engine is gone", async () => {
+        it("the plugin exits when the engine is gone", async () => {
             const plugin = await suite.startPlugin();
             const ended = new Promise((resolve) => plugin.process.once("exit", resolve));
             if (process.env["QUORATE_COMMAND_PLUGIN"]) return plugin.stop(); // It asks the engine every 5 minutes only.

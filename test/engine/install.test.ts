@@ -21,7 +21,7 @@ describe("installing the engine", () => {
     });
     after(() => rm(directory, { recursive: true, force: true }));
 
-    it("lays out the engine's program, the language host beside it and the plugins at home", async () => {
+    it("installs the engine, the language host next to it, and the plugins in PULUMI_HOME", async () => {
         const engine = await installEngine({ pulumiBinary, directory: join(directory, "engine") });
         const bin = engine.PATH.split(":")[0] ?? "";
         assert.equal(dirname(realpathSync(join(bin, "pulumi"))), realpathSync(bin));
@@ -50,7 +50,7 @@ describe("installing the engine", () => {
         );
     });
 
-    it("tells which real parts are missing", async () => {
+    it("reports which real parts are missing", async () => {
         const missing = await missingRealParts(join(directory, "nobody"));
         for (const plugin of standInPlugins)
             assert.ok(missing.includes(pluginProgram(join(directory, "nobody"), plugin)));

@@ -203,7 +203,7 @@ describe("kubernetes plugin", () => {
             assert.equal((server.writes("DELETE")[0]?.body as PropertyMap)["propagationPolicy"], "Foreground");
         });
 
-        it("is content with an object that is gone already", async () => {
+        it("succeeds for an object that is already gone", async () => {
             const urn = urnOf(configMap, "del2");
             const { id, state, inputs } = await create(urn, { metadata: { name: "del2" } });
             server.remove("ConfigMap", "del2");

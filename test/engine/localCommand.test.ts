@@ -37,7 +37,7 @@ describe("command plugin: local.Command", () => {
         assert.ok(isSecret(state["stdin"]));
     });
 
-    it("does not mind a command that leaves its input unread", async () => {
+    it("tolerates a command that does not read its input", async () => {
         const stdin = "x".repeat(1_000_000);
         const { state } = await suite.create(urnOf(type, "unread"), { create: "echo done", stdin });
         assert.equal(state["stdout"], "done");
@@ -88,7 +88,7 @@ describe("command plugin: local.Command", () => {
         assert.match(JSON.stringify(failures), /creat/);
     });
 
-    it("ends a command under way, with what it started, when cancelled", async () => {
+    it("kills a running command and its children when cancelled", async () => {
         const plugin = await suite.startPlugin();
         const file = join(suite.directory, "cancelled");
         const urn = urnOf(type, "cancel");

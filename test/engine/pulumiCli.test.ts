@@ -166,7 +166,7 @@ describe("pulumi command line with the engine's plugins", function () {
         assert.match(output, /sees \d+ resources/);
     });
 
-    it("reports a failed command with what it printed, and goes on from there", async () => {
+    it("reports a failed command with its output, and resumes from there", async () => {
         await project().succeed("config", "set", "third", "echo seen; echo trouble >&2; exit 9");
         const { code, output } = await project().run("up", "--yes", "--skip-preview");
         assert.notEqual(code, 0);
@@ -187,7 +187,7 @@ describe("pulumi command line with the engine's plugins", function () {
         await up("--expect-no-changes");
     });
 
-    it("an interrupt ends what runs, leaves no process, and the next up goes on", async () => {
+    it("an interrupt stops running commands, leaves no process, and the next up resumes", async () => {
         await project().succeed("config", "set", "third", `touch ${project().directory}/begun; exec sleep 3600`);
         const { child, end, soFar } = project().start("up", "--yes", "--skip-preview");
         const begun = (): boolean => {

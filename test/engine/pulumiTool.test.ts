@@ -97,7 +97,7 @@ describe("quorate as a tool plugin of pulumi", function () {
         after(() => web.close());
 
         for (const signal of ["SIGINT", "SIGTERM", "SIGKILL"] as const) {
-            it(`ends as at a signal of its own, at ${signal}`, async () => {
+            it(`exits as if it had received ${signal} itself`, async () => {
                 const outputs = join(folder, "outputs.json");
                 const out = join(folder, signal);
                 writeFileSync(outputs, JSON.stringify({ inventory: loopbackInventory({ web: web.port, api: 1 }) }));

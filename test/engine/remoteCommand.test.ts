@@ -79,7 +79,7 @@ describe("command plugin: remote.Command", () => {
 
         it("runs many commands at the same time", async () => {
             const names = Array.from({ length: 12 }, (_, i) => `parallel${i}`);
-            // None ends well before all have begun.
+            // None succeeds before all have started.
             const begun = join(suite.directory, "begun");
             const others = `until [ $(wc -l <${begun}) = ${names.length} ]; do sleep 0.05; done`;
             const create = `echo >>${begun}; timeout 60 sh -c '${others}'`;
@@ -87,8 +87,8 @@ describe("command plugin: remote.Command", () => {
         });
     });
 
-    describe("a step of quorate's (H15)", () => {
-        it("arrives whole, longer than an argument may be, with its secret behind it, and answers between marks", async () => {
+    describe("a quorate step", () => {
+        it("arrives complete, longer than an argument may be, followed by its secret, and prints between markers", async () => {
             const script = `text='${"label ".repeat(50_000)}'; cat; echo "\${#text}"`;
             const stdin = remoteInput(script, "hush\n");
             const inputs = { connection, create: remoteCommand("root"), stdin: secret(stdin) };

@@ -130,7 +130,7 @@ describe("command plugin: connections", () => {
     });
 
     describe("dialling", () => {
-        it("tries again until the host answers and tells of it while it waits", async () => {
+        it("retries until the host responds, and logs that while it waits", async () => {
             const host = await suite.host({ authorizedKey: suite.key.public, refuseFirst: 3 });
             assert.equal(await run("late", suite.connection(host)), "ok");
             assert.equal(host.dials, 4);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { EMPTY_SIDECAR, REMOVE_EMPTY_SIDECARS, folderBackend } from "../../model/stateBackend";
 import { pulumiProject } from "./support/pulumiProject";
 
-describe("a folder as the backend of a pulumi that may be killed", function () {
+describe("a directory as the backend of a pulumi that may be killed", function () {
     this.timeout(300_000);
     const project = pulumiProject({ "index.ts": "export const out = 1;\n" });
     const manual = (page: string) => readFileSync(join(__dirname, "../../docs", page), "utf8");

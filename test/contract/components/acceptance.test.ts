@@ -15,8 +15,8 @@ function script({ inputs }: Pick<Recorded, "inputs">): string {
 
 const preflight = ({ inputs }) => inputs["environment"]["QUORATE_PREFLIGHT"];
 
-describe("the acceptance of hosts", () => {
-    it("marks every host with the id that the cluster was given once", async () => {
+describe("the preflight checks of hosts", () => {
+    it("mark every host with the cluster's ID", async () => {
         const { program, cluster } = await usual();
         const made = program.get("sample-founding");
         assert.deepEqual(made.options.ignoreChanges, ["create"]);
@@ -27,7 +27,7 @@ describe("the acceptance of hosts", () => {
         assert.equal(parseInventory(await settled(cluster.inventory)).foundingId, FOUNDING);
     });
 
-    it("is not asked again of a machine that an up has recorded, whatever hosts come or go", async () => {
+    it("are not repeated on a recorded machine, whatever hosts are added or removed", async () => {
         const { program } = await record((input) => input.hosts.push(hostInput("worker", "w4", 34)), {
             recorded: recorded(FOUNDING),
         });
@@ -36,7 +36,7 @@ describe("the acceptance of hosts", () => {
         assert.equal(ignored("w4"), undefined);
     });
 
-    it("is asked anew of a machine with another host key under a recorded name", async () => {
+    it("are repeated on a machine with another host key under a recorded name", async () => {
         const { program } = await record((input) => (input.hosts[5]!.hostKey = OTHER_HOST_KEY), {
             recorded: recorded(FOUNDING),
         });
@@ -44,14 +44,14 @@ describe("the acceptance of hosts", () => {
         assert.deepEqual(program.get("w2-accept").options.ignoreChanges, ["environment"]);
     });
 
-    it("lets hosts of a cluster that an earlier version made prove themselves", async () => {
+    it("let hosts of an earlier version's cluster prove that they belong to it", async () => {
         const { program } = await record(undefined, { recorded: recorded() });
         const text = (name: string) => preflight(program.get(`${name}-accept`));
         assert.match(text("w1"), /^known_ca=sha256:0a$/m);
         assert.match(text("lb1"), /^known_servers=\(10\.89\.0\.21:6443 10\.89\.0\.22:6443 10\.89\.0\.23:6443\)$/m);
     });
 
-    it("is what every other step looks for before it begins", async () => {
+    it("write the marker that every other step requires", async () => {
         const { program } = await usual();
         const steps = program.ofType(REMOTE);
         assert.ok(steps.length > 0);

@@ -58,7 +58,7 @@ describe("a changed configuration", () => {
 const changedTo = (change: (input: ClusterConfigInput) => void, joining: readonly string[] = []) =>
     record(change, { joining, recorded: RECORDED });
 
-/** Steps on hosts that exist in both, have another text, and run again for that. */
+/** The host steps that exist in both programs, and rerun because their text differs. */
 function changed(before: RecordedProgram, after: RecordedProgram): readonly string[] {
     return before
         .ofType(REMOTE)

@@ -10,7 +10,7 @@ const later = (joining: readonly string[], change?: (input: ClusterConfigInput) 
 const stdin = (program: RecordedProgram, name: string) =>
     readInput(plain(program.get(name).inputs["stdin"]))?.stdin ?? "";
 
-/** Steps on hosts that the engine would run again: what they are told to ignore stays as it was. */
+/** The host steps that the engine would rerun, without regard to ignored inputs. */
 function again(before: RecordedProgram, after: RecordedProgram): readonly string[] {
     const changed = ({
         name,
@@ -38,11 +38,11 @@ function again(before: RecordedProgram, after: RecordedProgram): readonly string
 const TOKENS = ["sample-join-token", "sample-withdraw-tokens"];
 
 describe("a second up", () => {
-    it("changes nothing when the first has ended", async () => {
+    it("changes nothing after a successful first one", async () => {
         assert.deepEqual(again((await usual()).program, (await settledCluster()).program), []);
     });
 
-    it("changes nothing when another control plane asks for tokens from now on, and nobody joins", async () => {
+    it("changes nothing if another control plane now creates the tokens, and no host joins", async () => {
         const moved = await later([], (input) => {
             input.hosts = input.hosts.filter(({ name }) => name !== "cp1");
             input.hosts.push(hostInput("control-plane", "cp4", 24));
@@ -56,7 +56,7 @@ describe("a second up", () => {
         assert.deepEqual(retried.get("w1-joined").options.ignoreChanges ?? [], []);
     });
 
-    it("makes a token for a worker that is new or installed anew, and runs no join again but its own", async () => {
+    it("creates a token for a new or reinstalled worker, and reruns only its join", async () => {
         const { program } = await later(["w2"]);
         for (const name of TOKENS) assert.ok(again((await settledCluster()).program, program).includes(name), name);
         assert.deepEqual(program.get("w2-joined").options.ignoreChanges ?? [], []);
@@ -65,7 +65,7 @@ describe("a second up", () => {
         }
     });
 
-    it("gives a node that was installed anew its labels and taints, and verifies the whole again", async () => {
+    it("gives a reinstalled node its labels and taints, and verifies the cluster again", async () => {
         const anew = (name: string) => (input: ClusterConfigInput) => {
             for (const host of input.hosts) if (host.name === name) host.hostKey = OTHER_HOST_KEY;
         };
@@ -87,31 +87,31 @@ describe("a second up", () => {
 });
 
 describe("the identity of a cluster", () => {
-    it("is handed to founders with the members that found it", async () => {
+    it("is given to the initial control planes, with the initial members", async () => {
         assert.equal(
             stdin((await usual()).program, "cp2-identity"),
             `founding cp1=x\netcd-token quorate-x\nidentity ${IDENTITY}\n`,
         );
     });
 
-    it("is handed to founders though an up --target has recorded the cluster, without its CA", async () => {
+    it("is given to them even if an up --target has recorded the cluster without its CA", async () => {
         const { program } = await record(undefined, { recorded: { ...RECORDED, caHash: "" } });
         assert.equal(stdin(program, "cp2-identity"), `founding cp1=x\netcd-token quorate-x\nidentity ${IDENTITY}\n`);
     });
 
-    it("founds no member again once the cluster is recorded: a host without its data would be another one", async () => {
+    it("bootstraps no member once the cluster is recorded, since a host without its data would form another", async () => {
         const { program } = await later(["cp2"]);
         assert.equal(stdin(program, "cp2-identity"), `founding none\netcd-token none\nidentity ${IDENTITY}\n`);
     });
 });
 
-describe("the turns of control planes", () => {
+describe("the member steps of control planes", () => {
     const grow = (input: ClusterConfigInput) => {
         input.hosts.unshift(hostInput("control-plane", "cp4", 24));
         input.hosts.push(hostInput("control-plane", "cp5", 25));
     };
 
-    it("begin with those that join, one after the other", async () => {
+    it("start with those that join, one at a time", async () => {
         const { program } = await later(["cp4", "cp5"], grow);
         const order = ["cp4", "cp5", "cp1", "cp2", "cp3"].map((name) => `${name}-member`);
         for (const [index, name] of order.slice(1).entries()) {

@@ -10,7 +10,7 @@ describe("secrets of a cluster", () => {
         ({ program } = await usual());
     });
 
-    it("stand nowhere in the clear", () => {
+    it("appear nowhere in clear text", () => {
         for (const { name, inputs } of program.resources.values()) {
             for (const secret of SECRETS) assert.ok(!publicText(inputs).includes(secret), `${name} shows ${secret}`);
         }
@@ -67,7 +67,7 @@ describe("secrets of a cluster", () => {
             assert.match(plain<string>(withFiles.get(name).inputs["stdin"]), /^token: hunter2$/m);
     });
 
-    it("that are fresh start no step again of a host that has joined", async () => {
+    it("that change rerun no step of a host that has joined", async () => {
         const { program: settled } = await settledCluster();
         for (const { name, inputs, options } of settled.ofType(REMOTE)) {
             if (isSecret(inputs["stdin"])) assert.deepEqual(options.ignoreChanges, ["stdin"], name);

@@ -15,7 +15,7 @@ describe("the snapshots of a cluster", () => {
         assert.deepEqual(names(program), []);
     });
 
-    it("are a step on each control plane, and one more for what stores ask for", async () => {
+    it("are one step on each control plane, and another for the stores' credentials", async () => {
         const { program } = await record(
             (input) => {
                 const store = { kind: "s3", name: "offsite", endpoint: "https://s3.example.org" } as const;

@@ -44,11 +44,11 @@ describe("connections to hosts", () => {
     });
 });
 
-/** Tokens are another step in each run. */
+/** The token steps differ in each run. */
 const withoutRun = (text: string) => text.replace(/^run=.*$/m, "run=");
 
 describe("steps", () => {
-    it("are one and the same command for all hosts, and their scripts its input (H15)", async () => {
+    it("use the same command on all hosts, with their scripts as its input", async () => {
         for (const { program } of [await usual(), await forAdmin()]) {
             const steps = program.ofType(REMOTE);
             assert.equal(new Set(steps.map(({ inputs }) => inputs["create"])).size, 1);
@@ -60,7 +60,7 @@ describe("steps", () => {
         const [root, admin] = [await usual(), await forAdmin()];
         for (const { name, inputs } of admin.program.ofType(REMOTE)) {
             assert.equal(inputs["create"], remoteCommand("admin"));
-            // It says by whom hosts are reached.
+            // It records the login user.
             if (name === "sample-inventory") continue;
             const asRoot = plain<string>(root.program.get(name).inputs["stdin"]);
             assert.equal(withoutRun(plain(inputs["stdin"])), withoutRun(asRoot), name);
@@ -72,18 +72,18 @@ describe("steps", () => {
         ["another command that sshd forces", "Hello\n", /cp1-test: succeeded, but printed 6 characters/],
         ["a step of which only the beginning came", "\nquorate:answer\nsha256:", /earlier version of quorate/],
     ] as const) {
-        it(`have no answer after ${what}`, async () => {
+        it(`have no result after ${what}`, async () => {
             const asked = await askedAfter({ stdout });
             await assert.rejects(settled(asked), message);
         });
     }
 
-    it("have an empty answer when they were left out", async () => {
+    it("have an empty result if they were left out", async () => {
         assert.equal(await settled(await askedAfter({ stdout: undefined })), "");
     });
 });
 
-/** The answer of one step whose host has said something. */
+/** The result of a step whose host printed this. */
 async function askedAfter(said: object): Promise<pulumi.Output<string>> {
     const config = configWith();
     let asked: pulumi.Output<string> | undefined;

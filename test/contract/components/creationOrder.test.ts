@@ -23,7 +23,7 @@ describe("the order of a cluster's creation", () => {
         }
     };
 
-    it("accepts every host before anything else is done on it, all at the same time", () => {
+    it("runs every host's preflight checks first, concurrently", () => {
         const hosts = ["lb1", "lb2", "cp1", "cp2", "cp3", "w1", "w2", "w3"];
         together(...hosts.map((name) => `${name}-accept`));
         const steps = program.ofType(REMOTE).filter(({ name }) => !name.endsWith("-accept"));
@@ -43,11 +43,11 @@ describe("the order of a cluster's creation", () => {
         for (const name of ["cp1", "w3"]) inTurn(`${name}-prepare`, `${name}-runtime`);
     });
 
-    it("sets up load balancers one after the other", () => {
+    it("sets up load balancers one at a time", () => {
         inTurn("lb1-prepare", "lb1-load-balancer", "lb2-load-balancer");
     });
 
-    it("makes the identity first and founds all members with it at the same time", () => {
+    it("creates the identity first, and bootstraps all members with it concurrently", () => {
         inTurn("cp1-runtime", "sample-control-plane-pki", "cp2-identity", "cp2-found");
         inTurn("cp2-runtime", "cp2-identity");
         together("cp1-found", "cp2-found", "cp3-found");
@@ -72,21 +72,21 @@ describe("the order of a cluster's creation", () => {
         together("w1-joined", "w2-joined", "w3-joined");
     });
 
-    it("takes tokens back when the cluster is formed, also where no worker joins", async () => {
+    it("deletes the tokens once the cluster is bootstrapped, even if no worker joins", async () => {
         const { program: small } = await record((input) => {
             input.hosts = input.hosts.filter(({ role }) => role !== "worker");
         });
         assert.ok(small.inTurn("sample-control-plane-initialise", "sample-withdraw-tokens"));
     });
 
-    it("ends with labels and a verification of the whole", () => {
+    it("finishes with labels and a verification of the cluster", () => {
         inTurn("w3-joined", "sample-nodes", "sample-verify");
         inTurn("cp3-finalize", "sample-nodes");
         inTurn("sample-control-plane-initialise", "sample-network-addons", "sample-verify");
     });
 });
 
-describe("the order in which etcd on hosts of its own is made", () => {
+describe("the order in which external etcd is created", () => {
     const external =
         (...names: readonly string[]) =>
         (input: ClusterConfigInput) => {
@@ -94,7 +94,7 @@ describe("the order in which etcd on hosts of its own is made", () => {
             input.hosts.push(...names.map((name, index) => hostInput("etcd", name, 41 + index)));
         };
 
-    it("founds all members at the same time, and control planes beside them", async () => {
+    it("bootstraps all members and the control planes concurrently", async () => {
         const { program } = await record(external("e1", "e2", "e3"));
         assert.ok(program.inTurn("sample-control-plane-pki", "e1-identity"));
         assert.ok(program.inTurn("e1-prepare", "e1-identity"));
@@ -115,7 +115,7 @@ describe("the order in which etcd on hosts of its own is made", () => {
         for (const host of ["cp1", "cp2", "cp3"]) assert.ok(program.inTurn(`${host}-member`, `${host}-etcd-watchdog`));
     });
 
-    it("joins later ones in turn, before any API server is told of them", async () => {
+    it("joins later members one at a time, before any API server is told of them", async () => {
         const recorded = clusterInventory(configWith(external("e1", "e2", "e3")), "sha256:0a", FOUNDING);
         const joining = ["e4", "e5"];
         const { program } = await record(external("e1", "e2", "e3", ...joining), { joining, recorded });
@@ -140,10 +140,10 @@ describe("the order of a creation with load balancers on the control planes", ()
     });
 });
 
-describe("the order in which kubelets are told their times", () => {
+describe("the order in which kubelets get their timing settings", () => {
     const fast = (input: ClusterConfigInput) => (input.failureDetection = { preset: "fast" });
 
-    it("is none in a new cluster: all have them before they join", async () => {
+    it("is arbitrary in a new cluster, where all have them before they join", async () => {
         const { program } = await record(fast);
         for (const [kubelet, joined] of [
             ["cp2-runtime", "cp2-found"],
@@ -154,7 +154,7 @@ describe("the order in which kubelets are told their times", () => {
         assert.ok(!program.inTurn("w1-runtime", "w2-runtime"));
     });
 
-    it("is one after the other in a cluster that runs, before any controller manager expects more of them", async () => {
+    it("is one at a time in a running cluster, before any controller manager expects faster reports", async () => {
         const { program } = await record(fast, { joining: [], recorded: RECORDED });
         const order = ["w1", "w2", "w3", "cp2", "cp3", "cp1"].map((name) => `${name}-runtime`);
         for (const [index, name] of [...order.slice(1), "cp1-member"].entries()) {
@@ -173,14 +173,14 @@ describe("the order in which kubelets are told their times", () => {
     });
 });
 
-describe("the order in which nodes get load balancers of their own", () => {
+describe("the order in which nodes get node-local load balancers", () => {
     const local = (input: ClusterConfigInput) => (input.endpoint.localBalancer = true);
     const grown = (input: ClusterConfigInput) => {
         local(input);
         input.hosts.push(hostInput("control-plane", "cp4", 24), hostInput("control-plane", "cp5", 25));
     };
 
-    it("is before a node joins, and its kubelet is told after that", async () => {
+    it("is before a node joins, and its kubelet is switched afterwards", async () => {
         const { program } = await record(local);
         assert.ok(program.inTurn("cp2-local-balancer", "cp2-found"));
         assert.ok(program.inTurn("cp2-finalize", "cp2-kubelet-server"));
@@ -190,7 +190,7 @@ describe("the order in which nodes get load balancers of their own", () => {
         assert.ok(!program.inTurn("w1-kubelet-server", "w2-kubelet-server"));
     });
 
-    it("is all of them first in a cluster that runs, then kube-proxy, and kubelets one after the other", async () => {
+    it("is all of them first in a running cluster, then kube-proxy, then kubelets one at a time", async () => {
         const { program } = await record(local, { joining: [], recorded: RECORDED });
         const kubelets = ["cp1", "cp2", "cp3", "w1", "w2", "w3"].map((name) => `${name}-kubelet-server`);
         for (const balancer of ["cp3-local-balancer", "w3-local-balancer"]) {
@@ -203,7 +203,7 @@ describe("the order in which nodes get load balancers of their own", () => {
         }
     });
 
-    it("knows how each of them ends before there is one, and nothing of that where nobody wants any", async () => {
+    it("registers each one's removal before its creation, and none if they are disabled", async () => {
         const { program } = await record(local, { joining: [], recorded: RECORDED });
         const ends = ["cp1", "cp2", "cp3", "w1", "w2", "w3"].map((name) => `${name}-local-balancer-end`);
         for (const [index, name] of ends.entries()) {
@@ -222,12 +222,12 @@ describe("the order in which nodes get load balancers of their own", () => {
         );
     });
 
-    it("has the pod network dial them when all of them serve", async () => {
+    it("points the pod network at them once all of them serve", async () => {
         const { program } = await record(local, { joining: [], recorded: RECORDED });
         assert.ok(program.inTurn("w3-local-balancer", "sample-network-addons"));
     });
 
-    it("tells those that serve of a new control plane when it is there", async () => {
+    it("adds a new control plane to the running ones once it has joined", async () => {
         const { program } = await record(grown, { joining: ["cp4", "cp5"], recorded: RECORDED });
         assert.ok(program.inTurn("cp4-local-balancer", "cp4-member"));
         assert.ok(program.inTurn("cp5-finalize", "w1-local-balancer"));
@@ -244,7 +244,7 @@ describe("the order of a cluster's growth", () => {
             { joining, recorded },
         );
 
-    it("tells balancers that serve of a control plane when it has joined, then changes the settings of the others", async () => {
+    it("adds a joined control plane to the running load balancers, then changes the others' settings", async () => {
         const single = { ...RECORDED.etcd, members: RECORDED.etcd.members.slice(0, 1) };
         for (const recorded of [RECORDED, { ...RECORDED, etcd: single }]) {
             const { program } = await grow(recorded);
@@ -256,14 +256,14 @@ describe("the order of a cluster's growth", () => {
         }
     });
 
-    it("tells balancers that serve of a new one before that begins, wherever it stands in the configuration", async () => {
+    it("tells the running load balancers of a new one before it starts, wherever it is in the configuration", async () => {
         const first = (input: ClusterConfigInput) => input.hosts.unshift(hostInput("load-balancer", "lb0", 9));
         const { program } = await record(first, { joining: [], recorded: RECORDED });
         assert.ok(program.inTurn("lb1-load-balancer", "lb2-load-balancer"));
         assert.ok(program.inTurn("lb2-load-balancer", "lb0-load-balancer"));
     });
 
-    it("is that of a creation as long as the record knows no CA: an up --target has brought balancers only", async () => {
+    it("is that of a creation while the record has no CA, as after an up --target of the load balancers", async () => {
         const { program } = await record(undefined, { recorded: { ...RECORDED, caHash: "" } });
         assert.ok(program.inTurn("lb2-load-balancer", "sample-control-plane-initialise"));
         assert.ok(!program.inTurn("cp1-member", "lb1-load-balancer"));

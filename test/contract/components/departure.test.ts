@@ -3,10 +3,10 @@ import type * as pulumi from "@pulumi/pulumi";
 import { FOUNDING, LOCAL, record, usual } from "./support/recordedCluster";
 import { type RecordedProgram, plain, settled } from "./support/recordedProgram";
 
-describe("what happens when hosts leave", () => {
+describe("the removal of hosts", () => {
     const departure = (program: RecordedProgram, host: string) => program.get(`${host}-departure`);
 
-    /** All that a departure waits for; deletions run the other way round. */
+    /** Everything that a removal depends on. Deletions run in the reverse order. */
     const waitsFor = (program: RecordedProgram, name: string): readonly string[] => {
         const direct = program.get(name).dependsOn;
         return [...direct, ...direct.flatMap((other) => waitsFor(program, other))];
@@ -20,7 +20,7 @@ describe("what happens when hosts leave", () => {
         }
     };
 
-    it("is one request for each host, run here and only then", async () => {
+    it("is one request for each host, which runs locally and only on deletion", async () => {
         const { program } = await usual();
         for (const host of ["lb1", "cp1", "w3"]) {
             const { type, inputs } = departure(program, host);
@@ -34,12 +34,12 @@ describe("what happens when hosts leave", () => {
         }
     });
 
-    it("is one control plane after the other", async () => {
+    it("takes control planes one at a time", async () => {
         const { program } = await usual();
         chained(program, ["cp1", "cp2", "cp3"]);
     });
 
-    it("is one control plane after the other, wherever other hosts stand between them", async () => {
+    it("takes control planes one at a time, whichever hosts are listed between them", async () => {
         const { program } = await record((input) => {
             const [lb1, lb2, cp1, cp2, cp3, w1, w2, w3] = input.hosts;
             assert.ok(lb1 && lb2 && cp1 && cp2 && cp3 && w1 && w2 && w3);
@@ -48,17 +48,17 @@ describe("what happens when hosts leave", () => {
         chained(program, ["cp1", "cp2", "cp3"]);
     });
 
-    it("is one control plane after the other when one between them stays", async () => {
+    it("takes control planes one at a time if one between them stays", async () => {
         const { program } = await usual();
         assert.ok(departure(program, "cp3").dependsOn.includes("cp1-departure"));
     });
 
-    it("is in parallel for workers", async () => {
+    it("runs in parallel for workers", async () => {
         const { program } = await usual();
         for (const host of ["w1", "w2", "w3"]) assert.deepEqual(departure(program, host).dependsOn, [`${host}-accept`]);
     });
 
-    it("waits for the acceptance of its host, so a host that was refused never leaves", async () => {
+    it("depends on its host's preflight checks, so a refused host is never reset", async () => {
         const { program } = await usual();
         for (const host of ["lb1", "lb2", "cp1", "cp2", "cp3", "w1", "w2", "w3"]) {
             assert.ok(departure(program, host).dependsOn.includes(`${host}-accept`), host);
@@ -66,7 +66,7 @@ describe("what happens when hosts leave", () => {
         }
     });
 
-    it("of the whole cluster waits for no host, so that it is there when one is refused", async () => {
+    it("of the whole cluster depends on no host, so that it exists even if one is refused", async () => {
         const { program } = await usual();
         assert.deepEqual(program.get("sample-departure").dependsOn, []);
         assert.ok(!program.inTurn("w1-accept", "sample-departure"));

@@ -12,7 +12,7 @@ describe("the resources of a cluster", () => {
         ({ program, cluster } = await usual());
     });
 
-    it("are few: a handful for each host and some for the whole", () => {
+    it("are few: a handful for each host, and some for the cluster", () => {
         const count = (suffix: string) => [...program.resources.keys()].filter((name) => name.endsWith(suffix)).length;
         assert.deepEqual(
             {
@@ -85,7 +85,7 @@ describe("the resources of a cluster", () => {
         for (const secret of SECRETS) assert.ok(!JSON.stringify(inventory).includes(secret));
     });
 
-    it("export what tells the cluster from every other one, as the inventory does", async () => {
+    it("export the cluster's ID, as the inventory does", async () => {
         assert.equal(await settled(cluster.clusterIdentifier), (await settled(cluster.inventory)).foundingId);
     });
 
@@ -94,7 +94,7 @@ describe("the resources of a cluster", () => {
         assert.equal(await settled(cluster.kubeconfig), KUBECONFIG);
     });
 
-    it("export a kubeconfig that dials the endpoint's name, once every API server has that in its certificate", async () => {
+    it("export a kubeconfig with the endpoint's name, once every API server's certificate has it", async () => {
         const named = await record((input) => (input.endpoint.name = "k8s.example.org"));
         assert.equal(await pulumi.isSecret(named.cluster.kubeconfig), true);
         assert.match(await settled(named.cluster.kubeconfig), /^ {4}server: https:\/\/k8s\.example\.org:6443$/m);

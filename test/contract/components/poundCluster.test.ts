@@ -17,7 +17,7 @@ describe("load balancers with Pound", () => {
         }
     });
 
-    it("are changed one after the other, certificates and all, before anybody dials the endpoint", () => {
+    it("are changed one at a time, with their certificates, before anything uses the endpoint", () => {
         const order = [
             "sample-control-plane-pki",
             "sample-control-plane-balancer-certificates",

@@ -11,10 +11,10 @@ const replaceBalancers = (input: ClusterConfigInput) => {
     input.hosts[1] = hostInput("load-balancer", "lb4", 14);
 };
 
-describe("the turn of a pulumi up", () => {
+describe("the guard step of pulumi up", () => {
     const stdin = (program: RecordedProgram) => plain<string>(program.get(TURN).inputs["stdin"]);
 
-    it("is asked for by our own program, here, and no secret of it is shown", async () => {
+    it("runs quorate locally, and shows no secret", async () => {
         const { program } = await usual();
         const { type, inputs } = program.get(TURN);
         assert.equal(type, LOCAL);
@@ -24,7 +24,7 @@ describe("the turn of a pulumi up", () => {
         for (const secret of SECRETS) assert.ok(!publicText(inputs).includes(secret));
     });
 
-    it("names the control planes that can tell of maintenance, and the balancers that are to be there", async () => {
+    it("names the control planes that can report maintenance, and the configured load balancers", async () => {
         const request = parseLeaveRequest(stdin((await usual()).program));
         assert.ok(request.purpose === "change");
         assert.deepEqual(
@@ -44,7 +44,7 @@ describe("the turn of a pulumi up", () => {
         for (const host of ["w1", "w2", "w3"]) assert.deepEqual(awaits(`${host}-prepare`), [`${host}-accept`]);
     });
 
-    it("is waited for by nobody as long as there is no cluster", async () => {
+    it("blocks no step while there is no cluster", async () => {
         const { program } = await usual();
         for (const { name, dependsOn } of program.resources.values()) assert.ok(!dependsOn.includes(TURN), name);
     });
@@ -72,7 +72,7 @@ describe("the turn of a pulumi up", () => {
         assert.notEqual(drain((await record(undefined, { joining: [], recorded: RECORDED })).program), drain(program));
     });
 
-    describe("comes once more", () => {
+    describe("runs again", () => {
         let turn: string | undefined;
         let asked: string;
         before(async () => {
@@ -100,7 +100,7 @@ describe("the turn of a pulumi up", () => {
             assert.notEqual(stdin(program), asked);
         });
 
-        it("never while nothing is to do there", async () => {
+        it("never while those hosts have nothing to change", async () => {
             assert.equal(await after(), asked);
             assert.equal(await after((input) => input.hosts.push(hostInput("worker", "w4", 34))), asked);
         });

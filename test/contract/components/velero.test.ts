@@ -34,7 +34,7 @@ describe("the resources of VeleroBackups", () => {
         assert.deepEqual(withVolumes, { ...EXPECTED, "velero-agent": "kubernetes:apps/v1:DaemonSet" });
     });
 
-    it("come when the server has brought their kinds, and backups when there is a store", async () => {
+    it("are created after the server has installed their CRDs, and backups after their store", async () => {
         const program = await built({ volumes: true });
         for (const [first, second] of [
             ["velero-account", "velero-server"],
@@ -48,7 +48,7 @@ describe("the resources of VeleroBackups", () => {
         }
     });
 
-    it("show the store's secret key to nobody", async () => {
+    it("never show the store's secret key", async () => {
         const program = await built();
         assert.ok(isSecret(program.get("velero-credentials").inputs["stringData"]));
         const { secretAccessKey } = backupsArgs().store;

@@ -123,14 +123,14 @@ async function providers(build: Build): Promise<ReadonlyMap<string, string>> {
 }
 
 describe("the order of a workload's resources", () => {
-    it("makes pods when their account, budget and class are there", async () => {
+    it("creates pods after their ServiceAccount, PDB and PriorityClass", async () => {
         const { program } = await children(everything);
         for (const first of ["shop-account", "shop-budget", "shop-priority"]) {
             assert.ok(program.inTurn(first, "shop-deployment"), first);
         }
     });
 
-    it("makes an ingress proxy's pods when they may read Ingresses", async () => {
+    it("creates an ingress controller's pods after their RBAC permissions", async () => {
         const { program } = await children(ingress);
         assert.ok(program.inTurn("proxy-account", "proxy-proxy"));
         assert.ok(program.inTurn("proxy-binding", "proxy-proxy"));

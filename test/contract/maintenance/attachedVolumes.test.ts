@@ -37,13 +37,13 @@ describe("volumes that a drained node waits for", () => {
         return openNodeControl(server.api);
     }
 
-    it("are those of the claims that are asked for, without those that a pod there still uses", async () => {
+    it("are those of the given PVCs, except those that a pod there still uses", async () => {
         const nodes = await open();
         const claims = ["shop/data-db-0", "shop/data-db-1", "shop/log", "other/orphan"];
         assert.deepEqual(await nodes.volumesAttached("w1", claims), ["pv-db"]);
     });
 
-    it("are none, without a question, where no evicted pod had any", async () => {
+    it("are none, without a query, if no evicted pod had any", async () => {
         assert.deepEqual(await (await open()).volumesAttached("w1", []), []);
         assert.deepEqual(server?.asked, []);
     });

@@ -13,7 +13,7 @@ import { fakeIo } from "../../fakes/fakeIo";
 
 const quorate = program(fakeIo().io);
 
-/** What a shell offers for the last word of a command line; it loads the completions from $COMPLETIONS. */
+/** What each shell offers for the last word of a command line. It loads the completions from $COMPLETIONS. */
 const SHELLS = {
     bash: (line: string) => `
         source "$COMPLETIONS"
@@ -21,7 +21,7 @@ const SHELLS = {
         COMP_CWORD=$(( \${#COMP_WORDS[@]} - 1 ))
         _quorate quorate "" ""
         printf '%s\\n' "\${COMPREPLY[@]}"`,
-    // Its completion system works in a terminal of its own only: what it would be told is told here instead.
+    // zsh's completion system needs its own terminal, so its functions are replaced by ones that print their arguments.
     zsh: (line: string) => `
         compdef() { : }
         source "$COMPLETIONS"
@@ -98,7 +98,7 @@ for (const shell of ["bash", "zsh", "fish"] as const) {
             assert.deepEqual(offered("quorate reboot --cluster other.yaml --out-of-service w"), ["w1.example.org"]);
         }).timeout(120_000);
 
-        it("offer files where one is meant, and nothing where only the user knows", () => {
+        it("offer files where one is expected, and nothing for free text", () => {
             assert.deepEqual(offered("quorate status --outputs an"), ["an outputs file"]);
             assert.deepEqual(offered("quorate status --stack "), []);
         });

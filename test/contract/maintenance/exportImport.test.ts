@@ -92,7 +92,7 @@ describe("quorate export and import", function () {
         assert.deepEqual([second.code, second.out], [EXIT.ok, "8 unchanged\n"]);
     });
 
-    it("write those first that others need, and wait for new kinds", async () => {
+    it("write dependencies first, and wait for new kinds", async () => {
         await exported();
         await imported();
         const kinds = to.applied.map((applied) => applied.split("/").at(-2));
@@ -119,7 +119,7 @@ describe("quorate export and import", function () {
         await assert.rejects(exported({ namespace: ["shpo"] }), /--namespace shpo: the cluster has no such namespace/);
     });
 
-    it("show a field that somebody else has set, and leave its object alone unless they are told to take it", async () => {
+    it("report a field that another manager has set, and leave its object alone unless forced", async () => {
         await exported();
         to.put(namespace("shop"), "kubectl");
         to.put(map("settings", "mine"), "helm");
@@ -133,7 +133,7 @@ describe("quorate export and import", function () {
         assert.deepEqual(settings(), { a: "1" });
     });
 
-    it("say in a dry run what would come, also what needs a namespace or a kind that is not there yet", async () => {
+    it("report in a dry run what would be created, even if its namespace or kind does not exist yet", async () => {
         await exported();
         const { code, out } = await imported({ dryRun: true });
         assert.equal(code, EXIT.ok, out);
@@ -141,7 +141,7 @@ describe("quorate export and import", function () {
         assert.equal(to.objects.size, 0);
     });
 
-    it("go on after what fails, and tell it", async () => {
+    it("continue after a failure, and report it", async () => {
         await exported();
         to.kinds.splice(
             to.kinds.findIndex(({ kind }) => kind === "Deployment"),
@@ -155,7 +155,7 @@ describe("quorate export and import", function () {
         );
     });
 
-    it("do not take what a silent API has for deleted", async () => {
+    it("do not treat the objects of an unreachable API as deleted", async () => {
         await exported();
         from.silent.add("metrics.example.org/v1");
         await assert.rejects(exported(), /cannot list metrics\.example\.org\/v1: .*the earlier export was kept/);

@@ -13,7 +13,7 @@ describe("a change over the Kubernetes API", () => {
     const clock = fakeClock();
     let server: RebootApi;
     let lease: { metadata: { resourceVersion: string }; spec: { holderIdentity?: string } } | undefined;
-    /** Called before each answer about the node. */
+    /** Called before each response about the node. */
     let onNode: () => void;
 
     const answer = ({ method, path, body }: Asked): Answer => {
@@ -37,7 +37,7 @@ describe("a change over the Kubernetes API", () => {
     });
     afterEach(() => server.close());
 
-    it("looks at the lock before each request, also before those that are tried again, and sends none once it is lost", async () => {
+    it("verifies the lock before each request, including retries, and sends none once it is lost", async () => {
         const lock = await RunLock.acquire({
             store: openRunLease(server.api),
             clock,

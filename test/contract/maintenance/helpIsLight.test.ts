@@ -4,13 +4,13 @@ import { join } from "node:path";
 import { TYPESCRIPT } from "../../runner/typescript";
 
 const ROOT = join(__dirname, "../../..");
-/** Packages that help has no use for and that take long to load; `quorate --help` has half a second for everything. */
+/** Packages that are slow to load, and that help does not need. `quorate --help` may take half a second. */
 const HEAVY = ["@kubernetes/client-node", "@pulumi/", "ssh2", "cli-table3", "p-limit"];
 
-/** Of our own what commands load when they run. */
+/** quorate's own modules that commands load only when they run. */
 const WORK = ["phases", "adapters", "engine"].map((folder) => join(ROOT, "maintenance", folder));
 
-/** Everything that the command line loads, found in a process of its own: files of packages without the folder of all packages. */
+/** Every file that a command line loads, in a separate process. Packages' files are relative to node_modules. */
 function loadedFiles(args: readonly string[]): string[] {
     const program = `
         process.argv = [process.argv[0], "quorate"];
@@ -28,7 +28,7 @@ function loadedFiles(args: readonly string[]): string[] {
 describe("quorate --help", () => {
     const commands = ["init", "status", "reboot", "certs", "resume", "probe", "leave"];
     for (const args of [["--help"], ...commands.map((command) => [command, "--help"])]) {
-        it(`${args.join(" ")} loads no heavy package, and no work`, function () {
+        it(`${args.join(" ")} loads no heavy package and no command implementation`, function () {
             this.timeout(20_000);
             const loaded = loadedFiles(args);
             assert.ok(

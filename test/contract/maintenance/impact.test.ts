@@ -80,7 +80,7 @@ describe("what a plan says that users will notice", () => {
         ["all replicas bound to one node", "Deployment", ["w1", "w1"], { pin: "selector" }, /^down: .*$/],
         ["a node that is not drained", "StatefulSet", ["w3"], EMPTY_DIR, /^$/],
     ])
-        it(`judges ${title}`, async () => {
+        it(`evaluates ${title}`, async () => {
             add(`${owner}/app`, nodes, more);
             assert.match(await effects({ host: ["w1"] }), expected);
         });
@@ -129,7 +129,7 @@ describe("what a plan says that users will notice", () => {
         ["a missing permission", refusal(403, 'User "ann" cannot create resource "pods"'), /^unknown: this kubeconfig/],
         ["a server that is stopping", refusal(503, "shutting down"), /^unknown: shutting down/],
     ])
-        it(`tries one replacement in a dry run, and judges ${title}`, async () => {
+        it(`tries one replacement in a dry run, and evaluates ${title}`, async () => {
             add("Deployment/web", TWO);
             cluster.admission = () => answer;
             assert.match(await effects(), expected);

@@ -66,7 +66,7 @@ describe("connections to the Kubernetes API", () => {
     const create = (api: ApiCaller, query: { readonly dryRun?: string } = {}) =>
         api.call(CoreV1Api, (core, options) => core.createNode({ body: {}, ...query }, options));
 
-    it("are shared by questions that follow on each other, whichever way they are asked", async () => {
+    it("are shared by consecutive reads, through any client", async () => {
         const api = await start();
         await readBody(api, QUESTION);
         await api.call(CoreV1Api, (core, options) => core.listNode({}, options));
@@ -74,7 +74,7 @@ describe("connections to the Kubernetes API", () => {
         assert.equal(connections.length, 1);
     });
 
-    it("are closed soon after the last answer, so that the next look finds the server that is there then", async () => {
+    it("are closed soon after the last response, so that the next poll reaches the current server", async () => {
         const api = await start();
         await readBody(api, QUESTION);
         await new Promise((resolve) => connections[0]?.once("close", resolve));
@@ -90,7 +90,7 @@ describe("connections to the Kubernetes API", () => {
         assert.equal(connections.length, 2);
     });
 
-    it("are replaced only after another look at the lock", async () => {
+    it("are replaced only after the lock is verified again", async () => {
         const api = await start();
         behaviour = (_, __, isReused) => (isReused ? "closes" : "answers");
         await readBody(api, QUESTION);
@@ -102,7 +102,7 @@ describe("connections to the Kubernetes API", () => {
         assert.equal(asked.length, 2);
     });
 
-    it("are new for a change, which is not sent again to a server that closes without an answer", async () => {
+    it("are new for a change, which is not resent if the server closes without a response", async () => {
         const api = await start();
         await readBody(api, QUESTION);
         behaviour = () => "closes";
@@ -111,7 +111,7 @@ describe("connections to the Kubernetes API", () => {
         assert.equal(connections.length, 2);
     });
 
-    it("cost a question one time-out, and no more, where the server is gone without a word", async () => {
+    it("cost a read only one timeout if the server has silently gone", async () => {
         const api = await start(2, Duration.seconds(1));
         await readBody(api, QUESTION);
         behaviour = (server) => (server === 0 ? "says nothing" : "answers");

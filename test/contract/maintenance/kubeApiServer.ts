@@ -74,7 +74,7 @@ export class KubeApiServer {
                     "service-account-key-file": at("signing"),
                     "service-account-signing-key-file": at("signing"),
                     "service-cluster-ip-range": "10.96.0.0/16",
-                    // No controller makes accounts for pods.
+                    // No controller creates ServiceAccounts for pods.
                     "disable-admission-plugins": "ServiceAccount",
                 },
                 more,
@@ -102,7 +102,7 @@ export class KubeApiServer {
         rmSync(this.folder, { recursive: true, force: true });
     }
 
-    /** What it makes by itself at its start is there then, too. */
+    /** Also waits for the objects that it creates at startup. */
     private async ready(): Promise<void> {
         await until({
             what: "the API server to be ready",

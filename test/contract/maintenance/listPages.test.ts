@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { freshReads } from "../../../maintenance/adapters/kubernetes/clusterReads";
 import { refusal, startRebootApi, type Answer, type RebootApi } from "./rebootApi";
 
-/** A list of the objects with these names, and how to ask for what comes after them. */
+/** A page with the objects of these names, and its continue token. */
 const page = (next: string, ...names: readonly string[]): Answer => ({
     body: { metadata: { continue: next }, items: names.map((name) => ({ metadata: { name } })) },
 });
@@ -16,7 +16,7 @@ describe("long lists over the Kubernetes API", () => {
         return nodes.map(({ metadata }) => metadata?.name);
     };
 
-    it("are read a part at a time", async () => {
+    it("are read one page at a time", async () => {
         const seen = await names((next) => (next === null ? page("two", "w1", "w2") : page("", "w3")));
         assert.deepEqual(seen, ["w1", "w2", "w3"]);
         assert.deepEqual(
@@ -25,7 +25,7 @@ describe("long lists over the Kubernetes API", () => {
         );
     });
 
-    it("are read anew as a whole when the server has forgotten where it was", async () => {
+    it("are read again as a whole if the continue token has expired", async () => {
         let isForgotten = false;
         const seen = await names((next) => {
             if (next !== null) isForgotten = true;

@@ -14,7 +14,7 @@ const pod = (name: string, set: string) => ({
 const replicaSet = (name: string, parent: object = {}) => ({ metadata: { name, uid: `uid-${name}`, ...parent } });
 const node = { metadata: { name: "w1" }, spec: {}, status: { allocatable: { cpu: "4", memory: "1Gi", pods: "8" } } };
 
-describe("a look at a large cluster over the Kubernetes API", () => {
+describe("querying a large cluster over the Kubernetes API", () => {
     let pods: object[];
     let sets: object[];
     let server: RebootApi;
@@ -48,7 +48,7 @@ describe("a look at a large cluster over the Kubernetes API", () => {
         assert.ok(forms.every((form) => form?.includes("as=PartialObjectMetadataList")));
     });
 
-    it("sees a ReplicaSet that was adopted, and a pod that came, since the look before", async () => {
+    it("sees a ReplicaSet that was adopted, and a pod that appeared, since the previous query", async () => {
         const control = openPodControl(server.api);
         await control.evictable(["w1"]);
         sets = [replicaSet("web-a", controlledBy("Deployment", "shop")), replicaSet("api-a")];
@@ -60,7 +60,7 @@ describe("a look at a large cluster over the Kubernetes API", () => {
         );
     });
 
-    it("reads no pods for the state of nodes, and then takes none for free", async () => {
+    it("reads no pods for the state of nodes, and then assumes no free capacity", async () => {
         const nodes = openNodeControl(server.api);
         const [found] = await nodes.list({ withRequests: false });
         assert.deepEqual([found?.requested, found?.podRoom], [{ cpu: Infinity, memory: Infinity }, 0]);

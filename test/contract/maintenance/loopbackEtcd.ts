@@ -14,7 +14,7 @@ import { startedForEachTest } from "../steps/startedForEachTest";
 
 const START_MS = 120_000;
 
-/** What quorate's hosts have, and these do not: an own address, certificates, and time for one cluster alone. */
+/** Adapts etcdctl to these hosts, which lack their own address, certificates and a dedicated machine. */
 const ETCDCTL = (program: string, url: string) => `
 arguments=()
 for argument in "$@"; do
@@ -105,7 +105,7 @@ export class LoopbackEtcd {
         return execFileSync(program, [...options, ...words], { encoding: "utf8", stdio: "pipe", ...given });
     }
 
-    /** Ends a member, waits until the others have a leader, and returns what starts it again. */
+    /** Stops a member, waits until the others have a leader, and returns a function that restarts it. */
     async stopMember(name: string): Promise<() => Promise<void>> {
         await killAndWait(this.member(name).process);
         for (const other of this.members.keys()) if (other !== name) await this.answers(other);
@@ -142,7 +142,7 @@ export class LoopbackEtcd {
             `--initial-advertise-peer-urls=${member.peerUrl}`,
             `--initial-cluster=${all}`,
             `--quota-backend-bytes=${this.quotaBytes}`,
-            // Nobody is elected anew because the machine is busy.
+            // Long timeouts, so that a busy machine causes no election.
             "--heartbeat-interval=500",
             "--election-timeout=5000",
             "--log-level=error",
@@ -189,7 +189,7 @@ export class LoopbackEtcd {
     }
 }
 
-/** A cluster for each test of a suite, which is skipped, with the reason, where its programs cannot be had. */
+/** A cluster for each test of a suite. The suite is skipped, with the reason, if its programs are unavailable. */
 export function loopbackEtcd(quotaBytes: number, installer?: Installer, programs = etcdTools): () => LoopbackEtcd {
     return startedForEachTest({
         tools: programs,

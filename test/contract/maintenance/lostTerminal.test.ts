@@ -9,22 +9,22 @@ import type { EndState } from "./simulatedReboot";
 import { TYPESCRIPT } from "../../runner/typescript";
 
 const ROOT = join(__dirname, "../../..");
-/** For a machine that does other things, too. */
+/** Generous, for a busy machine. */
 const DEADLINE_MS = 300_000;
 const CTRL_S = "\u0013";
 
-describe("a reboot that nobody watches any more", function () {
+describe("a reboot that has lost its terminal", function () {
     this.timeout(3 * DEADLINE_MS);
     let folder: string;
     beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "quorate-lost-"))));
     afterEach(() => rmSync(folder, { recursive: true }));
 
-    /** Stands still until the test lets it go on; both outputs are written to before and after. */
+    /** A hook that blocks until the test releases it, and writes to both outputs before and after. */
     const hook = (name: string) =>
         `echo ${name}; touch ${folder}/${name}; until [ -e ${folder}/${name}.go ]; do sleep 0.1; done; echo on; echo on >&2`;
     const goOn = (name: string) => writeFileSync(join(folder, `${name}.go`), "");
 
-    /** Words that reboot w1 in a process of its own, with a hook before and one after it. */
+    /** The command line that reboots w1 in its own process, with a hook before and after. */
     function program(): string[] {
         writeFileSync(
             join(folder, "options.json"),
@@ -53,7 +53,7 @@ describe("a reboot that nobody watches any more", function () {
         return JSON.parse(readFileSync(join(folder, "state.json"), "utf8")) as EndState;
     };
 
-    it("goes on while its terminal stands still, finishes its host when that hangs up, and keeps what it says", async () => {
+    it("continues while its terminal is blocked, finishes its host after a hangup, and logs its output", async () => {
         const terminal = spawn("script", ["--quiet", "--command", `exec ${program().join(" ")}`, "/dev/null"], {
             cwd: ROOT,
             env: { ...process.env, TERM: "xterm" },
@@ -71,7 +71,7 @@ describe("a reboot that nobody watches any more", function () {
         assert.match(runFile("run.log"), /^\S+Z w1: reboot: [^]*Z quorate: all hosts of the plan are rebooted\n$/m);
     });
 
-    it("goes on without its outputs, and puts its host back at SIGHUP, however often that comes", async () => {
+    it("continues without its outputs, and rolls its host back at any number of SIGHUPs", async () => {
         const [node = "", ...words] = program();
         const child = spawn(node, words, { cwd: ROOT, stdio: ["ignore", "pipe", "pipe"] });
         const ended = new Promise((resolve) => child.on("exit", (code, signal) => resolve(code ?? signal)));

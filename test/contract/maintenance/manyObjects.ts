@@ -1,7 +1,7 @@
 import { parseAllDocuments } from "yaml";
 import type { ApiObject } from "../../../maintenance/objects/apiObject";
 
-/** A bit of everything that people declare, in an order in which a cluster can take it. */
+/** A variety of objects that users declare, in dependency order. */
 const TEXT = `
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -156,7 +156,7 @@ webhooks:
     rules: [{ apiGroups: [example.org], apiVersions: [v1], operations: [DELETE], resources: [widgets] }]
 `;
 
-/** Anew each time. */
+/** A fresh copy each time. */
 export function manyObjects(): readonly ApiObject[] {
     return parseAllDocuments(TEXT).map((document) => document.toJS() as ApiObject);
 }

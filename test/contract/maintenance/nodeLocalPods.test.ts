@@ -36,7 +36,7 @@ const slice = (ready: boolean) => ({
     endpoints: [{ addresses: [], conditions: { ready }, targetRef: { uid: "u-1", name: "flannel-1" } }],
 });
 
-describe("a node's own pods over the Kubernetes API", () => {
+describe("a node's DaemonSet and static pods over the Kubernetes API", () => {
     let pods: object[];
     let slices: object[];
     let daemonSets: object[];
@@ -56,7 +56,7 @@ describe("a node's own pods over the Kubernetes API", () => {
     });
     afterEach(() => server.close());
 
-    /** What is said of these pods. */
+    /** What is reported as unready for these pods. */
     const unready = async (seen: object[], before?: NodeLocalPods) => {
         pods = seen;
         return (await nodes.unreadyLocalPods("w1", before)).join("; ");
@@ -67,7 +67,7 @@ describe("a node's own pods over the Kubernetes API", () => {
         return nodes.nodeLocalPods("w1");
     };
 
-    it("are its DaemonSets', its static ones and their containers, as long as they run", async () => {
+    it("are listed with their containers while they run", async () => {
         const work = await noted(
             pod("c-1", "True"),
             pod("c-2", "True", { name: "etcd-w1", ...MIRROR }),
@@ -86,7 +86,7 @@ describe("a node's own pods over the Kubernetes API", () => {
         assert.equal(await unready([pod("c-2", "True")], await noted(pod("c-1", "True"))), "");
     });
 
-    it("are not ready while they show containers of before", async () => {
+    it("are not ready while they show containers from before the boot", async () => {
         const before = await noted(pod("c-1", "True"));
         assert.equal(
             await unready([pod("c-1", "True")], before),
@@ -102,7 +102,7 @@ describe("a node's own pods over the Kubernetes API", () => {
         assert.match(await unready([pod("c-2", "True")]), /not a ready endpoint yet/);
     });
 
-    it("are not there when they have ended, until there are others", async () => {
+    it("are missing once they have terminated, until they are replaced", async () => {
         const ended = finished("flannel-1", { reason: "Terminated" });
         assert.equal(await unready([ended]), "kube-system/flannel-1 has terminated");
         assert.equal(await unready([ended, pod("c-2", "True", { name: "flannel-2", uid: "u-2" })]), "");
@@ -110,7 +110,7 @@ describe("a node's own pods over the Kubernetes API", () => {
         assert.equal(await unready([finished("etcd-w1", {}, MIRROR), scheduler]), "kube-system/etcd-w1 has terminated");
     });
 
-    it("are missed when they are gone, or not bound to the node yet", async () => {
+    it("are missing if they are gone, or not yet bound to the node", async () => {
         const before = await noted(pod("c-1", "True"), pod("c-2", "True", { name: "etcd-w1", ...MIRROR }));
         pods = [];
         assert.deepEqual(await nodes.missingLocalPods("w1", before), [
@@ -119,7 +119,7 @@ describe("a node's own pods over the Kubernetes API", () => {
         ]);
     });
 
-    it("are not missed if the exclusion from remediation has removed them", async () => {
+    it("are not missing if the exclusion from remediation has removed them", async () => {
         const key = "remediation.medik8s.io/exclude-from-remediation";
         const nodeSelectorTerms = [{ matchExpressions: [{ key, operator: "NotIn", values: ["true"] }] }];
         const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
@@ -129,7 +129,7 @@ describe("a node's own pods over the Kubernetes API", () => {
         assert.deepEqual(await nodes.missingLocalPods("w1", before), []);
     });
 
-    it("are not missed when there is another one, or their DaemonSet was deleted or changed meanwhile", async () => {
+    it("are not missing if they were replaced, or their DaemonSet was deleted or changed meanwhile", async () => {
         const before = await noted(pod("c-1", "True"));
         pods = [pod("c-2", "False", { name: "flannel-2", uid: "u-2" })];
         assert.deepEqual(await nodes.missingLocalPods("w1", before), []);
@@ -144,7 +144,7 @@ describe("a node's own pods over the Kubernetes API", () => {
         assert.equal(await unready([pod("c-1", "False", { ownerReferences: [] })]), "");
     });
 
-    it("are removed when the shutdown has ended them, and only then", async () => {
+    it("are deleted only if the shutdown has stopped them", async () => {
         pods = [
             finished("terminated", { reason: "Terminated" }),
             finished("rejected", { reason: "NodeShutdown" }),

@@ -15,7 +15,7 @@ describe("states of nodes over the Kubernetes API", () => {
     let server: RebootApi | undefined;
     afterEach(() => server?.close());
 
-    it("are asked for as a table without objects, from the server's cache", async () => {
+    it("are requested as a table without objects, from the server's cache", async () => {
         server = await startRebootApi(() => TABLE);
         assert.deepEqual(await nodeStates(server.api), [{ name: "w1", condition: "Ready", cordoned: true }]);
         const [asked, ...more] = server.asked;
@@ -25,12 +25,12 @@ describe("states of nodes over the Kubernetes API", () => {
         assert.deepEqual(Object.fromEntries(asked?.query ?? []), { includeObject: "None", resourceVersion: "0" });
     });
 
-    it("come from the next API server when one does not answer", async () => {
+    it("come from the next API server if one is unreachable", async () => {
         server = await startRebootApi(() => TABLE, 1);
         assert.equal((await nodeStates(server.api)).length, 1);
     });
 
-    it("are refused in the server's words", async () => {
+    it("fail with the server's message", async () => {
         server = await startRebootApi(() => refusal(403, "nodes is forbidden"));
         await assert.rejects(nodeStates(server.api), /the API server returned 403: nodes is forbidden/);
     });

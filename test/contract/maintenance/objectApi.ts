@@ -65,7 +65,7 @@ export class ObjectApi {
         await this.server?.close();
     }
 
-    /** Keeps it as somebody has written it. */
+    /** Stores an object as written by this field manager. */
     put(object: ApiObject, manager: string): ApiObject {
         const resource = this.kinds.find((served) => served.kind === object.kind)!;
         const { name, namespace } = object.metadata;

@@ -35,7 +35,7 @@ while read -r -d ';' command; do
 done <<<"$line;"
 `;
 
-describe("the hook of a balancer of one's own", function () {
+describe("the hook of an external load balancer", function () {
     this.timeout(60_000);
     let folder: string;
     const environment = { ...process.env };
@@ -67,7 +67,7 @@ describe("the hook of a balancer of one's own", function () {
     describe("that the manual shows", () => {
         const example = () => program("own-balancer", fenced(PAGE, "hook"));
 
-        it("drains a server on both balancers, tells its state, and takes it back", async () => {
+        it("drains a server on both load balancers, reports its state, and returns it", async () => {
             const control = openHookControl(inventoryWithHook(example()).balancerHook!);
             const state = async () => {
                 const [view] = await control.observe();
@@ -95,7 +95,7 @@ describe("the hook of a balancer of one's own", function () {
             );
         });
 
-        it("finishes what a call has left that was killed between two balancers", async () => {
+        it("finishes the work of a call that was killed between two load balancers", async () => {
             const hook = { program: example() };
             writeFileSync(join(folder, "stuck"), "");
             const limits = { state: Duration.seconds(2), drain: Duration.seconds(2), ready: Duration.seconds(2) };
@@ -106,7 +106,7 @@ describe("the hook of a balancer of one's own", function () {
             assert.deepEqual(drained(), [true, true]);
         });
 
-        it("says whom a balancer does not know", async () => {
+        it("names a server that a load balancer does not know", async () => {
             const call = callHook({ program: example() });
             const stranger = [{ ...cp1, name: "cp9" }];
             await assert.rejects(
@@ -118,11 +118,11 @@ describe("the hook of a balancer of one's own", function () {
     });
 
     describe("as the contract says", () => {
-        it("is heard when it has answered while its caller stood still", async () => {
+        it("has its output read if it responded while the caller was stalled", async () => {
             const limit = Duration.milliseconds(100);
             const hook = { program: program("quick", "#!/bin/bash\necho done") };
             const answer = callHook(hook, { state: limit, drain: limit, ready: limit })("drain", []);
-            // Nothing of this process goes on meanwhile, as after SIGSTOP.
+            // Blocks this whole process, like SIGSTOP.
             Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1500);
             assert.equal(await answer, "done\n");
         });

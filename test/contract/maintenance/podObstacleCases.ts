@@ -53,7 +53,7 @@ const quota = (used: string, hard: string) =>
 
 const HOSTNAME = "kubernetes.io/hostname";
 const web = { matchLabels: { app: "web" } };
-/** What is asked of one node alone: the pod that is judged stands first. */
+/** The response for a query of one node. The evaluated pod comes first. */
 export const onlyFirst = (answer: Answer) => list(...itemsOf(answer).slice(0, 1));
 /** The pod and others of its owner, all with the same rule, on these nodes. */
 const replicas = (spec: object, ...others: readonly string[]) =>
@@ -79,8 +79,7 @@ const hostPort = { containers: [{ ports: [{ containerPort: 8080, hostPort: 80 }]
 const tainted = node("cp1", { taints: [{ key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" }] });
 
 /**
- * What is in the cluster beside two plain workers, and what it says against moving the pod; `!` where a drain would
- * wait in vain.
+ * What the cluster has besides two plain workers, and the expected obstacles; `!` marks those that would block a drain.
  */
 export const CASES: readonly (readonly [title: string, around: Answers, expected: readonly RegExp[]])[] = [
     ["nothing of a plain pod", { pods: list(pod()) }, []],

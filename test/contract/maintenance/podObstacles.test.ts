@@ -3,12 +3,12 @@ import { openPodControl } from "../../../maintenance/adapters/kubernetes/podCont
 import { CASES, node, onlyFirst, type Answers } from "./podObstacleCases";
 import { list, startRebootApi, type RebootApi } from "./rebootApi";
 
-describe("what speaks against moving a pod, by the API's objects", () => {
+describe("the obstacles to moving a pod, from the API's objects", () => {
     let server: RebootApi | undefined;
     afterEach(() => server?.close());
 
     for (const [title, around, expected] of CASES) {
-        it(`tells ${title}`, async () => {
+        it(`include ${title}`, async () => {
             const answers: Answers = { nodes: list(node("w1"), node("w2")), ...around };
             server = await startRebootApi(({ path, query }) => {
                 const answer = answers[path.split("/").at(-1) ?? ""] ?? list();
@@ -22,7 +22,7 @@ describe("what speaks against moving a pod, by the API's objects", () => {
         });
     }
 
-    it("includes admission only where a webhook or a policy takes evictions", async () => {
+    it("include admission only if a webhook or a policy handles evictions", async () => {
         const hook = (resources: string[], change: object = {}) =>
             list({ webhooks: [{ rules: [{ apiGroups: [""], operations: ["CREATE"], resources, ...change }] }] });
         const policy = list({

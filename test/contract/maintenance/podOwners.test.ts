@@ -26,7 +26,7 @@ describe("owners of evicted pods over the Kubernetes API", () => {
         return openPodControl(server.api).unsettled([{ namespace: "shop", name: "web-1", owner }]);
     }
 
-    it("are a ReplicaSet's parent only when that is a kind that can be asked for its pods", async () => {
+    it("are a ReplicaSet's parent only if that kind reports its replicas", async () => {
         const names = ["of-deployment", "of-rollout", "of-namesake", "of-nobody"];
         const owners = await ownersOf(
             names.map((name) => pod(`pod-${name}`, owned("ReplicaSet", name))),
@@ -41,7 +41,7 @@ describe("owners of evicted pods over the Kubernetes API", () => {
         assert.deepEqual(owners, ["Deployment/web", ...kept]);
     });
 
-    it("are told for hundreds of them by the Deployments alone, and not by all old ReplicaSets", async () => {
+    it("are found for hundreds of pods from the Deployments alone, without listing old ReplicaSets", async () => {
         const labels = { "pod-template-hash": "5d4f" };
         const of = (name: string) => pod(`pod-${name}`, { ...owned("ReplicaSet", `${name}-5d4f`), labels });
         const many = Array.from({ length: 201 }, (_, index) => `web${index}`);
@@ -53,7 +53,7 @@ describe("owners of evicted pods over the Kubernetes API", () => {
         assert.ok(!server.asked.some(({ path }) => path.endsWith("/replicasets")));
     });
 
-    it("have the group in their name where it is not one of Kubernetes' own, so that they are taken for no namesake", async () => {
+    it("have their group in the name unless it is built in, so that equal kinds are not confused", async () => {
         const owners = await ownersOf([
             pod("a", owned("StatefulSet", "db", "apps.kruise.io/v1beta1")),
             pod("b", owned("Job", "copy", "batch/v1")),
@@ -77,7 +77,7 @@ describe("owners of evicted pods over the Kubernetes API", () => {
         });
     }
 
-    it("are not asked for their pods where nobody knows how, nor are namesakes in their place", async () => {
+    it("are not queried for replicas if their kind is unknown, nor are built-in kinds of the same name", async () => {
         for (const owner of ["CloneSet.apps.kruise.io/web", "StatefulSet.apps.kruise.io/db", "Rollout/web", ""]) {
             assert.deepEqual(await unsettled(owner, () => refusal(500, "asked")), []);
             assert.deepEqual(server?.asked, []);
@@ -100,7 +100,7 @@ describe("owners of evicted pods over the Kubernetes API", () => {
         ],
         ["ReplicationController", { app: "web" }, "app=web"],
     ] as const) {
-        it(`lack a pod from the moment of its eviction on, whatever their status says yet: ${kind}`, async () => {
+        it(`lack a pod as soon as it is evicted, even if their status lags: ${kind}`, async () => {
             const ready = { conditions: [{ type: "Ready", status: "True" }] };
             const pods = [
                 { metadata: { name: "a" }, status: ready },
@@ -123,7 +123,7 @@ describe("owners of evicted pods over the Kubernetes API", () => {
         });
     }
 
-    it("lack nothing that anybody could wait for where they are gone, or do not say what they want", async () => {
+    it("lack nothing if they are gone, or do not report their desired replicas", async () => {
         server = await startRebootApi(() => refusal(404, "not found"));
         const pods = openPodControl(server.api);
         assert.deepEqual(await pods.lacking({ namespace: "shop", owner: "Deployment/web" }), []);

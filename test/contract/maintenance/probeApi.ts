@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { TestAuthority } from "../../fakes/testCertificates";
 
-/** An API server that knows ConfigMaps: made, read, patched, watched and deleted. */
+/** An API server that can create, read, patch, watch and delete ConfigMaps. */
 export interface ProbeApi {
     readonly port: number;
     readonly url: string;
@@ -16,18 +16,18 @@ interface ConfigMap {
     data: Record<string, string>;
 }
 
-/** What the server knows, and its manners, which can be changed while it runs. */
+/** The server's state and behaviour, which tests can change while it runs. */
 export class ApiState {
     readonly objects = new Map<string, ConfigMap>();
     readonly watches = new Set<ServerResponse>();
     /** Undefined if they may not be listed. */
     ingresses: object[] | undefined;
     patches = 0;
-    /** Of each write by its number, the name of the object. */
+    /** The name of the object that each numbered write went to. */
     readonly written = new Map<number, string>();
-    /** So many objects can be made. */
+    /** How many objects can be created. */
     quota = Infinity;
-    /** Whether watches are told of patches. */
+    /** Whether watches get events for patches. */
     telling = true;
     /** Status for reads and writes instead of doing them. */
     failing: number | undefined;
@@ -43,13 +43,13 @@ export class ApiState {
         this.saved = structuredClone([...this.objects.values()]);
     }
 
-    /** As etcd's restore from a snapshot with raised revisions: objects of old, watches ended, versions only greater. */
+    /** Like an etcd restore with bumped revisions: old objects return, watches close, and versions only increase. */
     restore(): void {
         this.saved.forEach((object) => this.objects.set(object.metadata.name, structuredClone(object)));
         this.compact();
     }
 
-    /** Ends every watch, and forgets the versions before, so that the next one must begin anew. */
+    /** Closes every watch and compacts the history, so that the next watch must relist. */
     compact(): void {
         this.version += 1;
         this.oldest = this.version;

@@ -30,7 +30,7 @@ describe("quorate probe", function () {
     const probe = (...args: readonly string[]) => cluster.probe(...args);
     const ingress = () => cluster.ingress;
 
-    it("finds nothing wrong with a cluster that serves, writes its files, and leaves nothing behind", async () => {
+    it("passes for a serving cluster, writes its files, and leaves nothing behind", async () => {
         const { code, stdout, stderr } = await probe(...ingress(), "--duration", "2s", "--out", join(folder, "a", "b"));
         assert.equal(code, 0, stdout + stderr);
         assert.match(stdout, /cluster sample: 0 of \d+ requests failed in 2 s: within budget\n$/);
@@ -50,20 +50,20 @@ describe("quorate probe", function () {
         assert.deepEqual([...api.state.objects.keys()], []);
     });
 
-    it("sends writes that follow on each other to different objects, so that none has to begin again for another", async () => {
+    it("sends consecutive writes to different objects, so that they do not conflict", async () => {
         assert.equal((await probe("--duration", "3s")).code, 0);
         const objects = [1, 2, 3, 4, 5, 6, 7, 8].flatMap((sequence) => api.state.written.get(sequence) ?? []);
         assert.equal(new Set(objects).size, 8);
     });
 
-    it("leaves none of its objects behind when only some can be made", async () => {
+    it("leaves none of its objects behind if only some can be created", async () => {
         api.state.quota = 3;
         const { code, stderr } = await probe("--duration", "1s");
         assert.match(stderr, /cannot create .*exceeded quota/);
         assert.deepEqual([code, api.state.objects.size], [2, 0]);
     });
 
-    it("tells of failures, with the phase they fell into", async () => {
+    it("reports failures with their phase", async () => {
         web.manner = badGateway;
         const events = join(folder, "events.ndjson");
         const started = { time: Date.now() - 1000, host: "w1", phase: "drain", state: "started" };
@@ -84,7 +84,7 @@ describe("quorate probe", function () {
         assert.match(stdout, /fine.*during drain on w1/);
     });
 
-    it("is content with as many failures as the budget has", async () => {
+    it("passes with exactly as many failures as the budget allows", async () => {
         web.manner = badGateway;
         const args = [...ingress(), "--no-api", "--duration", "1s"];
         assert.equal((await probe(...args, "--budget-failed", "40")).code, 0);
@@ -92,7 +92,7 @@ describe("quorate probe", function () {
         assert.equal((await probe(...args, "--budget-failed", "40", "--budget-outage", "100ms")).code, 1);
     });
 
-    it("goes on asking while nothing is answered: an open loop", async () => {
+    it("keeps sending while nothing responds: an open loop", async () => {
         web.manner = hang;
         const { stdout } = await probe(...ingress(), "--no-api", "--duration", "1s", "--timeout", "3s", "--json");
         const { targets, closedLoop } = probeReportSchema.parse(JSON.parse(stdout));
@@ -107,7 +107,7 @@ describe("quorate probe", function () {
         assert.deepEqual(closedLoop[0], { target: "ingress/new", requests: 1, failed: 1 });
     });
 
-    it("is invalid when more is under way than allowed, whatever it found", async () => {
+    it("is invalid if too many requests are in flight, whatever it found", async () => {
         web.manner = hang;
         const limits = ["--max-in-flight", "10", "--timeout", "2s"];
         const { code, stdout } = await probe(...ingress(), "--no-api", "--duration", "1s", ...limits);
@@ -115,14 +115,14 @@ describe("quorate probe", function () {
         assert.match(stdout, /: inconclusive\n(.*\n)* {2}\d+ requests could not be sent: too many were in flight/);
     });
 
-    it("notices writes of which the watch does not tell, although they succeed", async () => {
+    it("detects successful writes that the watch does not deliver", async () => {
         api.state.telling = false;
         const { code, stdout } = await probe("--duration", "1s", "--timeout", "3s");
         assert.equal(code, 1);
         assert.match(stdout, /api-watch: unseen the watch did not deliver write \d+ within 3000 ms/);
     });
 
-    it("opens a watch that ended again, from the present when its version is gone, and counts the gap", async () => {
+    it("reopens a closed watch, from the current state if its version is gone, and counts the gap", async () => {
         const running = probe("--duration", "3s", "--json");
         while (api.state.patches < 4) await new Promise(setImmediate);
         api.state.compact();
@@ -142,7 +142,7 @@ describe("quorate probe", function () {
         assert.match(stdout, /api-(read|write)\/(new|reused): status etcdserver: leader changed/);
     });
 
-    it("is invalid when the API cannot be had from the start", async () => {
+    it("is invalid if the API is unreachable from the start", async () => {
         await cluster.api.close();
         const { code, stderr } = await probe("--duration", "1s");
         assert.equal(code, 2);
@@ -168,7 +168,7 @@ describe("quorate probe", function () {
     }
 
     for (const signal of ["SIGINT", "SIGTERM"] as const) {
-        it(`ends at ${signal} with its report and its verdict`, async () => {
+        it(`stops at ${signal} with its report and its verdict`, async () => {
             const { child, ended } = await cluster.startProber(PATIENT);
             child.kill(signal);
             assert.equal(await ended, 0);

@@ -5,12 +5,12 @@ import { testAuthority, type TestAuthority } from "../../fakes/testCertificates"
 import { PATIENT, pause, ProbedCluster, type ProberChild } from "./probedCluster";
 import { answer, late, redirect } from "./probeServer";
 
-/** What the machine of a prober does to it at SIGUSR2. */
+/** Faults of the prober's machine, which SIGUSR2 triggers. */
 const TRICKS = {
-    /** As Linux: the monotonic clock stands still in a suspend, the wall's and the uptime go on. */
+    /** As on Linux: a suspend stops the monotonic clock, but not the wall clock or the uptime. */
     suspended: `const [wall, uptime] = [Date.now, os.uptime];
         process.on("SIGUSR2", () => { Date.now = () => wall() + 3600e3; os.uptime = () => uptime() + 3600; });`,
-    /** As a time server does with a clock that was wrong. */
+    /** NTP corrects a wrong clock. */
     corrected: `const wall = Date.now; process.on("SIGUSR2", () => { Date.now = () => wall() + 3600e3; });`,
     /** A resolver that knows the application, until it does not. */
     nameless: `let known = true; process.on("SIGUSR2", () => { known = false; });
@@ -20,7 +20,7 @@ const TRICKS = {
             : done(Object.assign(new Error("getaddrinfo ENOTFOUND shop.test"), { code: "ENOTFOUND" }));`,
 } as const;
 
-/** Everything here has once made a bad time look good, or the prober's own trouble look like the cluster's. */
+/** Each case could hide an outage, or blame the cluster for the prober's own trouble. */
 describe("quorate probe is not fooled", function () {
     this.timeout(10 * 60_000);
     let authority: TestAuthority;
@@ -42,7 +42,7 @@ describe("quorate probe is not fooled", function () {
         return prober;
     }
 
-    /** Lets it send some more, then ends it. @returns its exit status */
+    /** Lets the prober send some more, then stops it. @returns its exit status */
     async function endedAfterMore({ child, ended }: ProberChild, requests = 40): Promise<unknown> {
         const before = cluster.web.requests;
         while (cluster.web.requests < before + requests) await pause(20);
@@ -64,7 +64,7 @@ describe("quorate probe is not fooled", function () {
         assert.ok(end - start < 600e3);
     });
 
-    it("by an application that only redirects: nobody is served", async () => {
+    it("by an application that only redirects: that is no success", async () => {
         const running = cluster.probe(...cluster.ingress, "--no-api", "--duration", "2s");
         while (cluster.web.requests < 20) await pause(5);
         cluster.web.manner = redirect;
@@ -99,7 +99,7 @@ describe("quorate probe is not fooled", function () {
         assert.match(stdout, /lost acknowledged write \d+ was lost/);
     });
 
-    it("by a last write that is gone when nobody asks any more", async () => {
+    it("by a last write that is lost after the last regular read", async () => {
         const { state } = cluster.api;
         // 8 reads and 8 writes in 2 s; the first read or write finds an object to save.
         state.onAnswered = (count) => {
@@ -118,7 +118,7 @@ describe("quorate probe is not fooled", function () {
         assert.deepEqual([cluster.report().failures, cluster.report().invalid, code], [[], [], 0]);
     });
 
-    it("by its own standstill: what it could not read in time is nobody's failure", async () => {
+    it("by its own stall: what it could not read in time is no failure", async () => {
         cluster.web.manner = late(300);
         // The prober then sends its overdue requests at once, and this process must respond to all of them in time.
         const prober = await cluster.startProber([...PATIENT, "--rate", "10", "--api-rate", "2"]);
@@ -132,7 +132,7 @@ describe("quorate probe is not fooled", function () {
         assert.ok(targets.some(({ notJudged }) => notJudged > 0));
     });
 
-    it("into taking the cluster's outage for its own standstill", async () => {
+    it("into mistaking the cluster's outage for its own stall", async () => {
         const prober = await cluster.startProber(["--timeout", "1s", ...PATIENT]);
         cluster.web.manner = () => undefined;
         prober.child.kill("SIGSTOP");

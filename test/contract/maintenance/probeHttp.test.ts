@@ -20,7 +20,7 @@ describe("requests to a server that misbehaves", () => {
         endpoint: { secure: false, host: "127.0.0.1", port: server.port, path: "/", headers: {} },
     });
 
-    /** Sends one request after the other over the same target. */
+    /** Sends requests to the same target one at a time. */
     function client(connection: "new" | "reused") {
         const asked = target(connection);
         const caller = openCaller(asked, false, unwatched);
@@ -41,12 +41,12 @@ describe("requests to a server that misbehaves", () => {
         await server.close();
     });
 
-    it("are good when it answers, and name the pod", async () => {
+    it("succeed when it responds, and name the pod", async () => {
         const { ok, status, error, pod, connection } = await client("new")();
         assert.deepEqual([ok, status, error, pod, connection], [true, 200, null, "web-1", "new"]);
     });
 
-    it("use a new connection each, or one that is kept", async () => {
+    it("use a new connection each, or a keep-alive connection", async () => {
         const fresh = client("new");
         for (let count = 0; count < 3; count += 1) assert.equal((await fresh()).connection, "new");
         assert.equal(server.connections, 3);
@@ -69,7 +69,7 @@ describe("requests to a server that misbehaves", () => {
         });
     }
 
-    it("fail when nobody listens", async () => {
+    it("fail on a closed port", async () => {
         const ask = client("new");
         await server.close();
         const sample = await ask();
@@ -90,7 +90,7 @@ describe("requests to a server that misbehaves", () => {
         }
     });
 
-    it("do not wait for each other on a kept connection: a busy one gets a second beside it", async () => {
+    it("do not wait for each other on a keep-alive connection: a busy one gets a second", async () => {
         const kept = client("reused");
         await kept();
         server.manner = hang;
@@ -102,12 +102,12 @@ describe("requests to a server that misbehaves", () => {
         assert.equal((await stuck).error, "timeout");
     });
 
-    describe("when it resets kept connections at their second request", () => {
+    describe("when it resets keep-alive connections at their second request", () => {
         beforeEach(() => {
             server.manner = resetKept;
         });
 
-        it("are sent once more on a fresh connection, which is told", async () => {
+        it("are retried once on a new connection, which is recorded", async () => {
             const kept = client("reused");
             await kept();
             const second = await kept();
@@ -115,14 +115,14 @@ describe("requests to a server that misbehaves", () => {
             assert.equal(server.requests, 3);
         });
 
-        it("are not sent again when they write", async () => {
+        it("are not retried if they write", async () => {
             const kept = client("reused");
             await kept();
             const second = await kept("PATCH");
             assert.deepEqual([second.ok, second.error, second.retriedOnFreshConnection], [false, "reset", false]);
         });
 
-        it("are sent again only once", async () => {
+        it("are retried only once", async () => {
             const kept = client("reused");
             await kept();
             server.manner = reset;
@@ -132,7 +132,7 @@ describe("requests to a server that misbehaves", () => {
         });
     });
 
-    it("are not sent again when the answer had begun", async () => {
+    it("are not retried once the response has started", async () => {
         const kept = client("reused");
         await kept();
         server.manner = cut;

@@ -91,7 +91,7 @@ describe("quorate probe over TLS", function () {
     it("counts resent streams apart from failures, and failures by protocol", async () => {
         const codes = [0, constants.NGHTTP2_REFUSED_STREAM, constants.NGHTTP2_INTERNAL_ERROR];
         web.handle = ({ stream }, response) => {
-            // The first stream is the look before the measurement.
+            // The first stream is the check before the measurement.
             const code = stream?.on("error", () => undefined) && codes.shift();
             if (code) stream.close(code);
             else response.end();

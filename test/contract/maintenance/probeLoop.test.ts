@@ -25,7 +25,7 @@ describe("the open loop", () => {
         return { lanes, ...defaults, ...change };
     };
 
-    it("sends at the planned times, to the channels in turn, and never early", async () => {
+    it("sends at the planned times, rotating over the channels, and never early", async () => {
         const sent: { planned: number; at: number; channel: number }[] = [];
         const send: Lane["send"] = ({ planned, channel }) => {
             sent.push({ planned, at: preciseNow(), channel });
@@ -42,7 +42,7 @@ describe("the open loop", () => {
         });
     });
 
-    it("goes on while nothing is answered, and waits for what is under way at the end", async () => {
+    it("keeps sending while nothing responds, and finally waits for the requests in flight", async () => {
         const answers: (() => void)[] = [];
         let ended = false;
         const send = () => new Promise<void>((resolve) => answers.push(resolve));
@@ -56,7 +56,7 @@ describe("the open loop", () => {
         assert.deepEqual((await running).get("x"), { planned: 50, crowded: 0, missed: 0 });
     });
 
-    it("counts what it could not send because too much was under way, and never sends it", async () => {
+    it("counts requests beyond the in-flight limit, and never sends them", async () => {
         let sent = 0;
         const answered = preciseNow() + 2500;
         const send = () => {
@@ -68,7 +68,7 @@ describe("the open loop", () => {
         assert.deepEqual(dispatch.get("x"), { planned: 50, crowded: 30, missed: 0 });
     });
 
-    it("does not send what it has slept over", async () => {
+    it("does not send requests that became overdue during a stall", async () => {
         const begun = preciseNow();
         const start = begun - 10_000;
         let sent = 0;
@@ -97,7 +97,7 @@ describe("the open loop", () => {
 });
 
 describe("the stall watch", () => {
-    /** Runs a program beside the watch and returns the stalls. */
+    /** Runs a program with the stall watch, and returns the stalls. */
     function stallsOf(work: string): { milliseconds: number }[] {
         const program = `
             const { watchStalls } = require(${JSON.stringify(join(ROOT, "maintenance/probe/stallWatch.ts"))});

@@ -9,7 +9,7 @@ export type Manner = (exchange: {
     readonly count: number;
 }) => void;
 
-/** A web server on loopback whose manners can be changed while it runs. */
+/** A web server on loopback whose behaviour can be changed while it runs. */
 export interface ProbeServer {
     readonly port: number;
     readonly url: string;
@@ -27,7 +27,7 @@ export const hang: Manner = () => undefined;
 /** Closes with RST before any byte of an answer. */
 export const reset: Manner = ({ socket }) => void socket.resetAndDestroy();
 export const badGateway: Manner = ({ response }) => void response.writeHead(502).end("no server\nsecond line");
-/** As an application that wants to be asked otherwise. */
+/** Responds with a redirect. */
 export const redirect: Manner = ({ response }) =>
     void response.writeHead(308, { location: "https://shop.test/" }).end("Permanent Redirect\n");
 /** Answers after so many milliseconds. */
@@ -43,7 +43,7 @@ export const cut: Manner = ({ response, socket }) => {
 /** Serves the first request of a connection and resets at the second, as when idle connections are closed too early. */
 export const resetKept: Manner = (exchange) => (exchange.count === 1 ? answer(exchange) : reset(exchange));
 
-/** Starts it; it answers until told otherwise. */
+/** Starts the server, which responds normally until a test changes that. */
 export async function startProbeServer(): Promise<ProbeServer> {
     const counts = new WeakMap<Socket, number>();
     const seen = { requests: 0, connections: 0 };

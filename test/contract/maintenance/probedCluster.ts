@@ -21,14 +21,14 @@ export interface Probed {
     readonly stderr: string;
 }
 
-/** A prober in a process of its own, at work. */
+/** A running prober process. */
 export interface ProberChild {
     readonly child: ChildProcess;
     /** Its exit status, or the signal that ended it. */
     readonly ended: Promise<unknown>;
 }
 
-/** An application and an API on loopback, and `quorate probe` at work on them. */
+/** An application and an API on loopback, for running `quorate probe` against. */
 export class ProbedCluster {
     private constructor(
         readonly web: ProbeServer,
@@ -74,7 +74,10 @@ export class ProbedCluster {
         return { code, stdout: out.join(""), stderr: err.join("") };
     }
 
-    /** Starts the compiled command in a process of its own, and waits until it is at work. @param preload loaded before it */
+    /**
+     * Starts the compiled command in its own process, and waits until it is probing. @param preload a module to load
+     * first
+     */
     async startProber(args: readonly string[], preload: readonly string[] = []): Promise<ProberChild> {
         const required = preload.flatMap((name) => ["--require", name]);
         const main = [...required, join(ROOT, "dist/maintenance/cli/main.js")];

@@ -16,14 +16,14 @@ import { badGateway } from "./probeServer";
 import { startTlsServer, TOMORROW } from "./probeTlsServer";
 import { pause, ProbedCluster } from "./probedCluster";
 
-describe("the prober beside a run", function () {
+describe("the prober of a run", function () {
     this.timeout(10 * 60_000);
     let authority: TestAuthority;
     let cluster: ProbedCluster;
 
     before(() => {
         authority = testAuthority();
-        // What this process was started with is handed on to the prober.
+        // The prober inherits this process's Node.js options.
         process.execArgv.push(...TYPESCRIPT);
     });
     after(() => void process.execArgv.splice(-TYPESCRIPT.length));
@@ -44,7 +44,7 @@ describe("the prober beside a run", function () {
         while (cluster.web.requests < requests + 40 || cluster.api.state.answered < answered + 12) await pause(20);
     }
 
-    it("ends with 0 within the budget", async () => {
+    it("exits with 0 within the budget", async () => {
         const prober = await started(40);
         await untilMeasured();
         const { code, summary } = await prober.stop();
@@ -141,7 +141,7 @@ describe("the prober beside a run", function () {
         }
     });
 
-    it("ends with 1 over it, and says so already while it runs", async () => {
+    it("exits with 1 over the budget, and already says so while it runs", async () => {
         const prober = await started(40);
         await untilMeasured();
         assert.equal(await prober.exceededSoFar(), "");
@@ -188,7 +188,7 @@ describe("the prober beside a run", function () {
         }
     });
 
-    it("ends with 2 when it proves nothing", async () => {
+    it("exits with 2 if it is inconclusive", async () => {
         const { code, summary } = await (await started(0.01)).stop();
         assert.equal(code, 2);
         assert.match(summary, /nothing was measured at ingress\/new/);

@@ -37,7 +37,7 @@ describe("questions at a terminal", function () {
             assert.equal(JSON.parse(readFileSync(join(folder, "state.json"), "utf8")).boots, boots);
         });
 
-    it("are all answered by nothing after Ctrl-D, and the exit status says that nothing was done", async () => {
+    it("all get empty answers after Ctrl-D, and the exit status says that nothing was done", async () => {
         writeFileSync(join(folder, "Pulumi.yaml"), "name: shop\nruntime: nodejs\n");
         const quorate = `${process.execPath} ${TYPESCRIPT.join(" ")} maintenance/cli/main.ts`;
         const command = `exec ${quorate} init --cwd ${folder}`;

@@ -28,14 +28,14 @@ export interface Answer {
     readonly milliseconds?: number;
 }
 
-/** An API server whose answers are a function of the request, and the requests it had. */
+/** An API server that responds by a function of the request, and records its requests. */
 export interface RebootApi {
     readonly api: ApiCaller;
     readonly asked: readonly Asked[];
     close(): Promise<void>;
 }
 
-/** What Kubernetes says when it refuses. */
+/** A Kubernetes error response. */
 export function refusal(code: number, message: string, causes: readonly object[] = []): Answer {
     return { status: code, body: { kind: "Status", status: "Failure", code, message, details: { causes } } };
 }

@@ -27,7 +27,7 @@ function node(change: Partial<TestNode["spec"]> = {}, annotations: Record<string
 }
 
 /** A server that keeps one node and merges patches into it, as the API does. */
-class OneNode {
+class SingleNodeApi {
     others: ((asked: Asked) => Answer | undefined) | undefined;
     conflicts = 0;
 
@@ -56,13 +56,13 @@ describe("nodes over the Kubernetes API", () => {
     let server: RebootApi | undefined;
     afterEach(() => server?.close());
 
-    async function open(cluster: OneNode, deadServers = 0) {
+    async function open(cluster: SingleNodeApi, deadServers = 0) {
         server = await startRebootApi(cluster.answer, deadServers);
         return openNodeControl(server.api);
     }
 
     it("cordons in the name of the run, and uncordons what the run has cordoned", async () => {
-        const cluster = new OneNode(node());
+        const cluster = new SingleNodeApi(node());
         const nodes = await open(cluster);
         await nodes.cordon("w1", "run-1");
         assert.equal((await nodes.node("w1"))?.cordonedByRun, "run-1");
@@ -71,20 +71,20 @@ describe("nodes over the Kubernetes API", () => {
         assert.deepEqual([cluster.node.spec.unschedulable, cluster.node.metadata.annotations], [false, {}]);
     });
 
-    it("takes the taint of the cordon away together with it, and no other", async () => {
+    it("removes the cordon's taint with the cordon, and no other", async () => {
         const taints = ["dedicated", "node.kubernetes.io/unschedulable"].map((key) => ({ key, effect: "NoSchedule" }));
-        const cluster = new OneNode(node({ unschedulable: true, taints }, { [CORDONED_BY]: "run-1" }));
+        const cluster = new SingleNodeApi(node({ unschedulable: true, taints }, { [CORDONED_BY]: "run-1" }));
         await (await open(cluster)).uncordon("w1", "run-1");
         assert.deepEqual(cluster.node.spec, { unschedulable: false, taints: [taints[0]] });
     });
 
     it("leaves a node alone that someone else has cordoned (TRAPS 36)", async () => {
-        const cluster = new OneNode(node({ unschedulable: true }));
+        const cluster = new SingleNodeApi(node({ unschedulable: true }));
         const nodes = await open(cluster);
         await nodes.cordon("w1", "run-1");
         await nodes.uncordon("w1", "run-1");
         assert.deepEqual([cluster.node.spec.unschedulable, cluster.node.metadata.annotations], [true, {}]);
-        const others = new OneNode(node({ unschedulable: true }, { [CORDONED_BY]: "run-0" }));
+        const others = new SingleNodeApi(node({ unschedulable: true }, { [CORDONED_BY]: "run-0" }));
         await server?.close();
         await (await open(others)).uncordon("w1", "run-1");
         assert.equal(others.node.spec.unschedulable, true);
@@ -95,7 +95,7 @@ describe("nodes over the Kubernetes API", () => {
         const patches = () => server!.asked.filter(({ method }) => method === "PATCH").length;
 
         it("comes and goes in the same patch as the cordon, so that no kill separates them", async () => {
-            const cluster = new OneNode(node());
+            const cluster = new SingleNodeApi(node());
             const nodes = await open(cluster);
             await nodes.cordon("w1", "run-1");
             await nodes.cordon("w1", "run-1");
@@ -106,7 +106,7 @@ describe("nodes over the Kubernetes API", () => {
 
         for (const value of ["true", "false", ""])
             it(`stays as it is if an operator has set it to "${value}"`, async () => {
-                const cluster = new OneNode(node());
+                const cluster = new SingleNodeApi(node());
                 cluster.node.metadata.labels[LABEL] = value;
                 const nodes = await open(cluster);
                 await nodes.cordon("w1", "run-1");
@@ -116,7 +116,7 @@ describe("nodes over the Kubernetes API", () => {
             });
 
         it("also covers a node that an operator has cordoned, until another run undrains it", async () => {
-            const cluster = new OneNode(node({ unschedulable: true }));
+            const cluster = new SingleNodeApi(node({ unschedulable: true }));
             const nodes = await open(cluster);
             await nodes.cordon("w1", "drain");
             assert.equal(cluster.node.metadata.labels[LABEL], "true");
@@ -125,7 +125,7 @@ describe("nodes over the Kubernetes API", () => {
         });
 
         it("is added to the cordon of an earlier version, and stays as long as that cordon", async () => {
-            const cluster = new OneNode(node({ unschedulable: true }, { [CORDONED_BY]: "drain" }));
+            const cluster = new SingleNodeApi(node({ unschedulable: true }, { [CORDONED_BY]: "drain" }));
             const nodes = await open(cluster);
             await nodes.cordon("w1", "certs");
             await nodes.uncordon("w1", "certs");
@@ -135,8 +135,8 @@ describe("nodes over the Kubernetes API", () => {
         });
     });
 
-    it("writes again on what is there when somebody else wrote in between", async () => {
-        const cluster = new OneNode(node());
+    it("retries on the current version after a conflict", async () => {
+        const cluster = new SingleNodeApi(node());
         cluster.conflicts = 2;
         await (await open(cluster)).cordon("w1", "run-1");
         assert.equal(cluster.node.spec.unschedulable, true);
@@ -146,8 +146,8 @@ describe("nodes over the Kubernetes API", () => {
         assert.equal((patches[0]?.body["metadata"] as { resourceVersion: string }).resourceVersion, "1");
     });
 
-    it("asks again in a moment when a server has too much to do, or has just come up", async () => {
-        const cluster = new OneNode(node());
+    it("retries shortly if a server is overloaded, or has just started", async () => {
+        const cluster = new SingleNodeApi(node());
         const busy = ["storage is (re)initializing", "Too many requests, please try again later."];
         cluster.others = () => {
             const words = busy.shift();
@@ -157,8 +157,8 @@ describe("nodes over the Kubernetes API", () => {
         assert.equal(cluster.node.spec.unschedulable, true);
     });
 
-    it("asks again in a moment when etcd has just lost its leader, but not when it is full", async () => {
-        const cluster = new OneNode(node());
+    it("retries shortly if etcd has just lost its leader, but not if it is full", async () => {
+        const cluster = new SingleNodeApi(node());
         const said = ["etcdserver: leader changed", "etcdserver: request timed out"];
         cluster.others = ({ method }) => {
             const words = method === "PATCH" ? said.shift() : undefined;
@@ -172,7 +172,7 @@ describe("nodes over the Kubernetes API", () => {
     });
 
     it("gives the API server time to ask webhooks about a change", async () => {
-        const cluster = new OneNode(node());
+        const cluster = new SingleNodeApi(node());
         const answer = (asked: Asked) => ({
             ...cluster.answer(asked),
             ...(asked.method === "PATCH" && { milliseconds: 3000 }),
@@ -184,7 +184,7 @@ describe("nodes over the Kubernetes API", () => {
 
     it("adds and removes its own taint and no other", async () => {
         const foreign = { key: "dedicated", effect: "NoSchedule" };
-        const cluster = new OneNode(node({ taints: [foreign] }));
+        const cluster = new SingleNodeApi(node({ taints: [foreign] }));
         const nodes = await open(cluster);
         await nodes.setAvoided(["w1"], true);
         await nodes.setAvoided(["w1"], true);
@@ -193,11 +193,11 @@ describe("nodes over the Kubernetes API", () => {
         assert.deepEqual(cluster.node.spec.taints, [foreign]);
     });
 
-    it("tells the taints of a node that is not ready from those that people and kubelets have set", async () => {
+    it("distinguishes a not-ready node's taints from those that users and kubelets set", async () => {
         const taints = ["dedicated", "not-ready", "unreachable", "network-unavailable", "disk-pressure"].flatMap(
             (name) => ["NoSchedule", "NoExecute"].map((effect) => ({ key: `node.kubernetes.io/${name}`, effect })),
         );
-        const nodes = await open(new OneNode(node({ taints })));
+        const nodes = await open(new SingleNodeApi(node({ taints })));
         assert.deepEqual((await nodes.node("w1"))?.notReadyTaints, [
             "node.kubernetes.io/not-ready",
             "node.kubernetes.io/unreachable",
@@ -205,32 +205,32 @@ describe("nodes over the Kubernetes API", () => {
         ]);
     });
 
-    it("tells a control plane that takes pods from one that is kept free of them", async () => {
+    it("distinguishes a control plane that takes pods from one that does not", async () => {
         const key = "node-role.kubernetes.io/control-plane";
         for (const [taints, reserved] of [
             [[], false],
             [[{ key, effect: "PreferNoSchedule" }], false],
             [[{ key, effect: "NoSchedule" }], true],
         ] as const) {
-            const nodes = await open(new OneNode(node({ taints: [...taints] })));
+            const nodes = await open(new SingleNodeApi(node({ taints: [...taints] })));
             assert.equal((await nodes.node("w1"))?.reserved, reserved);
             await server?.close();
         }
     });
 
-    it("asks the next API server when one does not answer, and says so when none does", async () => {
-        const nodes = await open(new OneNode(node()), 2);
+    it("tries the next API server if one is unreachable, and reports if all are", async () => {
+        const nodes = await open(new SingleNodeApi(node()), 2);
         assert.equal((await nodes.node("w1"))?.bootId, "b-1");
         await server?.close();
         await assert.rejects(nodes.node("w1"), /no API server is available: .*ECONNREFUSED.*; .*ECONNREFUSED/);
     });
 
-    it("knows no node that is not there", async () => {
-        assert.equal(await (await open(new OneNode(node()))).node("w9"), undefined);
+    it("returns nothing for a missing node", async () => {
+        assert.equal(await (await open(new SingleNodeApi(node()))).node("w9"), undefined);
     });
 
-    it("has nothing to put back on a node that was deleted, and cannot cordon it", async () => {
-        const nodes = await open(new OneNode(node()));
+    it("has nothing to roll back on a deleted node, and cannot cordon it", async () => {
+        const nodes = await open(new SingleNodeApi(node()));
         await nodes.setAvoided(["w9", "w1"], true);
         await nodes.setAvoided(["w9", "w1"], false);
         await nodes.uncordon("w9", "run-1");

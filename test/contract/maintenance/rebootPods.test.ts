@@ -43,7 +43,7 @@ describe("pods over the Kubernetes API", () => {
         return openPodControl(server.api);
     }
 
-    it("evicts what is no DaemonSet's, static or finished, and knows owners, storage and grace", async () => {
+    it("lists all but DaemonSet, static and finished pods, with their owners, storage and grace period", async () => {
         const pods = await open(({ path }) =>
             path.endsWith("/replicasets")
                 ? list({
@@ -81,7 +81,7 @@ describe("pods over the Kubernetes API", () => {
         assert.equal(found[0]?.requests.cpu, 100);
     });
 
-    it("evicts this very pod, and only tries when told so", async () => {
+    it("evicts exactly this pod, and supports a dry run", async () => {
         const pods = await open(() => ({ status: 201, body: { kind: "Status", status: "Success" } }));
         assert.deepEqual(await pods.evict(shop1, { dryRun: true }), { kind: "evicted" });
         await pods.evict(shop1, { dryRun: false });
@@ -99,7 +99,7 @@ describe("pods over the Kubernetes API", () => {
             return path.endsWith("/poddisruptionbudgets") ? list(...budgets) : list(pod("shop-1"));
         });
 
-    it("names the budget that blocks", async () => {
+    it("names the PDB that blocks", async () => {
         const message = "The disruption budget shop needs 2 healthy pods and has 2 currently";
         const answer = refusal(429, "Cannot evict pod as it would violate the pod's disruption budget.", [
             { reason: "DisruptionBudget", message },
@@ -109,7 +109,7 @@ describe("pods over the Kubernetes API", () => {
         assert.deepEqual(result, { kind: "blocked", budget: "shop/shop", reason: message });
     });
 
-    it("names all budgets when more than one selects the pod", async () => {
+    it("names all PDBs if more than one selects the pod", async () => {
         const answer = refusal(500, "This pod has more than one PodDisruptionBudget");
         const result = await (
             await evictionRefused(answer, budget("a", 1), budget("b", 1))
@@ -144,7 +144,7 @@ describe("pods over the Kubernetes API", () => {
         ["a server that is late", 504, "the server was unable to return a response in the time allotted"],
     ];
     for (const [title, code, words] of refusals) {
-        it(`takes ${title} for "not now", in the server's own words (${code})`, async () => {
+        it(`treats ${title} as temporary, with the server's message (${code})`, async () => {
             const pods = await evictionRefused(refusal(code, words), budget("shop", 0));
             assert.deepEqual(await pods.evict(shop1, { dryRun: false }), {
                 kind: "blocked",
@@ -154,7 +154,7 @@ describe("pods over the Kubernetes API", () => {
         });
     }
 
-    it("gives the API server time to ask webhooks that do not answer, and to go on without them", async () => {
+    it("gives the API server time for webhooks that time out", async () => {
         const slow = { body: {}, milliseconds: 600 };
         server = await startRebootApi(() => slow, 0, Duration.milliseconds(200));
         const pods = openPodControl(server.api);
@@ -162,14 +162,14 @@ describe("pods over the Kubernetes API", () => {
         await assert.rejects(pods.evictable(["w1"]), /no response within 200ms/);
     });
 
-    it("tells credentials that may not evict from an admission that says no", async () => {
+    it("distinguishes credentials that may not evict from a denial by admission", async () => {
         const words =
             'pods "shop-1" is forbidden: User "ann" cannot create resource "pods/eviction" in API group "" in the namespace "shop"';
         const pods = await evictionRefused(refusal(403, words));
         assert.deepEqual(await pods.evict(shop1, { dryRun: true }), { kind: "forbidden", reason: words });
     });
 
-    it("fails when the API server does not know who asks", async () => {
+    it("fails if the API server rejects the credentials", async () => {
         const pods = await evictionRefused(refusal(401, "Unauthorized"));
         await assert.rejects(pods.evict(shop1, { dryRun: false }), /^ApiError: the API server returned 401/);
     });
@@ -193,7 +193,7 @@ describe("pods over the Kubernetes API", () => {
         assert.equal((await pods.evict(shop1, { dryRun: false })).kind, "blocked");
     });
 
-    it("takes a pod that is gone, or another of its name, for gone", async () => {
+    it("treats a missing pod, or another one of its name, as gone", async () => {
         for (const [code, message] of [
             [404, 'pods "shop-1" not found'],
             [409, "Precondition failed: UID in precondition: uid-shop-1, UID in object meta: other"],
@@ -284,7 +284,7 @@ describe("the run's Lease and mirror", () => {
     const at = new Date("2026-11-21T12:00:00.000Z");
     const record = { holder: "me", lender: "", acquiredAt: at, renewedAt: at, durationSeconds: 60 };
 
-    it("is undefined when there is none, or when somebody was faster", async () => {
+    it("is undefined if there is none, or after a conflict", async () => {
         server = await startRebootApi(({ method }) => refusal(method === "GET" ? 404 : 409, "conflict"));
         const lease = openRunLease(server.api);
         assert.equal(await lease.read(), undefined);
@@ -300,7 +300,7 @@ describe("the run's Lease and mirror", () => {
         assert.deepEqual(await openRunLease(server.api).replace(borrowed), borrowed);
     });
 
-    it("is written once only, because the answer may be lost after the write", async () => {
+    it("is written only once, because the response may be lost after the write", async () => {
         server = await startRebootApi(() => refusal(503, "shutting down"));
         await assert.rejects(
             openRunLease(server.api).create(record),
@@ -309,7 +309,7 @@ describe("the run's Lease and mirror", () => {
         assert.equal(server.asked.length, 1);
     });
 
-    it("makes the mirror when there is none, and does not miss one that is gone", async () => {
+    it("creates the mirror if it is missing, and tolerates deleting a missing one", async () => {
         let stored: unknown;
         server = await startRebootApi(({ method, body }) => {
             if (method === "POST") stored = body["data"];

@@ -1,7 +1,7 @@
 import { UnreachableError, type Remote } from "../../../maintenance/adapters/ssh/remote";
 import type { BashHost } from "../../unit/steps/bashHost";
 
-/** SSH to a host that is here; nobody else answers. @param sent gets everything that is sent there */
+/** SSH to one local test host; all others are unreachable. @param sent collects everything that is sent to it */
 export function remoteTo(name: string, machine: BashHost, sent: string[] = []): Remote {
     return {
         async exec(host, command, { stdin = "" } = {}) {

@@ -64,7 +64,7 @@ describe("Deployments of one pod over the Kubernetes API", () => {
         ["that names its node", "sets nodeName", { pod: { nodeName: "w1" } }],
     ];
     for (const [title, obstacle, change, modes] of cases) {
-        it(`${obstacle === "" ? "can" : "cannot"} make the new pod first: one ${title}`, async () => {
+        it(`${obstacle === "" ? "can" : "cannot"} surge: one ${title}`, async () => {
             const [found, ...others] = await (await withDeployment(change, modes)).singles([web]);
             assert.deepEqual(others, []);
             assert.equal(found?.uid, "uid-web-1");
@@ -88,7 +88,7 @@ describe("Deployments of one pod over the Kubernetes API", () => {
         ["no room for what no pod takes", "", { services: "1" }, { services: "1" }],
         ["no room for pods of another kind", "", { pods: "1" }, { pods: "1" }, { scopes: ["BestEffort"] }],
     ];
-    it("can make the new pod first where a rollout under way has made it, and a quota has no room for a third", async () => {
+    it("can surge if a rollout in progress has created the new pod, and a quota allows no third", async () => {
         const status = { hard: { pods: "2" }, used: { pods: "2" } };
         const rollouts = await withDeployment({ status: { replicas: 2, availableReplicas: 1 } }, [], { status });
         assert.equal((await rollouts.singles([web]))[0]?.obstacle, "");
@@ -96,7 +96,7 @@ describe("Deployments of one pod over the Kubernetes API", () => {
 
     for (const [title, lacks, hard, used, spec = {}] of quotas) {
         const can = lacks === "" ? "can" : "cannot";
-        it(`${can} make the new pod first where a quota has ${title}`, async () => {
+        it(`${can} surge where a quota has ${title}`, async () => {
             const rollouts = await withDeployment({ pod: limited }, [], { spec, status: { hard, used } });
             const [found] = await rollouts.singles([web]);
             const obstacle = `cannot fit a second pod in ResourceQuota small (${lacks} used)`;
@@ -104,7 +104,7 @@ describe("Deployments of one pod over the Kubernetes API", () => {
         });
     }
 
-    it("are not those that want more pods, nor pods that end or are gone, nor those without a known owner", async () => {
+    it("exclude those with more replicas, terminating or missing pods, and pods without a known owner", async () => {
         const more = await withDeployment({ spec: { replicas: 2 } });
         assert.deepEqual(await more.singles([web]), []);
         await server?.close();
@@ -121,7 +121,7 @@ describe("Deployments of one pod over the Kubernetes API", () => {
         assert.deepEqual(server?.asked, []);
     });
 
-    it("are told from other owners of one pod, which end the old one first", async () => {
+    it("are distinguished from other owners of one pod, which stop the old one first", async () => {
         const rollouts = await open(({ path }) =>
             path.includes("/pods/") ? { body: { metadata: { uid: "uid-db-0" } } } : { body: { spec: { replicas: 1 } } },
         );
@@ -173,7 +173,7 @@ describe("Deployments of one pod over the Kubernetes API", () => {
         assert.deepEqual(await (await open(() => undefined)).unfinished([web]), [], "one that was deleted");
     });
 
-    it("are restarted as kubectl does it, on what was read, and again when somebody else was faster", async () => {
+    it("are restarted as by kubectl, on the version that was read, and again after a conflict", async () => {
         let attempts = 0;
         const rollouts = await open(({ method }) =>
             method === "PATCH" && ++attempts === 1 ? refusal(409, "changed") : { body: deployment() },
@@ -188,7 +188,7 @@ describe("Deployments of one pod over the Kubernetes API", () => {
         assert.equal(patches[1]?.contentType, "application/merge-patch+json");
     });
 
-    it("are not restarted by an order that they had, during a rollout, or when they are gone", async () => {
+    it("are not restarted twice for one request, during a rollout, or if they are gone", async () => {
         const annotations = { "kubectl.kubernetes.io/restartedAt": AT };
         const had = { spec: { template: { metadata: { annotations }, spec: { containers: [] } } } };
         for (const answer of [
@@ -202,7 +202,7 @@ describe("Deployments of one pod over the Kubernetes API", () => {
         }
     });
 
-    it("are found with few questions among many pods", async () => {
+    it("are found with few queries among many pods", async () => {
         const rollouts = await open(() => list());
         const pods = Array.from({ length: 300 }, (_, index) => pod(`p-${index}`, `Deployment/of-${index % 100}`));
         assert.deepEqual(await rollouts.singles(pods), []);

@@ -40,7 +40,7 @@ function texts(folder: string): Readonly<Record<string, string>> {
     return Object.fromEntries(files.sort().map((name) => [name, readFileSync(path.join(folder, name), "utf8")]));
 }
 
-/** Gives a cluster a bit of everything, and expects an export of these alone. */
+/** Creates a variety of objects in a cluster, and expects an export of exactly these. */
 export async function exportsWhatPeopleDeclare({ from, folder }: RoundTrip): Promise<void> {
     const options = { force: false, dryRun: false };
     const made = await importObjects(from.api, manyObjects(), options, { clock: systemClock, begin: () => undefined });
@@ -53,7 +53,7 @@ export async function exportsWhatPeopleDeclare({ from, folder }: RoundTrip): Pro
     assert.equal(exported.length, manyObjects().length + 1, exported.join("\n"));
 }
 
-/** Brings the export into the other cluster, and expects the same from there. */
+/** Imports the export into the other cluster, and expects the same export from there. */
 export async function bringsTheSame({ to, folder }: RoundTrip): Promise<void> {
     const count = manyObjects().length;
     const source = path.join(folder, "from");

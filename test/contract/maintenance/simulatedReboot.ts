@@ -19,8 +19,8 @@ export interface EndState {
 }
 
 /**
- * A program of its own: reboots w1 of a cluster in memory, as `quorate reboot` does in its process. Its argument is a folder
- * for its state, with more options in `options.json`.
+ * A separate program that reboots w1 of an in-memory cluster, as `quorate reboot` does. Its argument is a state
+ * directory, with more options in `options.json`.
  */
 async function main(folder: string): Promise<void> {
     const world = quietWorld(sampleInventory());

@@ -47,7 +47,7 @@ function findings(resources: readonly GraphResource[]): readonly string[] {
     return RULES.flatMap((rule) => findingsOf(rule, resources).map(({ message }) => `${rule.name}: ${message}`));
 }
 
-/** The cluster with other words in what its hosts are told. */
+/** The cluster with replacements in the texts that its hosts get. */
 function rewritten(resources: readonly GraphResource[], from: string, to: string): readonly GraphResource[] {
     const text = (value: Value): Value => (typeof value === "string" ? value.replaceAll(from, to) : value);
     return resources.map((resource) => {
@@ -71,7 +71,7 @@ describe("policy rules on quorate's own cluster", () => {
                 assert.deepEqual(findings(resources), []);
             });
 
-            it("read its members, balancers and times out of what hosts are told", () => {
+            it("read its members, load balancers and times from the hosts' scripts", () => {
                 const texts = resources.flatMap(hostTexts);
                 const members = texts.map(foundingMembers).filter((names) => names.length > 0);
                 const delays = texts.map(shutdownDelay).filter((delay) => delay !== undefined);
@@ -107,7 +107,7 @@ describe("policy rules on quorate's own cluster", () => {
         );
     });
 
-    it("find nothing in one with etcd on hosts of its own, and count its members there", async () => {
+    it("find nothing in one with external etcd, and count its members there", async () => {
         const external = await cluster(withExternalEtcd);
         assert.deepEqual(findings(external), []);
         const even = findings(rewritten(external, "e3=https://10.89.0.17:2380", ""));
@@ -121,7 +121,7 @@ describe("policy rules on quorate's own cluster", () => {
         assert.equal(apiBackends(compact).length, 3);
     });
 
-    it("find nothing in one whose nodes have load balancers of their own", async () => {
+    it("find nothing in one with node-local load balancers", async () => {
         assert.deepEqual(findings(await cluster((input) => (input.endpoint.localBalancer = true))), []);
     });
 

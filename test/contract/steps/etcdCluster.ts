@@ -17,7 +17,7 @@ const LOG = "/var/log/pods/kube-system_etcd-sample_0f1e/etcd/0.log";
 const LOCAL = "https://127.0.0.1:2379";
 const START_MS = 120_000;
 
-/** Three control planes for each test of a suite, which is skipped, with the reason, where etcd cannot be had. */
+/** Three control planes for each test of a suite. The suite is skipped, with the reason, if etcd is unavailable. */
 export function etcdCluster(): () => EtcdCluster {
     return startedForEachTest({
         tools: etcdTools,
@@ -26,7 +26,7 @@ export function etcdCluster(): () => EtcdCluster {
     });
 }
 
-/** Control planes made of folders, each with an address of loopback, whose etcd members are real ones. */
+/** Control planes in directories, each with a loopback address and a real etcd member. */
 export class EtcdCluster {
     readonly hosts = new Map<string, BashHost>(NAMES.map((name) => [name, new BashHost()]));
     /** Hosts that are gone. */
@@ -68,19 +68,19 @@ export class EtcdCluster {
         return found;
     }
 
-    /** Starts what stands in the manifests, as far as it does not run. */
+    /** Starts the manifests' pods that are not running. */
     startKubelet(name: string): void {
         this.host(name).run("systemctl start kubelet");
     }
 
-    /** Ends a member as a power cut does. */
+    /** Kills a member, like a power cut. */
     kill(name: string): void {
         this.host(name).run(
             `kill -KILL "$(cat /run/etcd.pid)" 2>/dev/null; while kill -0 "$(cat /run/etcd.pid)" 2>/dev/null; do sleep 0.05; done`,
         );
     }
 
-    /** Asks the member of a host. */
+    /** Runs etcdctl against a host's member. */
     etcdctl(name: string, ...words: readonly string[]): string {
         const pki = this.host(name).at("/etc/kubernetes/pki/etcd");
         const tls = [`--cacert=${pki}/ca.crt`, `--cert=${pki}/healthcheck-client.crt`];
@@ -98,7 +98,7 @@ export class EtcdCluster {
         );
     }
 
-    /** Until the member of a host answers a linearizable read. */
+    /** Waits until a host's member serves a linearizable read. */
     async answers(name: string): Promise<void> {
         const deadline = Date.now() + START_MS;
         for (;;) {
@@ -111,7 +111,7 @@ export class EtcdCluster {
         }
     }
 
-    /** Has the member of a host lead. */
+    /** Makes a host's member the leader. */
     lead(name: string): Promise<void> {
         return sshCluster(this.remote, this.inventory).recovery.membership.moveLeaderTo(name);
     }
@@ -144,7 +144,7 @@ export class EtcdCluster {
             host.write("/var/lib/etcd/.kept", "", 0o700);
             host.write(LOG, "");
             for (const [tool, program] of this.tools) host.fake(tool, `exec ${program} "$@"`);
-            // Whoever else runs on this machine is none of its servers.
+            // Hides this machine's other processes from the host.
             host.fake("pgrep", "exit 1");
             host.fake("systemctl", `case "$*" in "start kubelet") ${this.kubelet(host)} ;; esac`);
         }

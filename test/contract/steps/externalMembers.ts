@@ -15,7 +15,7 @@ import { startedForEachTest } from "./startedForEachTest";
 /** Members listen on etcd's standard ports, so each test process has its own part of the loopback range. */
 const NETWORK = `127.${128 + ((process.pid >> 8) % 128)}.${process.pid % 256}.`;
 
-/** The sample with members of etcd on hosts of their own, e1 and so on. */
+/** The sample with external etcd hosts e1 and so on. */
 export function withEtcdHosts(...indices: readonly number[]): ClusterConfig {
     return configWith((input) => {
         input.etcd = { topology: "external" };
@@ -33,7 +33,7 @@ function inventoryOnLoopback(): ClusterInventory {
     return { ...inventory, hosts, etcd: { ...inventory.etcd, members } };
 }
 
-/** Hosts of etcd made of folders, each with an address of loopback, whose members are real ones. */
+/** External etcd hosts in directories, each with a loopback address and a real member. */
 export class ExternalMembers {
     private readonly hosts = new Map<string, BashHost>();
     private readonly authority = testAuthority();
@@ -53,7 +53,7 @@ export class ExternalMembers {
 
     constructor(private readonly tools: ReadonlyMap<string, string>) {}
 
-    /** The host of that name, as a machine that was just installed when it is not there yet. */
+    /** The host of that name. A new one is like a freshly installed machine. */
     host(name: string): BashHost {
         const known = this.hosts.get(name);
         if (known !== undefined) return known;
@@ -67,7 +67,7 @@ export class ExternalMembers {
         return host;
     }
 
-    /** Gives hosts what the first control plane hands out, and founds those that it names. */
+    /** Gives hosts the first control plane's PKI output, and bootstraps the members that it names. */
     found(config: ClusterConfig, founding: string): readonly Finished[] {
         return etcdHosts(config).map((host) => {
             this.run(host, renderEtcdIdentity(), this.handedOut(founding));
@@ -75,7 +75,7 @@ export class ExternalMembers {
         });
     }
 
-    /** The turn of each host, with short waits. */
+    /** Runs each host's member step, with short waits. */
     turns(config: ClusterConfig): readonly Finished[] {
         return etcdHosts(config).map((host) => {
             const turn = renderEtcdTurn(config, host);
@@ -83,14 +83,14 @@ export class ExternalMembers {
         });
     }
 
-    /** Ends a member as a power cut does. */
+    /** Kills a member, like a power cut. */
     kill(name: string): void {
         this.host(name).run(
             `kill -KILL "$(cat /run/etcd.pid)"; while kill -0 "$(cat /run/etcd.pid)" 2>/dev/null; do sleep 0.05; done`,
         );
     }
 
-    /** Asks the member of a host. */
+    /** Runs etcdctl against a host's member. */
     etcdctl(name: string, ...words: readonly string[]): string {
         const pki = "/etc/kubernetes/pki/etcd";
         const tls = `--cacert ${pki}/ca.crt --cert ${pki}/healthcheck-client.crt --key ${pki}/healthcheck-client.key`;
@@ -139,7 +139,7 @@ export class ExternalMembers {
         return `founding ${founding}\netcd-token ${founding === "none" ? "none" : "quorate-sample-1"}\nidentity ${stdout}\n`;
     }
 
-    /** As far as it makes etcd's certificates. */
+    /** A fake kubeadm that only creates etcd's certificates. */
     private kubeadm(host: BashHost, address: string): string {
         const { cert, key } = this.authority.issue(`${address},IP:127.0.0.1`, new Date(Date.now() + 86_400_000));
         host.write("/run/made.crt", cert);
@@ -153,7 +153,7 @@ export class ExternalMembers {
 
 const addressOf = (name: string) => `${NETWORK}${name.slice(1)}`;
 
-/** As far as it starts and stops the member's unit. */
+/** A fake systemctl that only starts and stops the member's unit. */
 function systemctl(host: BashHost): string {
     const [unit, pid, log] = ["/etc/systemd/system/quorate-etcd.service", "/run/etcd.pid", "/run/etcd.log"].map(
         (file) => host.at(file),
@@ -177,10 +177,10 @@ function systemctl(host: BashHost): string {
         esac`;
 }
 
-/** Who begins together, as `--initial-cluster` names them. */
+/** The initial members, as in `--initial-cluster`. */
 export const FOUNDING = [1, 2, 3].map((index) => `e${index}=https://${NETWORK}${index}:2380`).join(",");
 
-/** A cluster of three for each test of a suite, which is skipped, with the reason, where etcd cannot be had. */
+/** A cluster of three for each test of a suite. The suite is skipped, with the reason, if etcd is unavailable. */
 export function foundedMembers(): () => ExternalMembers {
     return startedForEachTest({
         tools: etcdTools,

@@ -19,31 +19,31 @@ import { killAndWait } from "./killAndWait";
 import { onLoopback } from "./onLoopback";
 import { skipWithoutRoot } from "./startedForEachTest";
 
-/** Where the sample cluster lies on loopback. */
+/** The sample cluster's network on loopback. */
 const NETWORK = "127.90.0.";
 const NAMES = ["cp1", "cp2", "cp3"] as const;
 const DEADLINE_MS = 30_000;
-/** Longer than the balancer takes to end sessions. */
+/** Longer than HAProxy takes to close sessions. */
 const LOOKS_MS = 3500;
-/** A check that takes so long passes, and tells of a busy server. */
+/** A check of this length passes, but shows a busy server. */
 const SLOW_MS = 300;
 
-/** A cable that nobody listens at: whoever speaks to an address that is routed there hears nothing, as without power. */
+/** An interface that drops everything, so that an address routed there is like a host without power. */
 const NOWHERE = "quorate-nowhere";
 const LAY_CABLE = `ip link add ${NOWHERE} type veth peer name quorate-end && ip link set ${NOWHERE} arp off up &&
 ip link set quorate-end up && echo 1 > /proc/sys/net/ipv4/conf/${NOWHERE}/route_localnet`;
 
-/** An ingress proxy of its own process. */
+/** An ingress server in its own process. */
 const PROXY = `const [, address] = process.argv;
 require("node:http").createServer((_, response) => response.end(address)).listen(80, address);`;
 
-describe("HAProxy before the API", function () {
+describe("HAProxy in front of the API", function () {
     this.timeout(2 * DEADLINE_MS);
     const folder = mkdtempSync(path.join(tmpdir(), "haproxy-"));
     const agents: Agent[] = [];
     /** Those whose checks fail. */
     const unready = new Set<string>();
-    /** Milliseconds that those take for a check who are not prompt. */
+    /** The health check delays of slow servers, in milliseconds. */
     const delays = new Map<string, number>();
     let servers: Server[] = [];
     let haproxy: ChildProcess | undefined;
@@ -98,7 +98,7 @@ describe("HAProxy before the API", function () {
         return path.join(folder, "/etc/haproxy/haproxy.cfg");
     }
 
-    /** Who answers on a connection that is kept; another one is made where it was ended. */
+    /** The server that responds on a keep-alive connection. A closed connection is replaced. */
     function ask(agent: Agent): Promise<{ readonly name: string; readonly kept: boolean }> {
         return new Promise((resolve, reject) => {
             const where = { host: `${NETWORK}10`, port: 6443, rejectUnauthorized: false, agent };
@@ -112,7 +112,7 @@ describe("HAProxy before the API", function () {
         });
     }
 
-    /** So many kept connections, over all API servers. */
+    /** Keep-alive connections to all API servers. */
     async function connections(): Promise<readonly Agent[]> {
         const made = Array.from({ length: 6 }, () => new Agent({ keepAlive: true, maxSockets: 1 }));
         agents.push(...made);
@@ -137,7 +137,9 @@ describe("HAProxy before the API", function () {
         });
     }
 
-    /** Whose sessions were ended by the time that nobody is answered by cp2. @param fail has cp2 fail */
+    /**
+     * The servers whose sessions were closed by the time that cp2 serves no more requests. @param fail makes cp2 fail
+     */
     async function endedWhen(fail: () => void): Promise<string[]> {
         const made = await connections();
         const before = await Promise.all(made.map(ask));
@@ -147,7 +149,7 @@ describe("HAProxy before the API", function () {
             what: "nobody to be answered by cp2",
             deadlineMs: DEADLINE_MS,
             observe: async () => {
-                // The one under way when a session ends has no answer.
+                // The request in flight when a session closes gets no response.
                 const answers = await Promise.all(
                     made.map((agent) => ask(agent).catch(() => ({ name: "", kept: false }))),
                 );
@@ -229,11 +231,11 @@ describe("HAProxy before the API", function () {
         });
     });
 
-    it("ends the sessions of an API server that is out, and those of no other", async () => {
+    it("closes the sessions of an API server that is down, and no other's", async () => {
         assert.deepEqual(await endedWhen(() => unready.add("cp2")), ["cp2"]);
     });
 
-    it("ends the sessions of one that answers no check", async () => {
+    it("closes the sessions of one whose checks time out", async () => {
         assert.deepEqual(await endedWhen(() => delays.set("cp2", DEADLINE_MS)), ["cp2"]);
     });
 
@@ -247,11 +249,11 @@ describe("HAProxy before the API", function () {
         assert.ok(answers.every(({ kept }) => kept));
     });
 
-    it("ends them all the same when it stays so", async () => {
+    it("still closes them if it stays that way", async () => {
         assert.deepEqual(await endedWhen(overload), ["cp2"]);
     });
 
-    it("goes on with all of them while none passes its checks, and ends no session", async () => {
+    it("uses all servers while none passes its checks, and closes no session", async () => {
         const made = await connections();
         for (const name of NAMES) unready.add(name);
         await untilReady(0);
@@ -262,12 +264,12 @@ describe("HAProxy before the API", function () {
         await connections();
     });
 
-    describe("and ingress proxies", () => {
+    describe("and ingress servers", () => {
         const addresses = NAMES.map((_, index) => `${NETWORK}${21 + index}`);
         const agent = new PlainAgent({ keepAlive: true });
         let proxies: readonly ChildProcess[] = [];
 
-        /** Which proxy answers, on connections that are kept. */
+        /** The ingress server that responds, on keep-alive connections. */
         const served = (): Promise<string> =>
             new Promise((resolve, reject) => {
                 const asked = get({ host: `${NETWORK}10`, port: 80, agent }, (response) => {
@@ -282,7 +284,7 @@ describe("HAProxy before the API", function () {
                 });
                 asked.on("error", reject);
             });
-        /** Of several that ask at the same moment. */
+        /** The responses to several concurrent requests. */
         const answers = () => Promise.all(Array.from({ length: 9 }, served));
 
         before(async () => {
@@ -297,7 +299,7 @@ describe("HAProxy before the API", function () {
             for (const proxy of proxies) await killAndWait(proxy);
         });
 
-        it("has others answer what is asked on connections to one whose host is silent", async () => {
+        it("retries requests on other servers if a server's host is unreachable", async () => {
             execSync(`ip route add ${addresses[1]} dev ${NOWHERE} table local`);
             const names = await answers();
             assert.deepEqual([...new Set(names)].sort(), [addresses[0], addresses[2]]);

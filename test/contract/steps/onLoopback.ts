@@ -1,6 +1,6 @@
 import path from "node:path";
 
-/** Where a load balancer of the sample cluster lies on this machine. */
+/** The location of a sample load balancer on this machine. */
 export interface Loopback {
     /** In place of the host's root. */
     readonly folder: string;
@@ -8,7 +8,7 @@ export interface Loopback {
     readonly network: string;
 }
 
-/** The same configuration, or command, in a folder and on loopback, for whoever runs the tests. */
+/** Rewrites a configuration or command for that directory and loopback, and for the current user. */
 export function onLoopback(text: string, { folder, network }: Loopback): string {
     return text
         .replace(/\/(etc\/haproxy|run)\//g, (found) => path.join(folder, found))

@@ -9,7 +9,7 @@ import type { Certificate } from "./userCertificates";
 import { until } from "../../../lab/wait";
 import { skipWithoutRoot } from "./startedForEachTest";
 
-describe("Pound before the API", function () {
+describe("Pound in front of the API", function () {
     this.timeout(60_000);
     let balancer: PoundBalancer;
     let admin: Certificate, node: Certificate, other: Certificate, strangers: Certificate, server: Certificate;
@@ -41,7 +41,7 @@ describe("Pound before the API", function () {
         });
     }
 
-    it("tells the API server the user and every group of a certificate, as they are written", async () => {
+    it("passes a certificate's user and all its groups to the API server, unchanged", async () => {
         const seen = await balancer.ask({}, admin);
         assert.equal(seen.user, "kubernetes-admin");
         assert.deepEqual(seen.groups, ["system:masters", 'a, b "c" = d\\e', "Büro"]);
@@ -63,14 +63,14 @@ describe("Pound before the API", function () {
         }
     });
 
-    it("passes tokens on, and those without any, on connections that speak for nobody", async () => {
+    it("forwards tokens and anonymous requests on connections without the front-proxy certificate", async () => {
         const seen = await balancer.ask({ Authorization: "Bearer abc" });
         assert.deepEqual([seen.certificate, seen.user, seen.groups], [undefined, undefined, []]);
         assert.equal(seen.headers.authorization, "Bearer abc");
         assert.equal((await balancer.ask()).certificate, undefined);
     });
 
-    it("removes what clients say of themselves", async () => {
+    it("removes clients' own identity headers", async () => {
         const forged = {
             "X-Remote-User": "admin",
             "x-remote-group": ["system:masters", "b"],
@@ -88,7 +88,7 @@ describe("Pound before the API", function () {
         }
     });
 
-    it("takes nobody's certificate from a header, however it is written", async () => {
+    it("accepts no certificate from a header, however it is written", async () => {
         const text = other.cert;
         const value = text.replaceAll("\n", "");
         const names = ["X-SSL-Certificate:", "x-ssl-certificate :", "X-SSL-Certificate\t:", " X-SSL-Certificate:"];
@@ -102,11 +102,11 @@ describe("Pound before the API", function () {
         }
     });
 
-    it("refuses certificates of another authority, and those that are for servers", async () => {
+    it("refuses certificates of another CA, and server certificates", async () => {
         for (const client of [strangers, server]) await assert.rejects(balancer.ask({}, client));
     });
 
-    it("lets nobody on the host pass by it", async () => {
+    it("cannot be bypassed by another process on the host", async () => {
         const status = await new Promise((resolve, reject) => {
             const socketPath = balancer.at(SOCKETS.api);
             const headers = { "X-SSL-Certificate": node.cert.replaceAll("\n", ""), "X-Quorate-Seal": "guessed" };
@@ -148,7 +148,7 @@ describe("Pound before the API", function () {
         }
     }
 
-    it("sends nothing to an API server that says it leaves, nor to one that is drained", async () => {
+    it("sends nothing to an API server that is shutting down or drained", async () => {
         await answeredBy("cp1", "cp2", "cp3");
         const control = balancer.control();
         await control.setApi("cp2", "drain");
@@ -189,7 +189,7 @@ describe("Pound before the API", function () {
         }
     });
 
-    it("keeps no connection of ingress, but those that have become WebSockets", async () => {
+    it("keeps no ingress connection open, except WebSockets", async () => {
         const where = { host: BALANCER, port: INGRESS_PORT, agent: false as const };
         const headers = await new Promise<IncomingHttpHeaders>((resolve, reject) => {
             dial({ ...where, headers: { Connection: "keep-alive" } }, (response) => resolve(response.resume().headers))
@@ -225,7 +225,7 @@ describe("Pound before the API", function () {
         }
     });
 
-    it("takes a host out of ingress and back, and finds it by its name", async () => {
+    it("takes a host out of rotation and back, and finds it by name", async () => {
         const control = balancer.control();
         const web = () =>
             new Promise<string>((resolve, reject) => {

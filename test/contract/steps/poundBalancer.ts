@@ -21,7 +21,7 @@ import { onLoopback } from "./onLoopback";
 import { type Certificate, UserCertificates } from "./userCertificates";
 import { openBalancerControl } from "../../fakes/endpoint";
 
-/** Where the sample cluster lies on loopback. */
+/** The sample cluster's network on loopback. */
 const NETWORK = "127.89.0.";
 export const BALANCER = `${NETWORK}10`;
 export const INGRESS_PORT = 8080;
@@ -44,7 +44,9 @@ interface Response {
     readonly connection: string | undefined;
 }
 
-/** Pound and HAProxy as the steps set them up on one host, before API servers and ingress proxies that tell what they see. */
+/**
+ * Pound and HAProxy as the steps set them up on one host, in front of API and ingress servers that echo each request.
+ */
 export class PoundBalancer {
     private readonly folder = mkdtempSync(path.join(tmpdir(), "pound-"));
     private readonly processes: ChildProcess[] = [];
@@ -108,7 +110,7 @@ export class PoundBalancer {
         await this.answers();
     }
 
-    /** Where a host's path lies on this machine. */
+    /** The location of a host's path on this machine. */
     at(hostPath: string): string {
         return path.join(this.folder, hostPath);
     }
@@ -140,7 +142,7 @@ export class PoundBalancer {
         });
     }
 
-    /** Maintenance's own hands on this balancer alone. */
+    /** The real load balancer control, for this host only. */
     control() {
         const inventory = clusterInventory(this.config, "");
         const [first] = inventory.loadBalancers;

@@ -10,7 +10,7 @@ import { until } from "../../../lab/wait";
 import { freePort } from "./freePort";
 import { killAndWait } from "./killAndWait";
 
-/** An S3 server over a folder, by people who have nothing to do with the client. */
+/** The version of a third-party S3 server that stores objects in a directory. */
 const VERSION = "1.8.0";
 const FOLDER = `versitygw_v${VERSION}_Linux_${architecture === "amd64" ? "x86_64" : architecture}`;
 const RELEASE = `https://github.com/versity/versitygw/releases/download/v${VERSION}`;

@@ -6,7 +6,7 @@ import path from "node:path";
 import { until } from "../../../lab/wait";
 import { freePort } from "./freePort";
 
-/** A machine on loopback that takes files by SFTP from whoever has one key. */
+/** An SFTP server on loopback that accepts one key. */
 export class SftpServer {
     private constructor(
         private readonly child: ChildProcess,
@@ -43,7 +43,7 @@ export class SftpServer {
         return readFileSync(path.join(this.root, "client"), "utf8");
     }
 
-    /** Where a folder of it lies on this machine. */
+    /** The location of one of its directories on this machine. */
     at(folder: string): string {
         return path.join(this.root, "files", folder);
     }

@@ -48,13 +48,16 @@ export function externalEtcd(input: ClusterConfigInput): void {
     input.etcd = { topology: "external" };
 }
 
-/** etcd's programs by their names; what else snapshots are made with is installed where it is missing. */
+/** The paths of etcd's binaries by name. Also installs the other snapshot tools if they are missing. */
 export async function snapshotTools(): Promise<ReadonlyMap<string, string>> {
     await ensurePrograms(["age", "rclone", "zstd"], new Progress());
     return etcdTools();
 }
 
-/** A control plane with a member for each test of a suite, which is skipped, with the reason, where neither can be had. */
+/**
+ * A control plane with a member for each test of a suite. The suite is skipped, with the reason, if that is
+ * unavailable.
+ */
 export function snapshotHost(host: () => BashHost): () => SnapshotHost {
     return startedForEachTest({
         tools: snapshotTools,
@@ -69,7 +72,7 @@ export function ageKeys(): { readonly identity: string; readonly recipient: stri
     return { identity, recipient: execFileSync("age-keygen", ["-y"], { input: identity, encoding: "utf8" }).trim() };
 }
 
-/** A control plane made of a folder, whose etcd is a real one. */
+/** A control plane in a directory, with a real etcd. */
 export class SnapshotHost {
     private member: ChildProcess | undefined;
 
@@ -105,7 +108,7 @@ export class SnapshotHost {
         return inventory;
     }
 
-    /** Asks the program that the steps have put there. */
+    /** Runs the snapshot script that the steps have installed. */
     snapshot(...words: readonly string[]): Finished {
         return this.host.run(`${SNAPSHOT_PROGRAM} ${words.map(shellQuote).join(" ")}`);
     }
@@ -120,7 +123,7 @@ export class SnapshotHost {
         return `https://127.0.0.1:${this.port}`;
     }
 
-    /** Where a program of etcd lies. */
+    /** The path of an etcd binary. */
     tool(name: string): string {
         return this.tools.get(name) ?? "";
     }

@@ -9,14 +9,16 @@ export function skipWithoutRoot(context: Context): void {
     context.skip();
 }
 
-/** Something real that tests work with, and the programs that it is made of. */
+/** A real service that tests use, and the programs that it needs. */
 interface Started<Tools, T> {
     readonly tools: () => Promise<Tools>;
     readonly start: (tools: Tools) => Promise<T>;
     readonly stop: (started: T) => unknown;
 }
 
-/** One for each test of a suite, which is skipped, with the reason, where its programs cannot be had. */
+/**
+ * Starts the service for each test of a suite. The suite is skipped, with the reason, if its programs are unavailable.
+ */
 export function startedForEachTest<Tools, T>({ tools, start, stop }: Started<Tools, T>): () => T {
     let found: Tools;
     let started: T | undefined;

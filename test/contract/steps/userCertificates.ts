@@ -10,7 +10,7 @@ export interface Certificate {
     readonly key: string;
 }
 
-/** Authorities and what they sign, in a folder of a test. */
+/** CAs and their certificates, in a test's directory. */
 export class UserCertificates {
     constructor(private readonly folder: string) {}
 

@@ -5,7 +5,7 @@ import { dirname, join, resolve } from "node:path";
 
 const checkout = resolve(__dirname, "../../..");
 
-/** An otherwise empty folder with the packed package installed, as somebody else's project is. */
+/** An otherwise empty project with the packed package installed. */
 export interface InstalledPackage {
     readonly folder: string;
     /** Files of the package, by their paths in it. */
@@ -16,8 +16,8 @@ export interface InstalledPackage {
 }
 
 /**
- * Packs the compiled checkout and lets npm install the package. What quorate depends on is taken from the checkout, so that
- * nothing is downloaded; what it does not declare is not there.
+ * Packs the compiled checkout and installs it with npm. Declared dependencies come from the checkout, so nothing is
+ * downloaded, and undeclared ones are missing.
  */
 export function installPackage(): InstalledPackage {
     const base = mkdtempSync(join(tmpdir(), "quorate-package-"));
@@ -55,8 +55,8 @@ function manifest(folder: string): Manifest {
 }
 
 /**
- * An installed package in a second place. Its files are links, and find what they depend on where they really are. The folder
- * is none, because npm 10 builds the packages that it finds behind links.
+ * Copies an installed package as file links, which resolve their dependencies at their real location. The directory
+ * itself is no link, because npm 10 builds packages behind links.
  */
 function borrow(installed: string, place: string): void {
     const {

@@ -19,7 +19,7 @@ interface PolicyEvent {
     readonly resourceUrn: string;
 }
 
-/** How a preview with the pack ended, and what the engine told of it. */
+/** The result of a preview with the pack, and the engine's events. */
 interface Checked {
     readonly code: number | null;
     readonly output: string;

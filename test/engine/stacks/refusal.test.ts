@@ -18,13 +18,13 @@ describe("a configuration that is refused", function () {
         return output.slice(output.indexOf("Diagnostics:"));
     };
 
-    it("is told once, every problem in its line, without a stack trace", async () => {
+    it("is reported once, one problem per line, without a stack trace", async () => {
         const diagnostics = await refused("--path", "quorate:cluster.name", "X");
         assert.equal(diagnostics.match(/quorate:cluster: 6 problems/g)?.length, 1, diagnostics);
         assert.match(diagnostics, /error: quorate:cluster: 6 problems\n\s+name: "X" is not a name; .*\n\s+versions: /);
     });
 
-    it("is told as shortly when it names no layer", async () => {
+    it("is reported as briefly if it names no layer", async () => {
         const diagnostics = await refused("quorate:layer", "clusters");
         assert.equal(diagnostics.match(/quorate:layer is "clusters"; write one of/g)?.length, 1, diagnostics);
     });

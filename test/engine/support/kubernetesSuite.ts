@@ -120,7 +120,7 @@ class KubernetesSuite {
     }
 }
 
-/** A kubernetes plugin for the tests of a suite; each begins with no request seen and no controller at work. */
+/** A kubernetes plugin for the tests of a suite. Each test starts with no recorded request and no controller. */
 export function kubernetesSuite(): KubernetesSuite {
     const suite = new KubernetesSuite();
     before(function () {

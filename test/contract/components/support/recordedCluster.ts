@@ -17,7 +17,7 @@ export const IDENTITY = "H4sIAidentity";
 const CLIENT_KEY = "client-key-data: a2V5";
 /** The kubeconfig of its administrator. */
 export const KUBECONFIG = `    server: https://10.89.0.10:6443\n    ${CLIENT_KEY}`;
-/** Everything that nobody may see. */
+/** All secret values. */
 export const SECRETS = [PRIVATE_KEY, TOKEN, IDENTITY, CLIENT_KEY, Buffer.from(KUBECONFIG).toString("base64")];
 
 /** Type of the steps on hosts. */
@@ -54,13 +54,13 @@ export interface Connection {
 export interface RecordOptions {
     readonly preview?: boolean;
     readonly agent?: boolean;
-    /** Hosts that have still to join; every node of a new cluster. */
+    /** The hosts that have yet to join; in a new cluster, every node. */
     readonly joining?: readonly string[];
     readonly recorded?: ClusterInventory;
     readonly snapshotSecrets?: SnapshotSecrets;
 }
 
-/** What an `up` of the sample cluster that finished has recorded. */
+/** What a successful `up` of the sample cluster has recorded. */
 export const RECORDED = clusterInventory(configWith(), "sha256:0a", FOUNDING);
 
 /** Records the creation of the sample cluster, changed as a test needs it. */
@@ -93,18 +93,18 @@ const bastion = (input: ClusterConfigInput) =>
     (input.ssh = { proxy: { host: "bastion.example", hostKey: input.hosts[0]?.hostKey ?? "" } });
 const asAdmin = (input: ClusterConfigInput) => (input.ssh = { user: "admin" });
 
-/** A program is recorded when the first test asks for it, and then once. */
+/** Records a program lazily, and only once. */
 function once<T>(make: () => Promise<T>): () => Promise<T> {
     let made: Promise<T> | undefined;
     return () => (made ??= make());
 }
 /** The sample cluster as it is. */
 export const usual = once(() => record());
-/** The sample cluster once it is there: nobody has still to join. */
+/** The existing sample cluster, which no host has yet to join. */
 export const settledCluster = once(() => record(undefined, { joining: [], recorded: RECORDED }));
 /** The sample cluster whose hosts are reached through a bastion. */
 export const behindBastion = once(() => record(bastion));
-/** The sample cluster whose hosts are entered by a user who is not root. */
+/** The sample cluster with a login user who is not root. */
 export const forAdmin = once(() => record(asAdmin));
 
 /** All steps, wherever they run. */

@@ -17,7 +17,7 @@ export interface Recorded {
     readonly inputs: Readonly<Record<string, unknown>>;
 }
 
-/** What a program registered, and when the engine began and finished each resource. */
+/** What a program registered, and when the engine started and finished each resource. */
 export class RecordedProgram {
     /** Resources of providers by name; a component may have the name of its only child. */
     readonly resources = new Map<string, Recorded>();
@@ -61,7 +61,7 @@ export class RecordedProgram {
         return [...this.resources.values()].filter((resource) => resource.type === type);
     }
 
-    /** Whether the engine began one resource only when it had finished the other. */
+    /** Whether the engine started the second resource only after it had finished the first. */
     inTurn(first: string, second: string): boolean {
         const [ended, began] = [this.moments.indexOf(`end ${first}`), this.moments.indexOf(`begin ${second}`)];
         if (ended < 0 || began < 0) throw new Error(`${first} or ${second} was never registered`);
@@ -128,7 +128,7 @@ export function plain<T = unknown>(value: unknown): T {
     return (isSecret(value) ? (value as { value: unknown }).value : value) as T;
 }
 
-/** What everybody may read of a value: the state file and the log of a preview show it. */
+/** The non-secret part of a value, which the state file and a preview show. */
 export function publicText(value: unknown): string {
     return JSON.stringify(value, (_, inner: unknown) => (isSecret(inner) ? "(secret)" : inner));
 }

@@ -57,7 +57,7 @@ describe("quorate leave on a host", () => {
         [["kubelet.conf", "pki/ca.key"], []],
     ];
     for (const [files, as] of joined) {
-        it(`is as what quorate has made it a member, by ${files.join(" and ")}: ${as.join(", ") || "not at all"}`, async () => {
+        it(`finds the roles that quorate gave it, by ${files.join(" and ")}: ${as.join(", ") || "not at all"}`, async () => {
             for (const name of files) host().write(`/etc/kubernetes/${name}`, "");
             assert.deepEqual((await teardown().traces(w3)).joinedAs, as);
         });
