@@ -151,6 +151,7 @@ export const clusterFileSchema = z.strictObject({
         .describe("Needed by `quorate snapshot create`."),
     power: powerSchema.optional().describe("The fence agent of the hosts that have `hosts[].power`."),
     healthChecks: healthChecksSchema.optional().describe("Conditions that must hold before a node is drained."),
+    allowDrills: z.boolean().optional().describe("Lets `quorate drill` inject faults into this cluster's hosts."),
 });
 
 /** A cluster file as it is written. */
@@ -198,6 +199,7 @@ export function clusterFileInventory(file: ClusterFile, subject: string): Cluste
         // No version is declared for such a cluster; see observedVersions.
         versions: { ...file.versions, containerd: "0.0.0" },
         healthChecks: file.healthChecks?.map(storedCheck),
+        ...(file.allowDrills === true && { allowDrills: true }),
         endpoint: { ...file.endpoint, ...endpoint },
         hosts: file.hosts.map((each) => ({
             ...each,

@@ -17,6 +17,7 @@ export const SUPPORTED_COMMANDS: readonly string[] = [
     ...[
         "status",
         "doctor",
+        "drill",
         "probe",
         "reboot",
         "drain",
@@ -81,17 +82,13 @@ export const LIMITS: readonly Limit[] = [
             kubespray: "run Kubespray's recover-control-plane.yml",
         },
     },
-    {
-        commands: ["drill"],
-        reason: "drills break hosts on purpose, and their limits assume quorate's own configuration",
-        instead: "measure your own failure tests with `quorate probe`",
-    },
 ];
 
 /** How a command that works behaves differently. */
 const DIFFERENCES: Readonly<Record<string, string>> = {
     status: "it also compares the cluster file with the cluster, and checks neither versions nor the age of snapshots",
     doctor: "it also lists the availability gaps, which make requests fail during maintenance",
+    drill: "a failed drill names the availability gaps that can cause its failure",
     reboot: "the plan lists the availability gaps, and the run is refused while kured or system-upgrade-controller may reboot a node",
     upgrade:
         "it needs --kubernetes, which works on kubeadm clusters, or --packages, which skips the packages of Kubernetes, etcd and the container runtime",

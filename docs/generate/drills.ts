@@ -25,7 +25,7 @@ export function drillRows(): string {
 export function failoverTable(): string {
     const times = JSON.parse(readFileSync(join(__dirname, "failoverTimes.json"), "utf8")) as Times;
     const cell = (profile: string, name: string) => times[profile]?.[name]?.map((each) => each.toFixed(1)).join(", ");
-    const rows = DRILLS.map(({ name }) => [
+    const rows = DRILLS.filter(({ isOptIn }) => !isOptIn).map(({ name }) => [
         code(name),
         ...Object.keys(TOPOLOGIES).map((profile) => cell(profile, name) ?? ""),
     ]);

@@ -10,6 +10,17 @@ export interface Application {
     readonly nodes: readonly string[];
 }
 
+/** The bounds of an overload of the API. */
+export const OVERLOAD = { clients: 100, perSecond: 1000 } as const;
+
+/** The requests of an overload. */
+export interface Overload {
+    readonly sent: number;
+    readonly served: number;
+    /** Empty if no request has failed. */
+    readonly lastError: string;
+}
+
 /** What a drill needs in addition to the cluster's ports. */
 export interface FaultControl {
     /** Why a host cannot have a fault; empty if it can. */
@@ -23,6 +34,8 @@ export interface FaultControl {
      * @throws RemoteError while the host is unreachable
      */
     clear(host: string): Promise<string>;
+    /** Sends read requests to the endpoint until `lifetime` has passed, or the returned function is called. That never throws. */
+    overload(lifetime: Duration): () => Promise<Overload>;
     /** Observes the cluster without waiting for these hosts. */
     without(hosts: readonly string[]): LaneSources;
     /** Undefined if no Ingress routes this host name and path. */

@@ -63,6 +63,13 @@ export function electsServiceAddresses({ kubeVip }: ClusterInventory): boolean {
     return kubeVip?.services === true;
 }
 
+/** The systemd unit of a load balancer's program; undefined if it runs in a container, or not at all. */
+export function unitOf(balancer: InventoryLoadBalancer, program: "haproxy" | "keepalived"): string | undefined {
+    if (balancer.kind === "haproxy" || balancer.kind === "pound") return program;
+    if (program === "keepalived") return balancer.keepalivedUnit;
+    return balancer.kind === "hand-written" ? balancer.haproxyUnit : undefined;
+}
+
 /** How the kinds of load balancers differ. */
 export interface BalancerTraits {
     /** If false, it may lack an admin socket, and then lists no servers. */

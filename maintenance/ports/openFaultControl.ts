@@ -4,9 +4,10 @@ import type { ClusterInventory } from "../../model/inventory";
 import { ACTIVE_FAULT, CLEAR_FAULT, faultScript, injectScript } from "../../steps/drill/faultScripts";
 import type { Application, FaultControl } from "../cluster/faults";
 import { openHostScripts } from "../adapters/host/hostScripts";
-import { type ApiCaller, openApiCaller } from "../adapters/kubernetes/apiCaller";
+import { type ApiCaller, openApiCaller, openServerCaller } from "../adapters/kubernetes/apiCaller";
 import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import { listPages } from "../adapters/kubernetes/listPages";
+import { startOverload } from "../adapters/kubernetes/overload";
 import { apiServers } from "../adapters/kubernetes/apiUrls";
 import { openLaneSources } from "./openLaneSources";
 import { inventoryHost } from "../adapters/ssh/inventoryHost";
@@ -29,6 +30,7 @@ export function openFaultControl(
         inject: async (host, fault, lifetime) =>
             void (await run(host, injectScript(fault, addressOf(host), lifetime), "injecting a fault")),
         clear: async (host) => (await run(host, CLEAR_FAULT, "clearing a fault")).trim(),
+        overload: (lifetime) => startOverload(openServerCaller(access, access.server, timeout), lifetime),
         without(targets) {
             const hosts = inventory.hosts.filter(({ name }) => !targets.includes(name));
             const loadBalancers = inventory.loadBalancers.filter(({ host }) => !targets.includes(host));

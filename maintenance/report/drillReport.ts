@@ -1,6 +1,8 @@
+import type { AvailabilityGap } from "../cluster/gaps";
 import type { ClientImpact } from "../probe/impact";
 import { markup, type Markup, nothing } from "./availability/markup";
 import { clockTime, plural } from "./availability/words";
+import { gapsText } from "./gapsText";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
 import { printable } from "../base/textWidth";
@@ -29,6 +31,12 @@ export interface DrillResult {
     readonly reasons: readonly string[];
     /** Null if no fault was injected. */
     readonly figures: DrillFigures | null;
+    /** The availability gaps that can explain its failure, with their fixes. */
+    readonly gaps?: readonly AvailabilityGap[];
+    /** The names of the alerts that started to fire; missing if no Alertmanager gate was queried. */
+    readonly alerts?: readonly string[];
+    /** The requests of an overload. */
+    readonly overload?: { readonly sent: number; readonly served: number };
 }
 
 interface DrillFigures {
@@ -62,6 +70,19 @@ const cells = ({ figures }: DrillResult) => COLUMNS.map(([, cell]) => (figures =
 const nameOf = ({ name, round }: DrillResult) => (round === 1 ? name : `${name} #${round}`);
 const lookOf = ({ verdict }: DrillResult) => (verdict === "passed" ? "good" : verdict === "failed" ? "bad" : "warn");
 
+/** What a drill has observed, apart from its figures. */
+function notesOf({ alerts, overload }: DrillResult): string[] {
+    return [
+        ...(overload ? [`the API served ${overload.served} of the overload's ${overload.sent} requests`] : []),
+        ...(alerts ? [printable(`new alerts: ${alerts.join(", ") || "none"}`)] : []),
+    ];
+}
+
+/** The fixes of all drills, each once. */
+function fixesOf({ drills }: DrillReport): string {
+    return gapsText([...new Set(drills.flatMap(({ gaps = [] }) => gaps))]);
+}
+
 /** As in `3 of 4 drills passed, 1 skipped`. */
 export function drillSummary({ drills }: DrillReport): string {
     const count = (wanted: DrillResult["verdict"]) => drills.filter(({ verdict }) => verdict === wanted).length;
@@ -80,9 +101,18 @@ export function drillTable(report: DrillReport, paint: Paint): string {
     ]);
     const reasons = report.drills
         .filter(({ verdict }) => verdict !== "not run")
-        .flatMap((drill) => drill.reasons.map((reason) => printable(`${nameOf(drill)}: ${reason}`)));
+        .flatMap((drill) =>
+            [...drill.reasons, ...notesOf(drill)].map((line) => printable(`${nameOf(drill)}: ${line}`)),
+        );
+    const fixes = fixesOf(report);
     const table = plainTable(heads, rows, paint, ["DRILL", "HOSTS", "VERDICT"]);
-    return [table, "", ...reasons, `${drillSummary(report)} (seed ${report.seed})`].join("\n");
+    return [
+        table,
+        "",
+        ...reasons,
+        ...(fixes === "" ? [] : ["", fixes, ""]),
+        `${drillSummary(report)} (seed ${report.seed})`,
+    ].join("\n");
 }
 
 /** JUnit XML, with a test case for each drill. */
@@ -98,7 +128,8 @@ export function drillJunit({ cluster, drills }: DrillReport): string {
             skipped: markup`<skipped message="${message}"/>`,
         }[drill.verdict];
         const figures = cells(drill).map((cell, index) => `${COLUMNS[index]?.[0]}: ${cell}`);
-        return markup`<testcase classname="quorate.drill.${cluster}" name="${nameOf(drill)}" time="${drill.figures?.recoverSeconds ?? 0}">${outcome}<system-out>${figures.join("\n")}</system-out></testcase>`;
+        const output = [...figures, ...notesOf(drill), ...(drill.gaps ? [gapsText(drill.gaps)] : [])];
+        return markup`<testcase classname="quorate.drill.${cluster}" name="${nameOf(drill)}" time="${drill.figures?.recoverSeconds ?? 0}">${outcome}<system-out>${output.join("\n")}</system-out></testcase>`;
     });
     return markup`<?xml version="1.0" encoding="UTF-8"?>
 <testsuites>
@@ -116,10 +147,12 @@ export function drillHeader(report: DrillReport): Markup {
         const at = drill.figures && Date.parse(drill.figures.injectedAt);
         const when = at === null ? nothing : markup`<button type="button" data-at="${at}">${clockTime(at)}</button>`;
         const reasons = drill.reasons.map((reason) => markup`<br><span class="${lookOf(drill)}">${reason}</span>`);
-        return markup`<tr><td>${when}</td><td style="white-space:normal"><b>${nameOf(drill)}</b><br><span class="faint">${drill.title}</span>${reasons}</td><td>${drill.hosts.join(", ")}</td>${cells(drill).map((cell) => markup`<td class="n">${cell}</td>`)}<td class="${lookOf(drill)}">${drill.verdict}</td></tr>`;
+        const notes = notesOf(drill).map((note) => markup`<br>${note}`);
+        return markup`<tr><td>${when}</td><td style="white-space:normal"><b>${nameOf(drill)}</b><br><span class="faint">${drill.title}</span>${reasons}${notes}</td><td>${drill.hosts.join(", ")}</td>${cells(drill).map((cell) => markup`<td class="n">${cell}</td>`)}<td class="${lookOf(drill)}">${drill.verdict}</td></tr>`;
     });
+    const fixes = fixesOf(report);
     return markup`<header><p class="cluster">Failure drills on cluster <b>${report.cluster}</b></p>
 <h1>${drillSummary(report)}</h1></header>
-<section aria-labelledby="drills"><h2 id="drills">Drills</h2><div class="scroll"><table><thead><tr><th scope="col">Time (UTC)</th><th scope="col">Fault</th><th scope="col">Hosts</th>${heads}<th scope="col">Verdict</th></tr></thead><tbody>${rows}</tbody></table></div>
+<section aria-labelledby="drills"><h2 id="drills">Drills</h2><div class="scroll"><table><thead><tr><th scope="col">Time (UTC)</th><th scope="col">Fault</th><th scope="col">Hosts</th>${heads}<th scope="col">Verdict</th></tr></thead><tbody>${rows}</tbody></table></div>${fixes === "" ? nothing : markup`<pre style="white-space:pre-wrap">${fixes}</pre>`}
 <p class="faint">Detect: from the fault until the cluster reacted. Outage: the longest time that a retrying client had no successful response. Healthy: from the end of the fault until all health checks passed. Failed: API and application requests; the chart also shows events that a watch has missed.</p></section>`;
 }

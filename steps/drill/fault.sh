@@ -6,7 +6,7 @@ table=quorate-drill
 # A unit's cgroup may also hold other programs, such as containerd's shims.
 processes() {
     local unit main
-    [ -z "$servers" ] || own_servers "$servers" || true
+    [ -z "$servers" ] || own_servers "([^ ]*/)?($servers)" || true
     for unit in "${units[@]}"; do
         main=$(timeout 10 systemctl show --property=MainPID --value "$unit")
         [ "$main" != 0 ] || continue
@@ -82,9 +82,27 @@ use_memory() {
     { head -c "$(awk -v percent=$percent '$1 == "MemAvailable:" { printf "%.0fK", $2 * percent / 100 }' /proc/meminfo)" /dev/zero; sleep infinity; } | tail &
 }
 
+# Only systemd brings a killed unit back. keepalived before 2.3.2 keeps a VIP that it finds at its start, also as a backup.
+check_restart() {
+    local unit missing
+    for unit in "${units[@]}"; do
+        missing=
+        case $(timeout 10 systemctl show --property=Restart --value "$unit") in
+            no | on-success | on-watchdog) missing="Restart=always" ;;
+        esac
+        if [ -n "$vip" ] && [[ $(timeout 10 systemctl cat "$unit") != *"to $vip/32"* ]]; then
+            missing="Restart=always, RestartSec=5 and ExecStartPre=-ip -4 address flush scope global to $vip/32"
+        fi
+        [ -z "$missing" ] || echo "$unit would not recover from a kill; with \`systemctl edit $unit\`, add $missing below [Service]"
+    done
+}
+
 check() {
     case $fault in
-        kill | crash | hang | stop) [ -n "$(processes)" ] || echo "${servers:-${units[*]}} is not running" ;;
+        kill | crash | hang | stop)
+            [ -n "$(processes)" ] || echo "${servers:-${units[*]}} is not running"
+            [ "$fault" != kill ] || check_restart
+            ;;
         disk)
             [ "$(findmnt -no FSROOT --mountpoint "$directory")" != / ] || return 0
             if systemd-detect-virt --quiet --container; then

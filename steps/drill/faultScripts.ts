@@ -1,5 +1,4 @@
 import { Duration } from "../../model/duration";
-import { PORTS } from "../../model/ports";
 import { loadScript } from "../hostScript";
 import { maintenanceScript, OWN_SERVERS, RETRY, UNLOAD } from "../maintenanceScript";
 
@@ -16,6 +15,12 @@ export interface Fault {
     readonly units?: readonly string[];
     /** `disk` may fill a file system that holds more than etcd's data. */
     readonly fillsSharedDisk?: true;
+    /** etcd's data directory, for `disk`. */
+    readonly directory?: string;
+    /** etcd's peer port, for `partition`. */
+    readonly port?: number;
+    /** The address that a killed keepalived leaves on the host, unless its unit is known to remove it. */
+    readonly vip?: string;
 }
 
 /** A fault takes effect this long after {@link injectScript} has returned. */
@@ -30,14 +35,16 @@ const PLACE = { unit: `${FAULT_UNIT}.service`, state: "/run/quorate-drill" };
 const load = (name: string) => loadScript(__dirname, name);
 
 /** Prints why the host cannot have this fault; nothing if it can. Changes nothing. */
-export function faultScript({ kind, servers = [], units = [], fillsSharedDisk }: Fault, address: string): string {
+export function faultScript(fault: Fault, address: string): string {
+    const { kind, servers = [], units = [], fillsSharedDisk, directory = "", port = 0, vip = "" } = fault;
     const settings = {
         fault: kind,
         servers: servers.join("|"),
         units,
         address,
-        port: PORTS.etcdPeer,
-        directory: "/var/lib/etcd",
+        vip,
+        port,
+        directory,
         fills_shared_disk: fillsSharedDisk ?? false,
         state: PLACE.state,
         delay: FAULT_DELAY.wholeSeconds,

@@ -1,9 +1,11 @@
 import type { Duration } from "../../../model/duration";
 import { ConfigError } from "../../../model/configError";
+import type { ClusterInventory } from "../../../model/inventory";
 import { STOP_FAULT } from "../../../steps/drill/faultScripts";
 import { errorLine } from "../../base/errorLine";
 import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/refusedError";
+import { remediesFor } from "../../distributions/distribution";
 import type { Action } from "../../engine/action";
 import { refuseWhileDrained } from "../../rolling/drained";
 import { downWorkers, skipAdvice, skipWarnings, type Tolerance, withoutDeclared } from "../../rolling/outOfService";
@@ -14,9 +16,11 @@ import { settleBefore } from "../../rolling/settle";
 import { gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
 import { sharedHosts } from "../../facts/pulumiActivity";
 import { firstRoute, type Repeatable } from "../../probe/applications";
-import { type Drill, DRILLS } from "./drills";
-import { chooseHosts, type DrillContext, gatherDrillFacts, lifetimeOf, trialSequence } from "./phases";
-import { drillBlockers, targetTitle } from "./targets";
+import { alertGates } from "./alertWatch";
+import { AT_ONCE, type Drill, DRILLS, type Scenario, scenarioOf } from "./drills";
+import { type DrillContext, gatherDrillFacts, trialSequence } from "./phases";
+import { lifetimeOf, placeFaults, targetsOf } from "./plan";
+import { drillBlockers, type DrillFacts } from "./targets";
 import type { Trial } from "./verdict";
 
 /** What the operator asks of `quorate drill`. */
@@ -26,6 +30,8 @@ export interface DrillRequest extends Pick<Tolerance, "outOfService"> {
     readonly seed: number;
     readonly repeat: number;
     readonly recoverTimeout: Duration;
+    /** How long each fault is held for a new alert. */
+    readonly requireAlert?: Duration;
     readonly probeIngress?: Repeatable;
     readonly probeIngressHost?: Repeatable;
 }
@@ -49,14 +55,24 @@ interface PlannedDrill {
 const COMMAND = "quorate drill";
 const UNCHANGED = "nothing was changed";
 
-/** The drills of these names, in their order. @throws ConfigError for an unknown name */
-export function drillsNamed(names: readonly string[]): readonly Drill[] {
-    const unknown = names.filter((name) => !DRILLS.some((drill) => drill.name === name));
-    const message = "is not a drill; list them with `quorate drill --list`";
-    const problems = unknown.map((path) => ({ path, message }));
+/** The scenarios of these names, in their order; without names, every drill. @throws ConfigError for an invalid name */
+export function drillsNamed(names: readonly string[]): readonly Scenario[] {
+    const problems = names.flatMap((path) => nameProblems(path).map((message) => ({ path, message })));
     if (problems.length > 0) throw new ConfigError("command line", problems);
-    if (names.length === 0) return DRILLS;
-    return [...new Set(names)].flatMap((name) => DRILLS.filter((drill) => drill.name === name)).map(asNamed);
+    if (names.length === 0) return DRILLS.map((drill) => scenarioOf([drill]));
+    return [...new Set(names)].map((name) => scenarioOf(partsOf(name).map(asNamed)));
+}
+
+function partsOf(name: string): Drill[] {
+    return name.split(AT_ONCE).flatMap((part) => DRILLS.filter((drill) => drill.name === part));
+}
+
+function nameProblems(name: string): string[] {
+    const parts = partsOf(name);
+    if (parts.length < name.split(AT_ONCE).length) return ["is not a drill; list them with `quorate drill --list`"];
+    if (parts.length > 2) return [`has ${parts.length} faults; join at most two drills with ${AT_ONCE}`];
+    const overloads = parts.filter(({ fault }) => fault.kind === "overload");
+    return overloads.length > 1 ? ["has the overload twice; name it once"] : [];
 }
 
 /** Only an operator who names the drill has its fault fill the root file system. */
@@ -65,8 +81,8 @@ function asNamed(drill: Drill): Drill {
 }
 
 /**
- * Injects one fault at a time. `trials` holds those of the last plan, which the run fills in.
- * @throws RefusedError unless the stack allows drills
+ * Runs one scenario at a time. `trials` holds those of the last plan, which the run fills in.
+ * @throws RefusedError unless the cluster allows drills, and has the gate that `requireAlert` needs
  */
 export function drillJob(
     whole: MaintenanceCluster,
@@ -75,34 +91,36 @@ export function drillJob(
 ): Job<DrillContext> & { readonly trials: readonly Trial[] } {
     const cluster = withoutDeclared(whole, request);
     const { inventory } = cluster;
-    const { names, seed, repeat, recoverTimeout } = request;
-    const drills = drillsNamed(names);
-    if (inventory.allowDrills !== true) {
-        const next = "drills break hosts on purpose; to allow them, set `allowDrills: true` and run `pulumi up`";
-        throw new RefusedError("drill", [`the stack of ${inventory.clusterName} does not allow drills`], next);
-    }
+    const { names, seed, repeat, recoverTimeout, requireAlert } = request;
+    const scenarios = drillsNamed(names).filter(({ drills }) => names.length > 0 || !drills[0]?.isOptIn);
+    refuseUnconfigured(inventory, request);
     // A drill may choose any host.
     refuseWhileDrained("drill", { steps: [{ hosts: inventory.hosts.map(({ name }) => name) }] }, inventory);
     const trials: Trial[] = [];
     const job = transientJob<DrillContext>(cluster, COMMAND, io, async (clusterPorts, report) => {
         const ports = { ...clusterPorts, faults: cluster.faults() };
-        const context = { inventory, ports, settings: { seed, recoverTimeout, route: routeOf(request) } };
+        const context = { inventory, ports, settings: { seed, recoverTimeout, requireAlert, route: routeOf(request) } };
         skipWarnings(inventory).forEach((warning) => io.stderr.write(`quorate: warning: ${warning}\n`));
         const unknown = await refuseActiveFaults(context);
         const wanted = { drained: [], sentinelOf: [], underWay: [] };
         await settleBefore(() => gatherDisruptionFacts(inventory, ports, wanted), ports, report);
-        const skipped = await obstacles(drills, context, names.length > 0);
+        const facts = await gatherDrillFacts(context);
+        const skipped = await skipReasons(scenarios, facts, context, names.length > 0);
         // After the health checks, which explain an unreachable host better.
         if (unknown.length > 0) throw new RefusedError("drill", unknown, `${UNCHANGED}; run again`);
-        const rounds = Array.from({ length: repeat }, (_, index) => index + 1);
-        const all = rounds.flatMap((round) => drills.map((drill) => trialOf(drill, round, skipped.get(drill))));
+        const gaps = await ports.balancers.gaps();
+        const all = Array.from({ length: repeat }, (_, index) => index + 1).flatMap((round) =>
+            scenarios.map((scenario): Trial => ({ scenario, round, gaps, faults: [], skipped: skipped.get(scenario) })),
+        );
         trials.splice(0, trials.length, ...all);
-        const planned = drills.map((drill) => ({
-            name: drill.name,
-            target: targetTitle(drill.target),
-            lifetimeSeconds: lifetimeOf(drill, inventory).wholeSeconds,
-            losesQuorum: drill.losesQuorum === true,
-            skipped: skipped.get(drill) ?? null,
+        const planned = scenarios.map((scenario) => ({
+            name: scenario.name,
+            target: targetsOf(scenario.drills),
+            lifetimeSeconds: Math.max(
+                ...scenario.drills.map((drill) => lifetimeOf(drill, scenario, facts, requireAlert).wholeSeconds),
+            ),
+            losesQuorum: scenario.losesQuorum,
+            skipped: skipped.get(scenario) ?? null,
         }));
         const data: DrillPlan = { seed, repeat, drills: planned };
         const action = actionOf(all.filter((trial) => trial.skipped === undefined));
@@ -112,8 +130,16 @@ export function drillJob(
     return { ...job, needsConsent: true, trials };
 }
 
-function trialOf(drill: Drill, round: number, skipped: string | undefined): Trial {
-    return { drill, round, hosts: [], ...(skipped !== undefined && { skipped }) };
+function refuseUnconfigured(inventory: ClusterInventory, { requireAlert }: DrillRequest): void {
+    const { editKey } = remediesFor(inventory);
+    if (inventory.allowDrills !== true) {
+        const next = `drills break hosts on purpose; to allow them, ${editKey("set `allowDrills: true`")}`;
+        throw new RefusedError("drill", [`${inventory.clusterName} does not allow drills`], next);
+    }
+    if (requireAlert !== undefined && alertGates(inventory).length === 0) {
+        const next = editKey("add an entry with `alertmanager` to `healthChecks`");
+        throw new RefusedError("drill", ["--require-alert needs an Alertmanager gate"], next);
+    }
 }
 
 function routeOf({ probeIngress, probeIngressHost }: DrillRequest): DrillContext["settings"]["route"] {
@@ -121,19 +147,17 @@ function routeOf({ probeIngress, probeIngressHost }: DrillRequest): DrillContext
 }
 
 /** Why the cluster cannot have some drills. @throws RefusedError if it is unhealthy, or if the operator has named one of them */
-async function obstacles(drills: readonly Drill[], context: DrillContext, isNamed: boolean) {
-    const facts = await gatherDrillFacts(context);
+async function skipReasons(scenarios: readonly Scenario[], facts: DrillFacts, context: DrillContext, isNamed: boolean) {
+    const { inventory, ports, settings } = context;
     const unhealthy = drillBlockers(facts, []);
     if (unhealthy.length > 0) {
-        const advice = skipAdvice(await downWorkers(context.inventory, context.ports));
+        const advice = skipAdvice(await downWorkers(inventory, ports));
         throw new RefusedError("drill", unhealthy, `${UNCHANGED}; fix this and run again${advice}`);
     }
-    const chosen = await Promise.all(
-        drills.map(
-            async (drill) => [drill, await chooseHosts(drill, facts, context.ports, context.settings.seed)] as const,
-        ),
+    const placed = await Promise.all(
+        scenarios.map(async (each) => [each, await placeFaults(each, facts, ports, settings.seed)] as const),
     );
-    const found = new Map(chosen.flatMap(([drill, why]) => (typeof why === "string" ? [[drill, why] as const] : [])));
+    const found = new Map(placed.flatMap(([each, why]) => (typeof why === "string" ? [[each, why] as const] : [])));
     const reasons = [...found].map(([{ name }, why]) => `${name}: ${why}`);
     if (isNamed && found.size > 0) throw new RefusedError("drill", reasons, UNCHANGED);
     return found;
@@ -162,13 +186,13 @@ function actionOf(trials: readonly Trial[]): Action<DrillContext> {
         command: COMMAND,
         resumeCommand: COMMAND,
         sequences: Object.fromEntries(
-            trials.map((trial) => [`${trial.drill.name}/${trial.round}`, trialSequence(trial)]),
+            trials.map((trial) => [`${trial.scenario.name}/${trial.round}`, trialSequence(trial)]),
         ),
         summary: (outcome) => (outcome.kind === "finished" ? "" : `${outcome.why}; the remaining drills were not run`),
     };
 }
 
-function planText({ seed, repeat, drills }: DrillPlan, { probeIngress }: DrillRequest): string {
+function planText({ seed, repeat, drills }: DrillPlan, { probeIngress, requireAlert }: DrillRequest): string {
     const rounds = repeat === 1 ? "" : `, ${repeat} times`;
     const quorum = "; THE API STOPS, AND A STACKED ETCD LOSES QUORUM";
     return [
@@ -180,6 +204,7 @@ function planText({ seed, repeat, drills }: DrillPlan, { probeIngress }: DrillRe
                     `  ${name}: on ${target}, for at most ${lifetimeSeconds} s${losesQuorum ? quorum : ""}`,
             ),
         ...drills.flatMap(({ name, skipped }) => (skipped === null ? [] : [`Skipped: ${name} (${skipped})`])),
+        ...(requireAlert ? [`Each fault lasts until a new alert fires, for at most ${requireAlert}.`] : []),
         ...(probeIngress === undefined ? ["Only the API is measured; add an application with --probe-ingress."] : []),
     ].join("\n");
 }

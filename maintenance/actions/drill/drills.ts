@@ -1,4 +1,5 @@
 import type { Fault } from "../../../steps/drill/faultScripts";
+import { OVERLOAD } from "../../cluster/faults";
 import type { ResponseName } from "./responses";
 import type { TargetName } from "./targets";
 
@@ -9,8 +10,8 @@ export interface Drill {
     readonly failure: string;
     readonly title: string;
     readonly target: TargetName;
-    /** `etcd` among its servers is the member, in whichever way the topology runs it. */
-    readonly fault: Fault;
+    /** `faultOn` adapts it to a host's layout. An overload of the API comes from this machine. */
+    readonly fault: Fault | { readonly kind: "overload" };
     readonly expected: string;
     /** The reaction that counts as detection, and its time limit; the node grace period is added for `node-not-ready`. */
     readonly response?: readonly [name: ResponseName, limit: number];
@@ -18,6 +19,30 @@ export interface Drill {
     readonly limits: { readonly api: number; readonly ingress: number };
     /** The quorum gate does not apply. */
     readonly losesQuorum?: true;
+    /** It runs only if the operator names it. */
+    readonly isOptIn?: true;
+}
+
+/** One drill, or two whose faults are injected at once. */
+export interface Scenario extends Pick<Drill, "name" | "title" | "expected" | "limits"> {
+    readonly drills: readonly Drill[];
+    readonly losesQuorum: boolean;
+}
+
+/** Joins the names of two drills. */
+export const AT_ONCE = "+";
+
+/** Two faults at once have the higher of their outage limits. */
+export function scenarioOf(drills: readonly Drill[]): Scenario {
+    const highest = (client: keyof Drill["limits"]) => Math.max(...drills.map(({ limits }) => limits[client]));
+    return {
+        name: drills.map(({ name }) => name).join(AT_ONCE),
+        title: drills.map(({ title }) => title).join(". "),
+        expected: drills.map(({ expected }) => expected).join(". "),
+        limits: { api: highest("api"), ingress: highest("ingress") },
+        losesQuorum: drills.some(({ losesQuorum }) => losesQuorum),
+        drills,
+    };
 }
 
 /** Clients should notice nothing; this leaves room for a slow request. */
@@ -272,6 +297,16 @@ export const DRILLS: readonly Drill[] = [
         fault: { kind: "memory" },
         expected: "Requests are still served",
         limits: { api: 5, ingress: 5 },
+    },
+    {
+        name: "api-overloaded",
+        failure: "F39",
+        title: `${OVERLOAD.clients} clients list all pods, up to ${OVERLOAD.perSecond} times a second`,
+        target: "api",
+        fault: { kind: "overload" },
+        expected: "Requests are still served",
+        limits: { api: 5, ingress: UNAFFECTED },
+        isOptIn: true,
     },
     {
         name: "control-planes-restarted",

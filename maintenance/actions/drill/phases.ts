@@ -2,13 +2,11 @@ import { Duration } from "../../../model/duration";
 import { type ClusterInventory, inventoryNodes } from "../../../model/inventory";
 import { FAULT_DELAY } from "../../../steps/drill/faultScripts";
 import { errorLine } from "../../base/errorLine";
-import { isOwnMachine } from "../../base/machineName";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
-import { DeadlineError, until } from "../../base/until";
+import { printable } from "../../base/textWidth";
+import { DeadlineError, until, untilOrLast } from "../../base/until";
 import { isRenewed } from "../../checks/leases";
-import type { ClusterPorts } from "../../cluster/clusterPorts";
-import type { FaultControl } from "../../cluster/faults";
 import { requireUpdates } from "../../cluster/health";
 import { ownerKey } from "../../cluster/evictionQueues";
 import { baselineOf } from "../../cluster/runBaseline";
@@ -16,36 +14,32 @@ import type { LockstepSequence } from "../../engine/action";
 import { gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
 import { SETTLE } from "../../phases/gate/gate";
 import type { Scope } from "../../phases/hostScope";
-import type { Drill } from "./drills";
-import { candidates, type DrillFacts, faultOn, drillBlockers, targetTitle } from "./targets";
-import { expectedResponse, type Trial } from "./verdict";
+import { alertGates, AlertWatch } from "./alertWatch";
+import { type DrillPorts, holdOf, hostsOf, lifetimeOf, MARGIN, type PlacedFault, placeFaults } from "./plan";
+import { expectedResponse } from "./responses";
+import { drillBlockers, type DrillFacts, faultOn } from "./targets";
+import type { Trial } from "./verdict";
 
 /** What the phases of a drill work with. */
 export interface DrillContext {
     readonly inventory: ClusterInventory;
-    readonly ports: ClusterPorts & { readonly faults: FaultControl };
+    readonly ports: DrillPorts;
     readonly settings: {
         readonly seed: number;
         /** Of the application that the prober measures. */
         readonly route: { readonly host: string; readonly path: string } | undefined;
         /** Until the cluster is healthy after a fault was cleared. */
         readonly recoverTimeout: Duration;
+        /** How long a fault is held for a new alert; undefined if none is required. */
+        readonly requireAlert: Duration | undefined;
     };
 }
 
 type DrillPhase = Phase<Scope<DrillContext>>;
 
-/** A fault outlasts its drill's outage limits, and its detection, by this much. Otherwise its end would hide a failure. */
-const MARGIN = Duration.seconds(3);
-const MIN_HOLD_SECONDS = 12;
-/** The time that quorate has to revert a fault before its host does. */
-const EXPIRY = Duration.seconds(15);
 /** A returning load balancer may take the VIP for a moment. */
 const STEADY = Duration.seconds(3);
-/** Hosts that are asked whether they can have a fault. */
-const MAX_CANDIDATES = 7;
-/** Faults that quorate could not observe or record from the same host. */
-const DISABLING: readonly Drill["fault"]["kind"][] = ["reset", "isolate", "disk"];
+const ALERT_POLL = Duration.seconds(2);
 
 /** Reads the cluster. @throws Error when the API or the load balancers cannot be queried */
 export async function gatherDrillFacts({ inventory, ports, settings: { route } }: DrillContext): Promise<DrillFacts> {
@@ -59,47 +53,11 @@ export async function gatherDrillFacts({ inventory, ports, settings: { route } }
     return { ...facts, health, observedAt, leases, application };
 }
 
-/** The hosts that get a drill's fault, or why none can. */
-export async function chooseHosts(
-    { target, fault, losesQuorum }: Drill,
-    facts: DrillFacts,
-    { faults }: DrillContext["ports"],
-    seed: number,
-): Promise<readonly string[] | string> {
-    let first: string | undefined;
-    for (const hosts of candidates(target, facts, seed).slice(0, MAX_CANDIDATES)) {
-        const obstacle = async (host: string) => {
-            if (DISABLING.includes(fault.kind) && isOwnMachine(facts.bootIds[host]))
-                return [`${host}: quorate runs on it; run this drill from another machine`];
-            const why = await faults.obstacle(host, faultOn(host, fault, facts.inventory));
-            return why === "" ? [] : [`${host}: ${why}`];
-        };
-        const against = drillBlockers(facts, losesQuorum ? [] : hosts);
-        const reasons = against.length > 0 ? against : (await Promise.all(hosts.map(obstacle))).flat();
-        if (reasons.length === 0) return hosts;
-        first ??= reasons.join("; ");
-    }
-    return first ?? `it needs ${targetTitle(target)}, and the cluster has none`;
-}
-
-/** How long a fault lasts at least. A killed process or a reset host returns by itself. */
-function holdOf({ fault, limits }: Drill): Duration {
-    const isInstant = fault.kind === "kill" || fault.kind === "reset";
-    return MARGIN.plus(Duration.seconds(isInstant ? 0 : Math.max(limits.api, limits.ingress, MIN_HOLD_SECONDS)));
-}
-
-/** When the host reverts a fault by itself. An isolated host cannot be told to do so earlier. */
-export function lifetimeOf(drill: Drill, inventory: ClusterInventory): Duration {
-    const detection = Duration.seconds(expectedResponse(drill, inventory)?.limit ?? 0);
-    const needed = detection.isLongerThan(holdOf(drill)) ? detection : holdOf(drill);
-    return drill.fault.kind === "isolate" ? needed : needed.plus(EXPIRY);
-}
-
 /** The phases of one trial, which they fill in. A signal or a failure clears the fault. */
 export function trialSequence(trial: Trial): LockstepSequence<DrillContext> {
     const recorded = (phase: DrillPhase): DrillPhase => ({
         ...phase,
-        subjects: () => trial.hosts,
+        subjects: () => hostsOf(trial.faults),
         run: (scope) =>
             phase.run(scope).catch((error: unknown) => {
                 trial.error = errorLine(error);
@@ -116,74 +74,137 @@ export function trialSequence(trial: Trial): LockstepSequence<DrillContext> {
 }
 
 function gate(trial: Trial): DrillPhase {
-    const { drill, round } = trial;
+    const { scenario, round } = trial;
     return {
         name: "gate",
         purpose: "check",
-        title: () => `check that the cluster tolerates ${drill.name}`,
+        title: () => `check that the cluster tolerates ${scenario.name}`,
         async run(scope) {
+            const { inventory, ports, settings, progress } = scope;
             const choose = async () => {
+                const alerts = alertGates(inventory).length > 0 ? new AlertWatch(inventory, ports) : undefined;
+                await alerts?.read();
+                if (alerts?.error && settings.requireAlert) return alerts.error;
+                trial.alerts = alerts;
                 trial.before = await gatherDrillFacts(scope);
-                return chooseHosts(drill, trial.before, scope.ports, scope.settings.seed + round);
+                return placeFaults(scenario, trial.before, ports, settings.seed + round);
             };
-            const hosts = await until({
+            const faults = await until({
                 what: "the cluster to be healthy",
                 deadline: SETTLE,
-                clock: scope.ports.clock,
+                clock: ports.clock,
                 observe: () => choose().catch(errorLine),
                 satisfied: (chosen) => typeof chosen !== "string",
-                describe: String,
-                report: (line) => scope.progress.report(line),
+                describe: (chosen) => (typeof chosen === "string" ? chosen : ""),
+                report: (line) => progress.report(line),
             }).catch((error: unknown) => {
                 if (!(error instanceof DeadlineError)) throw error;
-                throw new RefusedError(drill.name, [error.lastObservation], "its fault was not injected");
+                throw new RefusedError(scenario.name, [error.lastObservation], "its fault was not injected");
             });
-            if (typeof hosts === "string") return;
-            trial.hosts = hosts;
-            trial.unreadyPods = await watchPods(hosts, scope);
+            if (typeof faults === "string") return;
+            if (trial.alerts?.error) {
+                progress.warn(`new alerts are not listed: ${trial.alerts.error}`);
+                trial.alerts = undefined;
+            }
+            trial.faults = faults;
+            trial.unreadyPods = await watchPods(hostsOf(faults), scope);
         },
     };
 }
 
 function inject(trial: Trial): DrillPhase {
-    const { drill } = trial;
+    const { scenario } = trial;
     return {
-        name: drill.name,
+        name: scenario.name,
         purpose: "fault",
-        title: () => drill.title,
+        title: () => scenario.title,
         async run(scope) {
-            const { inventory, ports } = scope;
-            const lifetime = lifetimeOf(drill, inventory);
+            const { clock } = scope.ports;
+            const { faults, before, alerts } = trial;
+            if (before === undefined) return;
+            const lifetime = ({ drill }: PlacedFault) =>
+                lifetimeOf(drill, scenario, before, scope.settings.requireAlert);
             // Concurrently, and to the end: one that is still on its way could overtake the rollback.
-            const injections = trial.hosts.map((host) =>
-                ports.faults.inject(host, faultOn(host, drill.fault, inventory), lifetime),
-            );
+            const injections = faults.flatMap((fault) => startFault(trial, fault, lifetime(fault), scope));
             await Promise.allSettled(injections);
             await Promise.all(injections);
-            const start = (trial.injectedAt = ports.clock.now().getTime() + FAULT_DELAY.milliseconds);
-            await ports.clock.pause(FAULT_DELAY.milliseconds);
-            await detect(trial, scope, start + lifetime.milliseconds);
-            const end = Math.max(start + holdOf(drill).milliseconds, (trial.detectedAt ?? 0) + MARGIN.milliseconds);
-            const expiry = drill.fault.kind === "isolate" ? start + lifetime.milliseconds : 0;
-            while (ports.clock.now().getTime() < Math.max(end, expiry)) await ports.clock.pause(250);
+            const start = (trial.injectedAt = clock.now().getTime() + FAULT_DELAY.milliseconds);
+            await clock.pause(FAULT_DELAY.milliseconds);
+            await Promise.all(faults.map((fault) => detect(trial, fault, before, start, scope)));
+            await awaitAlert(trial, start, scope);
+            const end = Math.max(
+                start + holdOf(scenario).milliseconds,
+                ...faults.map(({ detectedAt = 0 }) => detectedAt + MARGIN.milliseconds),
+                ...faults
+                    .filter(({ drill }) => drill.fault.kind === "isolate")
+                    .map((fault) => start + lifetime(fault).milliseconds),
+            );
+            while (clock.now().getTime() < end) {
+                alerts?.poll();
+                await clock.pause(250);
+            }
         },
         undo: async (scope) => void (await clearFaults(trial, scope)),
     };
 }
 
-async function detect(trial: Trial, { inventory, ports }: Scope<DrillContext>, deadline: number): Promise<void> {
-    const { drill, hosts, before } = trial;
-    const response = expectedResponse(drill, inventory);
-    if (response === undefined || before === undefined) return;
-    const cluster = { ...ports.faults.without(hosts), leases: () => ports.leaders.leases() };
+/** Returns the injection on each host. */
+function startFault(
+    trial: Trial,
+    { drill: { fault }, hosts }: PlacedFault,
+    lifetime: Duration,
+    { inventory, ports }: DrillContext,
+): Promise<void>[] {
+    if (fault.kind === "overload") {
+        trial.stopOverload = ports.faults.overload(lifetime.plus(FAULT_DELAY));
+        return [];
+    }
+    return hosts.map(async (host) => {
+        const own = faultOn(host, fault, inventory);
+        if (typeof own === "string") throw new Error(`${host}: ${own}`);
+        await ports.faults.inject(host, own, lifetime);
+    });
+}
+
+async function detect(
+    { scenario, faults, alerts }: Trial,
+    fault: PlacedFault,
+    before: DrillFacts,
+    start: number,
+    { ports }: DrillContext,
+): Promise<void> {
+    const { drill, hosts } = fault;
+    const response = expectedResponse(drill, before);
+    if (response === undefined) return;
+    const cluster = { ...ports.faults.without(hostsOf(faults)), leases: () => ports.leaders.leases() };
     const incident = { host: hosts[0] ?? "", target: drill.target, before };
+    const deadline = start + lifetimeOf(drill, scenario, before).milliseconds;
     while (ports.clock.now().getTime() < deadline) {
         if (await response.hasHappened(incident, cluster).catch(() => false)) {
-            trial.detectedAt = ports.clock.now().getTime();
+            fault.detectedAt = ports.clock.now().getTime();
             return;
         }
+        alerts?.poll();
         await ports.clock.pause(response.limit > 10 ? 500 : 100);
     }
+}
+
+/** Holds the faults until a new alert fires, if the operator requires one. */
+async function awaitAlert(trial: Trial, start: number, scope: Scope<DrillContext>): Promise<void> {
+    const { alerts } = trial;
+    const { ports, settings, progress } = scope;
+    const { requireAlert: timeout } = settings;
+    if (alerts === undefined || timeout === undefined) return;
+    await untilOrLast({
+        deadline: Duration.milliseconds(Math.max(0, start + timeout.milliseconds - ports.clock.now().getTime())),
+        interval: ALERT_POLL,
+        clock: ports.clock,
+        observe: () => alerts.read(),
+        satisfied: () => alerts.names.length > 0,
+        describe: () => alerts.error || "no new alert is firing yet",
+        report: (line) => progress.report(line),
+    });
+    if (alerts.names.length === 0) trial.missingAlert = { timeout, error: alerts.error };
 }
 
 function clear(trial: Trial): DrillPhase {
@@ -192,30 +213,43 @@ function clear(trial: Trial): DrillPhase {
         purpose: "proof",
         title: () => "wait for SSH, and revert the fault",
         async run(scope) {
-            const expected = trial.drill.fault.kind === "reset" ? "rebooted" : "injected";
-            const other = (await clearFaults(trial, scope)).find((outcome) => outcome !== expected);
-            if (other === "rebooted") throw new Error("the host rebooted during the fault");
-            if (other !== undefined) throw new Error(`the fault did not take effect: ${other}`);
+            const [problem] = await clearFaults(trial, scope);
+            if (problem !== undefined) throw new Error(problem);
             trial.clearedAt = scope.ports.clock.now().getTime();
         },
     };
 }
 
-function clearFaults({ hosts }: Trial, { ports, settings }: Scope<DrillContext>): Promise<string[]> {
-    const clearOn = (host: string) =>
-        until({
+/** Reverts every fault, even if one host is unreachable. Returns why some have not worked as planned. */
+async function clearFaults(trial: Trial, { ports, settings }: Scope<DrillContext>): Promise<string[]> {
+    const clearOn = async (host: string, expected: string): Promise<string[]> => {
+        const { text } = await until({
             what: `${host} to be reachable over SSH`,
             deadline: settings.recoverTimeout,
             clock: ports.clock,
             observe: () =>
                 ports.faults.clear(host).then(
-                    (text) => ({ isClear: true, text }),
+                    (outcome) => ({ isClear: true, text: outcome }),
                     (error: unknown) => ({ isClear: false, text: errorLine(error) }),
                 ),
             satisfied: ({ isClear }) => isClear,
-            describe: ({ text }) => text,
+            describe: (seen) => seen.text,
         });
-    return Promise.all(hosts.map(async (host) => (await clearOn(host)).text));
+        if (text === expected) return [];
+        return [text === "rebooted" ? "the host rebooted during the fault" : `the fault did not take effect: ${text}`];
+    };
+    const stopOverload = async (): Promise<string[]> => {
+        trial.overload = await trial.stopOverload?.();
+        return trial.overload?.served === 0 ? [`the overload did not take effect: ${trial.overload.lastError}`] : [];
+    };
+    const clearing = [
+        stopOverload(),
+        ...trial.faults.flatMap(({ drill, hosts }) =>
+            hosts.map((host) => clearOn(host, drill.fault.kind === "reset" ? "rebooted" : "injected")),
+        ),
+    ];
+    await Promise.allSettled(clearing);
+    return (await Promise.all(clearing)).flat();
 }
 
 function recover(trial: Trial): DrillPhase {
@@ -232,6 +266,7 @@ function recover(trial: Trial): DrillPhase {
                 const [seen, pods = []] = await Promise.all([gatherDrillFacts(scope), trial.unreadyPods?.()]);
                 const facts = { ...seen, health: updated(seen.health ?? []) };
                 first ??= facts;
+                trial.alerts?.poll();
                 // A leader renews every few seconds, which is no part of the recovery time.
                 const isDue = clock.now().getTime() - first.observedAt.getTime() >= STEADY.milliseconds;
                 return [...unrecovered(trial, facts, pods), ...(isDue ? leaderless(trial, first, facts) : [])];
@@ -250,8 +285,24 @@ function recover(trial: Trial): DrillPhase {
                 report: (line) => line && scope.progress.report(line),
             });
             if (since !== undefined) trial.healthyAt = since;
+            await finishAlerts(trial, scope);
         },
     };
+}
+
+/** The next drill may require the same alert, which is new only once it has resolved. */
+async function finishAlerts({ alerts }: Trial, { ports, settings, progress }: Scope<DrillContext>): Promise<void> {
+    if (alerts === undefined) return;
+    await untilOrLast({
+        deadline: settings.recoverTimeout,
+        interval: ALERT_POLL,
+        clock: ports.clock,
+        observe: () => alerts.read(),
+        satisfied: () => settings.requireAlert === undefined || !alerts.isFiring,
+        describe: () => `alerts to resolve: ${printable(alerts.names.join(", "))}`,
+        report: (line) => progress.report(line),
+    });
+    if (alerts.error !== "") progress.warn(`the list of alerts may be incomplete: ${alerts.error}`);
 }
 
 /** Returns a function that names the pods and workloads of these hosts that are less healthy than they are now. */

@@ -4,6 +4,8 @@ import { holderHost, isRenewed } from "../../checks/leases";
 import { settableBalancers } from "../../cluster/balancers";
 import type { LaneSources } from "../../cluster/laneSources";
 import type { LeaderReadings, LeaseFacts } from "../../cluster/leaders";
+import { electsApiAddress } from "../../endpoints/design";
+import type { Drill } from "./drills";
 import type { DrillFacts } from "./targets";
 
 /** A fault that was injected. */
@@ -22,8 +24,10 @@ export interface Response {
     hasHappened(incident: Incident, cluster: LaneSources & LeaderReadings): Promise<boolean>;
     /** The likeliest reason that it took longer than `limit` seconds. */
     cause(incident: Incident, limit: number): string;
+    /** The same for a cluster whose settings are not in a stack. */
+    causeWithoutStack(inventory: ClusterInventory): string;
     /** False where quorate cannot observe it. */
-    isVisible?(inventory: ClusterInventory): boolean;
+    isVisible?(before: DrillFacts): boolean;
     /** Seconds that the cluster is configured to wait first. */
     delay?(inventory: ClusterInventory): number;
 }
@@ -33,7 +37,10 @@ const leaseOf = (leases: readonly LeaseFacts[], name: string) => leases.find((le
 const ALL = {
     "out-of-rotation": {
         title: "the load balancers marked the API server down",
-        isVisible: (inventory) => settableBalancers(inventory).length > 0,
+        // A hand-written HAProxy without an admin socket lists no servers.
+        isVisible: ({ balancers }) => balancers.some(({ servers }) => servers.some(({ purpose }) => purpose === "api")),
+        causeWithoutStack: () =>
+            "the health check is too slow; in HAProxy's API backend, set `timeout check 1s` and `default-server inter 1s fastinter 100ms fall 2 on-marked-down shutdown-sessions`",
         async hasHappened({ host }, cluster) {
             const servers = (await cluster.balancers()).flatMap((balancer) => balancer.servers);
             const own = servers.filter((server) => server.purpose === "api" && server.host === host);
@@ -54,14 +61,18 @@ const ALL = {
             return leader !== host && before.inventory.etcd.members.some((member) => member.host === leader);
         },
         cause: () => "check etcd.electionTimeout, and the latency of the other members' disks and network",
+        causeWithoutStack: () =>
+            "check etcd's --election-timeout, and the latency of the other members' disks and network",
     },
     "lease-takeover": {
         title: "another control plane acquired the Lease",
         async hasHappened({ host, target, before }, cluster) {
             const lease = leaseOf(await cluster.leases(), target);
             if (!lease?.holder || lease.holder === leaseOf(before.leases, target)?.holder) return false;
-            return holderHost(lease) !== host;
+            return holderHost(lease, before.inventory) !== host;
         },
+        causeWithoutStack: () =>
+            "check its flags --leader-elect and --leader-elect-lease-duration, and that it runs on the other control planes",
         cause({ target, before }) {
             const lease = leaseOf(before.leases, target);
             if (lease !== undefined && isRenewed(lease, before.observedAt))
@@ -74,6 +85,10 @@ const ALL = {
         hasHappened: async (_, cluster) => (await cluster.addressOwner()) !== undefined,
         cause: ({ before }) =>
             `endpoint.advertInterval is ${before.inventory.endpoint.advertIntervalMs} ms, and a failover takes up to four intervals; also read \`journalctl -u keepalived\` on the other load balancers`,
+        causeWithoutStack: (inventory) =>
+            electsApiAddress(inventory)
+                ? "check kube-vip's vip_leaseduration, and read its logs on the other control planes"
+                : "keepalived needs an `advert_int` of at most 1, and a track_script that sends HAProxy a request, with `interval 1` and `fall 2`",
     },
     "node-not-ready": {
         title: "the node became NotReady",
@@ -81,10 +96,22 @@ const ALL = {
         hasHappened: async ({ host }, cluster) =>
             (await cluster.nodeStates()).some(({ name, condition }) => name === host && condition !== "Ready"),
         cause: () => "check that kube-controller-manager has a leader: `quorate status`",
+        causeWithoutStack: () =>
+            "check kube-controller-manager's --node-monitor-grace-period, because the limit assumes the default",
     },
 } as const satisfies Readonly<Record<string, Response>>;
 
 export type ResponseName = keyof typeof ALL;
 
-/** By name. */
-export const RESPONSES: Readonly<Record<ResponseName, Response>> = ALL;
+const RESPONSES: Readonly<Record<ResponseName, Response>> = ALL;
+
+/** The reaction that a drill expects of this cluster, and its time limit in seconds. */
+export function expectedResponse(
+    { response }: Drill,
+    before: DrillFacts,
+): (Response & { readonly limit: number }) | undefined {
+    if (response === undefined) return undefined;
+    const found = RESPONSES[response[0]];
+    if (found.isVisible?.(before) === false) return undefined;
+    return { ...found, limit: response[1] + (found.delay?.(before.inventory) ?? 0) };
+}

@@ -1,12 +1,19 @@
 import { type ClusterInventory, inventoryHosts, inventoryMembers } from "../../../model/inventory";
+import { layoutOf } from "../../../model/hostLayout";
+import { PORTS } from "../../../model/ports";
 import { ETCD_UNIT } from "../../../steps/etcd/etcdUnit";
 import type { Fault } from "../../../steps/drill/faultScripts";
+import { profileOf } from "../../../steps/hostProfile";
+import { inventoryHost } from "../../adapters/ssh/inventoryHost";
+import { otherRebooters } from "../../checks/disruption/rebooters";
 import { HEALTH } from "../../checks/checks";
 import { healthChecks } from "../../checks/healthChecks";
 import { reasons } from "../../checks/evaluate";
 import { holderHost } from "../../checks/leases";
 import type { Application } from "../../cluster/faults";
 import type { LeaseFacts } from "../../cluster/leaders";
+import { distributionOf } from "../../distributions/distribution";
+import { unitOf } from "../../endpoints/design";
 import type { SharedFacts } from "../../facts/sharedFacts";
 import { seeded } from "../../probe/seeded";
 
@@ -41,15 +48,19 @@ const byDuties = (host: string, facts: DrillFacts) =>
 const byPods = (host: string, { application }: DrillFacts) => (application?.nodes.includes(host) ? 0 : 1);
 
 function leaseHolder(component: string): Target {
+    const holds = (host: string, { leases, inventory }: DrillFacts) =>
+        leases.some((lease) => lease.name === component && holderHost(lease, inventory) === host);
     return {
         title: `the leading ${component}`,
-        hosts: controlPlanes,
-        rank: (host, { leases }) =>
-            leases.some((lease) => lease.name === component && holderHost(lease) === host) ? 0 : 1,
+        // Other installers allow node names that are unrelated to the hostname, and a fault on a follower would show nothing.
+        hosts: (facts) =>
+            controlPlanes(facts).filter((host) => distributionOf(facts.inventory).pinsHosts || holds(host, facts)),
+        rank: (host, facts) => (holds(host, facts) ? 0 : 1),
     };
 }
 
 const TARGETS = {
+    api: { title: "the API's endpoint", hosts: () => [], isAll: true },
     "control-plane": { title: "a control plane", hosts: controlPlanes, rank: byDuties },
     "control-planes": { title: "all control planes", hosts: controlPlanes, isAll: true },
     "etcd-leader": { title: "the etcd leader", hosts: (facts) => members(facts).filter((host) => leads(host, facts)) },
@@ -88,11 +99,26 @@ export function candidates(name: TargetName, facts: DrillFacts, seed: number): (
 
 /** Why the cluster could not do without these hosts; with none, why it is unhealthy. */
 export function drillBlockers(facts: DrillFacts, going: readonly string[]): string[] {
-    return reasons([...HEALTH, healthChecks], { ...facts, going, runId: "" });
+    return reasons([...HEALTH, healthChecks, otherRebooters], { ...facts, going, runId: "" });
 }
 
-/** The fault as this host gets it: an external etcd member is a systemd unit. */
-export function faultOn(host: string, fault: Fault, inventory: ClusterInventory): Fault {
-    const isExternal = named(inventoryHosts(inventory, "etcd")).includes(host);
-    return isExternal && fault.servers?.includes("etcd") ? { kind: fault.kind, units: [ETCD_UNIT] } : fault;
+/** The fault with this host's units, directories and ports, or why the host cannot have it. */
+export function faultOn(name: string, fault: Fault, inventory: ClusterInventory): Fault | string {
+    const host = inventoryHost(inventory, name);
+    const layout = layoutOf(host);
+    const member = inventory.etcd.members.find((each) => each.host === name);
+    const { kind, servers = [], units: [program] = [] } = fault;
+    if (kind === "disk") return { ...fault, directory: layout.etcdDataDirectory };
+    if (kind === "partition") return { kind, port: Number(member && new URL(member.peerUrl).port) || PORTS.etcdPeer };
+    if (program === "containerd") return { kind, units: [layout.runtimeUnit] };
+    if (program === "haproxy" || program === "keepalived") {
+        const balancer = inventory.loadBalancers.find((each) => each.host === name);
+        const unit = balancer && unitOf(balancer, program);
+        if (unit === undefined) return `no systemd unit runs ${program} there`;
+        const mayLeaveVip = program === "keepalived" && !distributionOf(inventory).hasStack;
+        return { kind, units: [unit], ...(mayLeaveVip && { vip: inventory.endpoint.address }) };
+    }
+    const etcdUnit = profileOf(host).hasManagedMember && host.role === "etcd" ? ETCD_UNIT : layout.etcdUnit;
+    if (!servers.includes("etcd") || etcdUnit === undefined) return fault;
+    return { kind, servers: servers.filter((server) => server !== "etcd"), units: [etcdUnit] };
 }

@@ -1,26 +1,38 @@
-import type { ClusterInventory } from "../../../model/inventory";
+import type { Duration } from "../../../model/duration";
+import type { Overload } from "../../cluster/faults";
+import type { AvailabilityGap } from "../../cluster/gaps";
+import { distributionOf } from "../../distributions/distribution";
 import { type Impact, impactOf, lostWritesIn } from "../../probe/impact";
 import type { Sample } from "../../probe/sample";
 import type { DrillResult } from "../../report/drillReport";
-import type { Drill } from "./drills";
-import { type Response, RESPONSES } from "./responses";
+import type { AlertWatch } from "./alertWatch";
+import type { Scenario } from "./drills";
+import { hostsOf, type PlacedFault } from "./plan";
+import { expectedResponse } from "./responses";
 import type { DrillFacts } from "./targets";
 
-/** One execution of a drill; its phases fill it in. Times are milliseconds since 1970. */
+/** One execution of a scenario; its phases fill it in. Times are milliseconds since 1970. */
 export interface Trial {
-    readonly drill: Drill;
+    readonly scenario: Scenario;
     /** Counted from 1. */
     readonly round: number;
     /** Why the cluster cannot have this drill. */
-    readonly skipped?: string;
-    hosts: readonly string[];
+    readonly skipped?: string | undefined;
+    /** The cluster's availability gaps before the run. */
+    readonly gaps: readonly AvailabilityGap[];
+    faults: readonly PlacedFault[];
     before?: DrillFacts;
     /** Names the pods of its hosts that have not recovered from the fault. */
     unreadyPods?: () => Promise<string[]>;
     injectedAt?: number;
-    detectedAt?: number;
     clearedAt?: number;
     healthyAt?: number;
+    /** Undefined without an Alertmanager that could be queried before the fault. */
+    alerts?: AlertWatch | undefined;
+    /** Set if a required alert has not fired; `error` is that of the last query. */
+    missingAlert?: { readonly timeout: Duration; readonly error: string };
+    stopOverload?: () => Promise<Overload>;
+    overload?: Overload | undefined;
     /** Why it could not be completed. */
     error?: string;
 }
@@ -28,52 +40,72 @@ export interface Trial {
 /** Below this share of judged requests, the prober was too busy to measure. */
 const MIN_JUDGED = 0.9;
 
-/** The reaction that a drill expects of this cluster, and its time limit in seconds. */
-export function expectedResponse(
-    { response }: Drill,
-    inventory: ClusterInventory,
-): (Response & { readonly limit: number }) | undefined {
-    if (response === undefined) return undefined;
-    const found = RESPONSES[response[0]];
-    if (found.isVisible?.(inventory) === false) return undefined;
-    return { ...found, limit: response[1] + (found.delay?.(inventory) ?? 0) };
-}
+/** Whether a gap can explain a fault's outage, or a reaction that never came. The other gaps affect only planned maintenance. */
+const CAUSES: Readonly<Record<string, (fault: PlacedFault) => boolean>> = {
+    // These leave the port open on an API server that cannot serve. A check that has marked it down is not the cause.
+    "readyz-check": ({ drill: { fault, response }, detectedAt }) =>
+        (detectedAt === undefined || response?.[0] !== "out-of-rotation") &&
+        (["partition", "disk"].includes(fault.kind) ||
+            ("servers" in fault && fault.servers.some((server) => ["kube-apiserver", "etcd"].includes(server)))),
+    nopreempt: ({ drill: { fault } }) => fault.kind === "reset" || fault.kind === "isolate",
+    "single-endpoint": ({ drill: { target } }) => !["kube-scheduler", "kube-controller-manager"].includes(target),
+    "vip-move": ({ drill: { target }, detectedAt }) => target === "vip-owner" && detectedAt === undefined,
+};
 
 /**
  * Judges a trial by what the prober's clients saw from the injection until the cluster was healthy. Pure.
  * @param nextFault until then, a lost write counts against this trial
  */
 export function judgeTrial(trial: Trial, samples: readonly Sample[], nextFault = Infinity): DrillResult {
-    const { drill, round, hosts, before, injectedAt, detectedAt, clearedAt, healthyAt, skipped, error } = trial;
-    const head = { name: drill.name, title: drill.title, round, hosts };
+    const { scenario, round, faults, before, injectedAt, clearedAt, healthyAt, skipped, error } = trial;
+    const head = { name: scenario.name, title: scenario.title, round, hosts: hostsOf(faults) };
     if (before === undefined || injectedAt === undefined) {
         const reasons = [skipped ?? error ?? "the run stopped before this drill"];
         return { ...head, verdict: skipped === undefined ? "not run" : "skipped", reasons, figures: null };
     }
     const impact = impactOf(samples, { start: injectedAt, end: healthyAt ?? Infinity });
     const lostWrites = lostWritesIn(samples, { start: injectedAt, end: nextFault });
-    const seconds = (from: number | undefined, to: number | undefined) =>
-        from === undefined || to === undefined ? null : Math.max(0, Math.round((to - from) / 100) / 10);
+    const detections = faults
+        .filter(({ drill }) => expectedResponse(drill, before))
+        .map(({ detectedAt = Infinity }) => detectedAt);
     const figures = {
         injectedAt: new Date(injectedAt).toISOString(),
-        detectSeconds: seconds(injectedAt, detectedAt),
+        detectSeconds: secondsBetween(injectedAt, Math.max(...detections)),
         recoverSeconds: Math.max(impact.api.outageSeconds, impact.ingress.outageSeconds),
-        healthySeconds: seconds(clearedAt, healthyAt),
+        healthySeconds: secondsBetween(clearedAt, healthyAt),
         api: impact.api,
         ingress: impact.ingress,
         watch: impact.watch,
         lostWrites,
     };
+    const { alerts, missingAlert, overload } = trial;
+    const measured = {
+        ...head,
+        figures,
+        ...(alerts && { alerts: alerts.names }),
+        ...(overload && { overload: { sent: overload.sent, served: overload.served } }),
+    };
     const doubt = doubtOf(trial, impact);
+    const { reasons, gaps } = doubt === undefined ? overLimits(trial, before, impact) : { reasons: [], gaps: [] };
     const failures = [
         ...(lostWrites > 0
             ? [`${lostWrites} acknowledged ${lostWrites === 1 ? "write was" : "writes were"} lost`]
             : []),
-        ...(doubt === undefined ? [...late(trial, before, figures.detectSeconds), ...outages(trial, impact)] : []),
+        ...reasons,
+        ...(missingAlert?.error === ""
+            ? [`no new alert fired within ${missingAlert.timeout}: check the alerting rules, and the gate's matchers`]
+            : []),
         ...(clearedAt !== undefined && error !== undefined ? [error] : []),
     ];
-    if (failures.length > 0) return { ...head, verdict: "failed", reasons: failures, figures };
-    return { ...head, verdict: doubt ? "inconclusive" : "passed", reasons: doubt ? [doubt] : [], figures };
+    if (failures.length > 0)
+        return { ...measured, verdict: "failed", reasons: failures, ...(gaps.length > 0 && { gaps }) };
+    const unknown = doubt ?? missingAlert?.error;
+    return { ...measured, verdict: unknown ? "inconclusive" : "passed", reasons: unknown ? [unknown] : [] };
+}
+
+/** Null if either moment never came. */
+function secondsBetween(from = NaN, to = NaN): number | null {
+    return Number.isFinite(to - from) ? Math.max(0, Math.round((to - from) / 100) / 10) : null;
 }
 
 function doubtOf({ clearedAt, error }: Trial, { judgedShare }: Impact): string | undefined {
@@ -82,16 +114,44 @@ function doubtOf({ clearedAt, error }: Trial, { judgedShare }: Impact): string |
     return `the prober measured only ${Math.floor(judgedShare * 100)}% of the requests to a target; see the report, and if it lacked CPU time, lower --probe-rate`;
 }
 
-function late({ drill, hosts: [host = ""] }: Trial, before: DrillFacts, seconds: number | null): string[] {
-    const response = expectedResponse(drill, before.inventory);
-    if (response === undefined || (seconds !== null && seconds <= response.limit)) return [];
+/** The limits that were exceeded, and the gaps that can explain that. */
+function overLimits(trial: Trial, before: DrillFacts, impact: Impact): { reasons: string[]; gaps: AvailabilityGap[] } {
+    const { scenario, faults, injectedAt } = trial;
+    const isApiOver = impact.api.outageSeconds > scenario.limits.api;
+    const found = faults.map((fault) => {
+        const late = lateness(fault, before, secondsBetween(injectedAt, fault.detectedAt));
+        const isUnnoticed = late !== undefined && fault.detectedAt === undefined;
+        const gaps = trial.gaps.filter(
+            ({ id, affects }) =>
+                (isApiOver || isUnnoticed) && affects.some((host) => fault.hosts.includes(host)) && CAUSES[id]?.(fault),
+        );
+        if (late === undefined) return { reasons: [], gaps };
+        return { reasons: [isUnnoticed && gaps.length > 0 ? late.found : `${late.found}: ${late.cause}`], gaps };
+    });
+    const gaps = [...new Set(found.flatMap((each) => each.gaps))];
+    const reasons = [
+        ...found.flatMap((each) => each.reasons),
+        ...outages(trial, impact),
+        ...[...new Set(gaps.map(({ id }) => `the likely cause is the availability gap ${id}`))],
+    ];
+    return { reasons, gaps };
+}
+
+/** Undefined if the cluster has reacted in time, or does not have to. */
+function lateness({ drill, hosts: [host = ""] }: PlacedFault, before: DrillFacts, seconds: number | null) {
+    const response = expectedResponse(drill, before);
+    if (response === undefined || (seconds !== null && seconds <= response.limit)) return undefined;
     const { title, limit } = response;
     const found =
         seconds === null ? `expected that ${title} within ${limit} s` : `${title} after ${seconds} s, limit ${limit} s`;
-    return [`${found}: ${response.cause({ host, target: drill.target, before }, limit)}`];
+    const cause = distributionOf(before.inventory).hasStack
+        ? response.cause({ host, target: drill.target, before }, limit)
+        : response.causeWithoutStack(before.inventory);
+    return { found, cause };
 }
 
-function outages({ drill: { limits }, hosts, before }: Trial, { api, ingress }: Impact): string[] {
+function outages({ scenario: { limits }, faults, before }: Trial, { api, ingress }: Impact): string[] {
+    const hosts = hostsOf(faults);
     const application = before?.application;
     const isAlone = application !== undefined && application.nodes.every((node) => hosts.includes(node));
     const replicas = application?.nodes.length === 1 ? "has one replica, on" : "has all its replicas on";

@@ -14,6 +14,7 @@ export interface DrillOptions extends SessionOptions {
     readonly seed?: number;
     readonly repeat: number;
     readonly recoverTimeout: Duration;
+    readonly requireAlert?: Duration;
     readonly junit?: string;
 }
 
@@ -22,9 +23,13 @@ export function drillCommand(io: Io): Command {
     const command = new Command("drill")
         .summary("inject faults to test high availability")
         .description(
-            "Injects one fault at a time over SSH, and measures how the cluster reacts and what its clients see. Each fault expires on its host, even if quorate is killed. The stack must set `allowDrills: true`.\nOn a terminal, it shows its plan and asks for confirmation.\nExits with 0 if every drill has passed, 5 if one has not, and 4 if the cluster is unhealthy.",
+            "Injects one fault at a time over SSH, and measures how the cluster reacts and what its clients see. Each fault expires by itself, even if quorate is killed. The stack or the cluster file must set `allowDrills: true`.\nOn a terminal, it shows its plan and asks for confirmation.\nExits with 0 if every drill has passed, 5 if one has not, and 4 if the cluster is unhealthy.",
         )
-        .argument("[name...]", "only these drills (default: all that the cluster can have)", addNames);
+        .argument(
+            "[name...]",
+            "only these drills; A+B injects both faults at once (default: all that the cluster can have, except api-overloaded)",
+            addNames,
+        );
     addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
     [
         ...inGroup("The run:", [
@@ -35,6 +40,10 @@ export function drillCommand(io: Io): Command {
             }),
             numberOption("--repeat <count>", "how often each drill runs", { above: 0, upTo: 100, whole: true }, 1),
             limitOption("--recover-timeout <duration>", "timeout for the cluster to be healthy after a fault", "10m"),
+            limitOption(
+                "--require-alert <duration>",
+                "hold each fault until an Alertmanager gate has a new alert, and fail if none fires in this time",
+            ),
             outOfServiceOption(),
             dryRunOption(),
             new Option("-y, --yes", "do not ask for confirmation; required without a terminal").default(false),
@@ -48,6 +57,7 @@ export function drillCommand(io: Io): Command {
         examples(command, [
             ["--list", "show every drill with its outage limits"],
             ["etcd-leader-killed --stack staging", "one drill"],
+            ["etcd-leader-hung+load-balancer-reset --cluster cluster.yaml", "two faults at once"],
             ["--stack staging --probe-ingress http://shop.example.org/ --yes --junit drills.xml", "all drills, in CI"],
         ]),
     );

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { Duration } from "../../../model/duration";
 import { drillJob, drillsNamed } from "../../actions/drill/drill";
-import type { Drill } from "../../actions/drill/drills";
+import type { Scenario } from "../../actions/drill/drills";
 import { judgeTrial, type Trial } from "../../actions/drill/verdict";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
@@ -93,9 +93,9 @@ function print(report: DrillReport, options: DrillOptions, io: Io): void {
     if (options.junit !== undefined) replaceFile(options.junit, drillJunit(report));
 }
 
-function list(drills: readonly Drill[], options: DrillOptions, io: Io): number {
+function list(drills: readonly Scenario[], options: DrillOptions, io: Io): number {
     const format = dataFormat(options);
-    const listed = drills.map(({ name, title, expected, limits, losesQuorum = false }) => ({
+    const listed = drills.map(({ name, title, expected, limits, losesQuorum }) => ({
         ...{ name, title, expected, losesQuorum },
         outageLimitSeconds: limits,
     }));

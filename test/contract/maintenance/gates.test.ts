@@ -6,8 +6,10 @@ import { gateBlockers } from "../../../maintenance/adapters/gates/gateBlockers";
 import { systemClock } from "../../../maintenance/base/clock";
 import { Duration } from "../../../model/duration";
 import { startApiServer } from "../../fakes/apiServer";
+import { sampleInventory } from "../../fakes/sampleCluster";
 import { testAuthority } from "../../fakes/testCertificates";
 import { missingForLab } from "../../runner/steps";
+import { simDrill } from "../../unit/maintenance/actions/drill/simDrill";
 import { runGated } from "../../unit/maintenance/engine/simulation/gatedCluster";
 import { Monitoring, monitoringPrograms } from "./monitoring";
 import { serviceProxy } from "./serviceProxy";
@@ -75,6 +77,26 @@ describe("gates with the real Prometheus and Alertmanager", function () {
         await assert.rejects(blockers(gate), /has restarted/);
         now = new Date(Date.now() + 120_000);
         assert.deepEqual(await blockers(gate), []);
+    });
+
+    it("list the alert that a drill has caused, and fail the drill if no rule fires", async () => {
+        const drilled = async (...alerts) => {
+            const healthChecks = [{ name: "alerts", alertmanager: { url: servers.urls.alertmanager } }];
+            const { drill, results, faults, ports } = simDrill({
+                ...sampleInventory(),
+                allowDrills: true,
+                healthChecks,
+            });
+            ports.health.blockers = gateBlockers(undefined, systemClock, TIMEOUT);
+            faults.inject = () => servers.fire(alerts);
+            await drill(["cpu-pressure"], { requireAlert: Duration.seconds(20) });
+            return results()[0];
+        };
+        const caused = await drilled({ alertname: "HighCpu" }, { alertname: "Minor", severity: "info" });
+        assert.deepEqual([caused.verdict, caused.alerts], ["passed", ["HighCpu"]]);
+        const missing = await drilled();
+        assert.deepEqual([missing.verdict, missing.alerts], ["failed", []]);
+        assert.match(missing.reasons.join(), /^no new alert fired within 20s/);
     });
 
     it("block while Prometheus is stopped", async () => {

@@ -77,6 +77,16 @@ export class Monitoring {
         return urls;
     }
 
+    /** Sends Alertmanager alerts with these labels, as a rule would. */
+    async fire(alerts: readonly object[]): Promise<void> {
+        const response = await fetch(`${this.urls.alertmanager}/api/v2/alerts`, {
+            method: "POST",
+            headers: { "content-type": "application/json" },
+            body: JSON.stringify(alerts.map((labels) => ({ labels }))),
+        });
+        if (!response.ok) throw new Error(await response.text());
+    }
+
     async silence(value: string): Promise<void> {
         const [startsAt, endsAt] = [new Date(), new Date(Date.now() + 3_600_000)];
         const matchers = [{ name: "alertname", value, isRegex: false }];

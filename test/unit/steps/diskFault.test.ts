@@ -11,8 +11,10 @@ describe("the drill disk-full", () => {
         host().fake("systemd-detect-virt", String(isContainer));
         host().fake("findmnt", hasOwnDisk ? "echo /" : "exit 1");
         return [[], ["disk-full"]].map((names) => {
-            const { fault } = drillsNamed(names).find(({ name }) => name === "disk-full");
-            const { code, stdout, stderr } = host().run(faultScript(fault, "10.0.0.1"));
+            const [{ fault }] = drillsNamed(names).find(({ name }) => name === "disk-full").drills;
+            const { code, stdout, stderr } = host().run(
+                faultScript({ ...fault, directory: "/var/lib/etcd" }, "10.0.0.1"),
+            );
             assert.equal(code, 0, stderr);
             return stdout;
         });

@@ -1,75 +1,46 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
-import os from "node:os";
-import path from "node:path";
-import { drillJob } from "../../../../../maintenance/actions/drill/drill";
-import { DRILLS } from "../../../../../maintenance/actions/drill/drills";
-import { lifetimeOf } from "../../../../../maintenance/actions/drill/phases";
+import { DRILLS, scenarioOf } from "../../../../../maintenance/actions/drill/drills";
+import { lifetimeOf } from "../../../../../maintenance/actions/drill/plan";
 import { faultOn } from "../../../../../maintenance/actions/drill/targets";
-import { StopRequest } from "../../../../../maintenance/base/stopRequest";
-import { run } from "../../../../../maintenance/engine/run";
+import { readClusterText } from "../../../../../maintenance/adapters/readClusterFile";
+import { distributionOf } from "../../../../../maintenance/distributions/distribution";
 import { Duration } from "../../../../../model/duration";
-import { fakeIo } from "../../../../fakes/fakeIo";
+import { CLUSTER_FILE } from "../../../../fakes/existingCluster";
+import { kubeadmInventory } from "../../../../fakes/kubeadmCluster";
 import { runOn } from "../../../../fakes/ownMachine";
 import { inventoryWithExternalEtcd, sampleInventory } from "../../../../fakes/sampleCluster";
-import { random } from "../../engine/simulation/random";
-import { simPorts } from "../../engine/simulation/simPorts";
-import { quietWorld } from "../../engine/simulation/world";
+import { sampleDisruptionFacts } from "../../checks/disruption/sampleDisruptionFacts";
+import { shapedWorld } from "../../engine/simulation/shapedWorld";
+import { simDrill } from "./simDrill";
 
 describe("quorate drill", () => {
-    let state;
-    beforeEach(() => (state = mkdtempSync(path.join(os.tmpdir(), "quorate-drill-"))));
-    afterEach(() => rmSync(state, { recursive: true }));
-
-    function setUp(inventory = { ...sampleInventory(), allowDrills: true }) {
-        const ports = simPorts(quietWorld(inventory), random(1), () => undefined);
-        const calls: string[] = [];
-        const stop = new StopRequest();
-        const never = () => Promise.reject(new Error("not observed"));
-        const sources = { balancers: never, addressOwner: never, etcdLeader: never, nodeStates: never };
-        const faults = {
-            obstacle: async () => "",
-            isActive: async (_host) => false,
-            inject: async (host, { kind }) => void calls.push(`${kind} ${host}`),
-            clear: async (host) => (calls.push(`clear ${host}`), "injected"),
-            without: () => sources,
-        };
-        const cluster = { inventory, ports: () => ports, faults: () => faults, laneSources: () => sources };
-        const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: state } });
-        const drill = async (names, { seed = 1, repeat = 1, ...session } = {}) => {
-            const job = drillJob(cluster, { names, seed, repeat, recoverTimeout: Duration.seconds(60) }, io);
-            return run(job, { io, stop, yes: true, ...session });
-        };
-        return { drill, calls, faults, ports, stop, printed };
-    }
-
     it("refuses a stack that has not opted in, and an unknown name", async () => {
-        await assert.rejects(setUp(sampleInventory()).drill([]), /allowDrills: true/);
-        await assert.rejects(setUp().drill(["api-server-kiled"]), /api-server-kiled.*--list/);
+        await assert.rejects(simDrill(sampleInventory()).drill([]), /allowDrills: true/);
+        await assert.rejects(simDrill().drill(["api-server-kiled"]), /api-server-kiled.*--list/);
     });
 
     it("refuses while a killed run's fault is still active", async () => {
-        const { drill, faults, ports } = setUp();
+        const { drill, faults, ports } = simDrill();
         ports.nodes.list = async () => [];
         faults.isActive = async (host) => (host === "w1" ? Promise.reject(new Error("unreachable")) : host === "cp2");
         await assert.rejects(drill([]), /cp2 still has the fault/);
     });
 
     it("refuses if a healthy host could not be asked for an active fault", async () => {
-        const { drill, faults, calls } = setUp();
+        const { drill, faults, calls } = simDrill();
         faults.isActive = async (host) => (host === "cp2" ? Promise.reject(new Error("connection lost")) : false);
         await assert.rejects(drill(["memory-pressure"]), /cp2 may have the fault of an earlier drill: connection lost/);
         assert.deepEqual(calls, []);
     });
 
     it("requires --yes when it cannot ask", async () => {
-        const { drill, calls } = setUp();
+        const { drill, calls } = simDrill();
         await assert.rejects(drill([], { yes: false }), /--yes.*is required/);
         assert.deepEqual(calls, []);
     });
 
     it("neither resets nor isolates its own machine", async function () {
-        const { drill, ports, calls } = setUp();
+        const { drill, ports, calls } = simDrill();
         runOn(this, ports, (await ports.etcd.view()).leader);
         for (const name of ["etcd-leader-reset", "etcd-leader-isolated"])
             await assert.rejects(drill([name]), /quorate runs on it/);
@@ -77,15 +48,16 @@ describe("quorate drill", () => {
     });
 
     it("injects nothing in a dry run", async () => {
-        const { drill, calls, printed } = setUp();
+        const { drill, calls, printed } = simDrill();
         assert.equal(await drill([], { dryRun: true, yes: false }), 0);
         assert.deepEqual(calls, []);
-        for (const { name } of DRILLS) assert.match(printed().out, new RegExp(`  ${name}: on `));
+        for (const { name } of DRILLS)
+            assert.equal(printed().out.includes(`  ${name}: on `), name !== "api-overloaded");
     });
 
     it("clears each fault before the next, and picks the same hosts with the same seed", async () => {
         const hosts = async (seed) => {
-            const { drill, calls } = setUp();
+            const { drill, calls } = simDrill();
             assert.equal(await drill(["memory-pressure"], { seed, repeat: 6 }), 0);
             assert.match(calls.join(","), /^(memory (cp\d),clear \2,?){6}$/);
             return calls.join();
@@ -95,7 +67,7 @@ describe("quorate drill", () => {
     });
 
     it("refuses to cost quorum, unless that is the drill's purpose", async () => {
-        const { drill, calls } = setUp({ ...sampleInventory({ isAlone: true }), allowDrills: true });
+        const { drill, calls } = simDrill({ ...sampleInventory({ isAlone: true }), allowDrills: true });
         await assert.rejects(drill(["etcd-leader-killed"]), /etcd-leader-killed: /);
         assert.deepEqual(calls, []);
         assert.equal(await drill(["control-planes-restarted"]), 0);
@@ -103,7 +75,7 @@ describe("quorate drill", () => {
     });
 
     it("injects no further fault after a signal, and clears the current one", async () => {
-        const { drill, calls, faults, stop } = setUp();
+        const { drill, calls, faults, stop } = simDrill();
         const { inject } = faults;
         faults.inject = (host, fault) => (stop.ask("a signal"), inject(host, fault));
         assert.equal(await drill(["memory-pressure", "cpu-pressure"]), 130);
@@ -111,7 +83,7 @@ describe("quorate drill", () => {
     });
 
     it("clears a fault whose injection lost its reply, and releases the lock", async () => {
-        const { drill, calls, faults, ports } = setUp();
+        const { drill, calls, faults, ports } = simDrill();
         faults.inject = () => Promise.reject(new Error("connection lost"));
         assert.equal(await drill(["memory-pressure", "cpu-pressure"]), 1);
         assert.match(calls.join(","), /^clear cp\d$/);
@@ -119,7 +91,7 @@ describe("quorate drill", () => {
     });
 
     it("waits for the pods that the fault made unready, but not for those that were unready before", async () => {
-        const { drill, calls, ports } = setUp();
+        const { drill, calls, ports } = simDrill();
         ports.pods.faults = async ([node]) => (calls.length === 0 ? [{ node, key: "default/broken" }] : []);
         ports.nodes.unreadyLocalPods = async (_node, _before, excused) =>
             excused?.includes("default/broken") ? [] : ["default/broken"];
@@ -129,7 +101,7 @@ describe("quorate drill", () => {
     });
 
     it("injects nothing while a health check fails", async () => {
-        const { drill, calls, ports } = setUp();
+        const { drill, calls, ports } = simDrill();
         ports.health.results = async () => [
             { check: { name: "longhorn" }, object: "Volume a", failure: "is degraded" },
         ];
@@ -139,7 +111,7 @@ describe("quorate drill", () => {
 
     it("needs a worker that is off to be out of service", async () => {
         const drillWith = (outOfService) => {
-            const { drill, ports } = setUp({ ...sampleInventory(), allowDrills: true, outOfService });
+            const { drill, ports } = simDrill({ ...sampleInventory(), allowDrills: true, outOfService });
             const { bootId } = ports.hosts;
             ports.hosts.bootId = (name) => (name === "w3" ? Promise.reject(new Error("no route")) : bootId(name));
             return drill(["memory-pressure"]);
@@ -150,7 +122,7 @@ describe("quorate drill", () => {
 
     it("waits until a leader renews its Lease after the fault, unless none did before", async () => {
         const exitCode = (isRenewed) => {
-            const { drill, calls, ports } = setUp();
+            const { drill, calls, ports } = simDrill();
             let renewedAt = new Date(ports.clock.now().getTime() - 3_600_000);
             ports.leaders.leases = async () => {
                 // The control plane's clock is ahead.
@@ -166,13 +138,242 @@ describe("quorate drill", () => {
 
     it("lets a lasting fault outlive its limits, so that its end hides no failure", () => {
         for (const drill of DRILLS.filter(({ fault }) => !["kill", "reset"].includes(fault.kind))) {
-            const { wholeSeconds } = lifetimeOf(drill, sampleInventory());
+            const { wholeSeconds } = lifetimeOf(drill, scenarioOf([drill]), sampleDisruptionFacts());
             assert.ok(wholeSeconds > Math.max(drill.limits.api, drill.limits.ingress), drill.name);
         }
     });
 
     it("signals an external etcd member's unit", () => {
         const fault = faultOn("e1", { kind: "hang", servers: ["etcd"] }, inventoryWithExternalEtcd());
-        assert.deepEqual(fault, { kind: "hang", units: ["quorate-etcd"] });
+        assert.deepEqual(fault, { kind: "hang", servers: [], units: ["quorate-etcd"] });
+    });
+
+    it("gives quorate's own hosts each fault as it is listed, with etcd's default directory and port", () => {
+        for (const { fault, target } of DRILLS.filter(({ isOptIn }) => !isOptIn)) {
+            const more = { disk: { directory: "/var/lib/etcd" }, partition: { port: 2380 } }[fault.kind];
+            const host = target === "vip-owner" ? "lb1" : "cp1";
+            assert.deepEqual(faultOn(host, fault, sampleInventory()), { ...fault, ...more });
+        }
+    });
+
+    it("passes api-server-hung once the load balancers have marked the server down", async () => {
+        const { drill, results, sources, injected } = simDrill();
+        sources.balancers = async () => [{ servers: [{ purpose: "api", host: [...injected.keys()][0], up: false }] }];
+        assert.equal(await drill(["api-server-hung"]), 0);
+        const [{ verdict, figures, ...rest }] = results();
+        assert.deepEqual([verdict, figures.detectSeconds], ["passed", 0]);
+        assert.deepEqual(Object.keys(rest).sort(), ["hosts", "name", "reasons", "round", "title"]);
+        assert.deepEqual(
+            [...injected.values()].map(({ fault, seconds }) => [fault, seconds]),
+            [[{ kind: "hang", servers: ["kube-apiserver"] }, 30]],
+        );
+    });
+});
+
+describe("quorate drill on an existing cluster", () => {
+    /** @param balancer the units of both load balancers */
+    function existing(layout = {}, balancer = { haproxyUnit: "hapee-lb", keepalivedUnit: "vrrp" }) {
+        const inventory = kubeadmInventory(layout);
+        const loadBalancers = inventory.loadBalancers.map((each) => ({ ...each, kind: "hand-written", ...balancer }));
+        const members = inventory.etcd.members.map((each) => ({ ...each, peerUrl: "https://192.0.2.1:12380" }));
+        return simDrill({ ...inventory, loadBalancers, etcd: { ...inventory.etcd, members }, allowDrills: true });
+    }
+
+    it("needs allowDrills in the cluster file", async () => {
+        const read = (more) => readClusterText(CLUSTER_FILE + more, "test").inventory;
+        assert.equal(distributionOf(read("")).limitOf("drill"), undefined);
+        for (const more of ["", "allowDrills: false\n"])
+            await assert.rejects(simDrill(read(more)).drill([]), /set `allowDrills: true` in the cluster file/);
+        assert.equal(read("allowDrills: true\n").allowDrills, true);
+    });
+
+    it("takes units, directories and ports from the host's layout", async () => {
+        const layout = { etcdUnit: "etcd", runtimeUnit: "crio", etcdDataDirectory: "/data/etcd" };
+        const others = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
+        for (const [name, expected] of Object.entries({
+            "etcd-leader-hung": { servers: [], units: ["etcd"] },
+            "control-planes-restarted": { servers: others, units: ["etcd"] },
+            "containerd-hung": { units: ["crio"] },
+            "haproxy-hung": { units: ["hapee-lb"] },
+            "keepalived-killed": { units: ["vrrp"], vip: sampleInventory().endpoint.address },
+            "etcd-member-partitioned": { port: 12380 },
+            "disk-full": { directory: "/data/etcd", fillsSharedDisk: true },
+        })) {
+            const { drill, injected } = existing(layout);
+            assert.equal(await drill([name]), 0, name);
+            const [{ fault }] = injected.values();
+            assert.deepEqual(fault, { kind: fault.kind, ...expected }, name);
+        }
+    });
+
+    it("refuses a program in a container, a host that would not boot, and a cluster with kured", async () => {
+        const { drill, ports, calls } = existing({}, {});
+        await assert.rejects(drill(["haproxy-killed"]), /lb1: no systemd unit runs haproxy there/);
+        ports.hosts.rebootObstacles = async () => ({ problems: ["kubelet is disabled"], warnings: [] });
+        await assert.rejects(drill(["worker-reset"]), /w\d: kubelet is disabled/);
+        ports.nodes.rebooters = async () => [{ kind: "kured", namespace: "kube-system", name: "kured" }];
+        await assert.rejects(drill(["cpu-pressure"]), /kured/);
+        assert.deepEqual(calls, []);
+    });
+
+    it("finds a Lease's holder by its hostname, and kills no follower instead", async () => {
+        const { drill, calls, ports } = existing();
+        const hold = (holder) => (ports.leaders.leases = async () => [{ name: "kube-scheduler", holder }]);
+        hold("machine-7_77");
+        await assert.rejects(drill(["scheduler-leader-killed"]), /it needs the leading kube-scheduler/);
+        hold("CP3.example.org_77");
+        assert.equal(await drill(["scheduler-leader-killed"]), 0);
+        assert.deepEqual(calls, ["crash cp3", "clear cp3"]);
+    });
+
+    it("expects no reaction of an HAProxy that it cannot query", async () => {
+        const { drill, results, world } = existing();
+        world.handWritten = { hasSocket: false, stoppedAt: new Map() };
+        await drill(["api-server-hung"]);
+        assert.equal(results()[0].verdict, "passed");
+    });
+
+    it("names the gap that has kept a hung API server in rotation", async () => {
+        const { drill, results, ports } = existing();
+        const gaps = ["shutdown-delay", "readyz-check"].map((id) => ({ id, affects: ["cp1", "cp2", "cp3"] }));
+        ports.balancers.gaps = async () => gaps;
+        await drill(["api-server-hung"]);
+        assert.deepEqual(results()[0].gaps, [gaps[1]]);
+        assert.deepEqual(results()[0].reasons, [
+            "expected that the load balancers marked the API server down within 5 s",
+            "the likely cause is the availability gap readyz-check",
+        ]);
+    });
+});
+
+describe("two faults in one drill", () => {
+    const shaped = (shape) => simDrill({ ...shapedWorld(shape).inventory, allowDrills: true });
+
+    it("are both injected before either is cleared, and both reactions count", async () => {
+        const { drill, results, calls, sources } = simDrill();
+        sources.etcdLeader = async () => "cp2";
+        assert.equal(await drill(["etcd-leader-hung+load-balancer-reset"]), 0);
+        assert.deepEqual(calls, ["hang cp1", "reset lb1", "clear cp1", "clear lb1"]);
+        assert.match(results()[0].reasons.join(), /^expected that another load balancer took the VIP/);
+        assert.equal(results()[0].figures.detectSeconds, null);
+        sources.addressOwner = async () => "lb2";
+        await drill(["etcd-leader-hung+load-balancer-reset"]);
+        assert.deepEqual([results()[0].verdict, results()[0].hosts], ["passed", ["cp1", "lb1"]]);
+    });
+
+    it("are refused if the cluster tolerates each target, but not both", async () => {
+        const { drill, calls } = simDrill();
+        await assert.rejects(drill(["etcd-leader-hung+control-plane-reset"]), /1 of 3 voters are healthy/);
+        await assert.rejects(drill(["etcd-leader-hung+cpu-pressure"]), /on different hosts/);
+        await assert.rejects(shaped("lb1 lb2 cp1* cp2* cp3* w1+ w2+").drill(["worker-reset+worker-reset"]), /no other/);
+        assert.deepEqual(calls, []);
+    });
+
+    it("are both cleared if one cannot be injected", async () => {
+        const { drill, calls, faults } = simDrill();
+        const { inject } = faults;
+        faults.inject = (host, fault) => (host === "lb1" ? Promise.reject(new Error("lost")) : inject(host, fault));
+        assert.equal(await drill(["etcd-leader-hung+haproxy-hung"]), 1);
+        assert.deepEqual(calls, ["hang cp1", "clear cp1", "clear lb1"]);
+    });
+
+    it("outlast the slower reaction", async () => {
+        const { drill, injected } = simDrill();
+        await drill(["etcd-leader-hung+worker-isolated"]);
+        assert.deepEqual(
+            [...injected.values()].map(({ seconds }) => seconds),
+            [80, 65],
+        );
+    });
+
+    it("need two valid names", async () => {
+        for (const [name, problem] of [
+            ["cpu-pressure+", /is not a drill/],
+            ["cpu-pressure+worker-reset+haproxy-hung", /at most two/],
+            ["api-overloaded+api-overloaded", /name it once/],
+        ])
+            await assert.rejects(simDrill().drill([name]), problem);
+    });
+
+    it("may include the overload, which takes no host out, and stops at a signal", async () => {
+        const { drill, results, calls, faults, stop } = simDrill();
+        assert.equal(await drill(["api-overloaded+etcd-follower-killed"]), 0);
+        assert.match(calls.join(), /^overload,kill (cp\d),stop overload,clear \1$/);
+        assert.deepEqual(results()[0].overload, { sent: 9, served: 7 });
+        const { overload } = faults;
+        faults.overload = () => (stop.ask("a signal"), overload());
+        assert.equal(await drill(["api-overloaded"]), 130);
+        assert.deepEqual(calls.slice(4), ["overload", "stop overload"]);
+    });
+
+    it("are inconclusive if the API has served none of the overload", async () => {
+        const { drill, results, faults } = simDrill();
+        faults.overload = () => async () => ({ sent: 100, served: 0, lastError: "403" });
+        await drill(["api-overloaded"]);
+        assert.deepEqual([results()[0].verdict, results()[0].reasons.length], ["inconclusive", 1]);
+        assert.match(results()[0].reasons[0], /the overload did not take effect: 403/);
+    });
+});
+
+describe("a drill with an Alertmanager gate", () => {
+    const requireAlert = Duration.parse("10m");
+    const alert = (alertname, more = {}) => ({ name: `alert ${alertname}`, labels: { alertname, ...more } });
+
+    /** @param firing takes the seconds since the fault began, until 20 s after its end; otherwise -1 */
+    function gated(firing) {
+        const healthChecks = [{ name: "alerts", alertmanager: { url: "http://127.0.0.1:9093" } }];
+        const sim = simDrill({ ...sampleInventory(), allowDrills: true, healthChecks });
+        const { world, faults, injected } = sim;
+        const { clear } = faults;
+        const held = [];
+        let resolvedAt = 0;
+        const since = () => (world.now - Math.max(...[...injected.values()].map(({ at }) => at))) / 1000;
+        faults.clear = (host) => (held.push(since()), (resolvedAt = world.now + 20_000), clear(host));
+        const isActive = () => sim.calls.at(-1)?.startsWith("cpu") || world.now < resolvedAt;
+        sim.ports.health.blockers = async () => firing(isActive() ? since() : -1);
+        return { ...sim, held };
+    }
+
+    it("lists the new alerts, but neither waits for one nor requires it", async () => {
+        const old = [alert("DiskFull"), alert("HighCpu", { node: "w1" })];
+        const { drill, results, held } = gated((since) => [...old, ...(since > 5 ? [alert("HighCpu")] : [])]);
+        await drill(["cpu-pressure"]);
+        assert.deepEqual([results()[0].verdict, results()[0].alerts], ["passed", ["HighCpu"]]);
+        assert.ok(held[0] < 17);
+        const silent = gated(() => old);
+        await silent.drill(["cpu-pressure"]);
+        assert.deepEqual([silent.results()[0].verdict, silent.results()[0].alerts], ["passed", []]);
+    });
+
+    it("holds the fault until a required alert fires, and the next fault until it has resolved", async () => {
+        const { drill, results, held, injected } = gated((since) => (since > 300 ? [alert("HighCpu")] : []));
+        await drill(["cpu-pressure"], { requireAlert, repeat: 2 });
+        for (const { verdict, alerts } of results()) assert.deepEqual([verdict, alerts], ["passed", ["HighCpu"]]);
+        for (const seconds of held) assert.ok(seconds > 300 && seconds < 305, String(seconds));
+        assert.equal(injected.get("cp1").seconds, 615);
+    });
+
+    it("fails if only an old alert fires", async () => {
+        const { drill, results, held } = gated(() => [alert("DiskFull")]);
+        await drill(["cpu-pressure"], { requireAlert });
+        assert.equal(results()[0].verdict, "failed");
+        assert.match(results()[0].reasons[0], /^no new alert fired within (10m|600s)/);
+        assert.ok(held[0] > 595 && held[0] < 615);
+    });
+
+    it("is inconclusive if Alertmanager fails during the fault", async () => {
+        const { drill, results } = gated((since) => (since < 0 ? [] : assert.fail("HTTP 502")));
+        await drill(["cpu-pressure"], { requireAlert });
+        assert.equal(results()[0].verdict, "inconclusive");
+    });
+
+    it("needs Alertmanager before the fault only if an alert is required", async () => {
+        const { drill, results, calls, printed } = gated(() => assert.fail("HTTP 502"));
+        assert.equal(await drill(["cpu-pressure"], { requireAlert }), 4);
+        await assert.rejects(simDrill().drill([], { requireAlert }), /needs an Alertmanager gate/);
+        assert.deepEqual(calls, []);
+        assert.equal(await drill(["cpu-pressure"]), 0);
+        assert.deepEqual([results()[0].verdict, results()[0].alerts], ["passed", undefined]);
+        assert.match(printed().err, /new alerts are not listed.*HTTP 502/);
     });
 });

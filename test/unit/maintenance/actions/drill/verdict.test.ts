@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
-import { DRILLS } from "../../../../../maintenance/actions/drill/drills";
+import { DRILLS, scenarioOf } from "../../../../../maintenance/actions/drill/drills";
 import { judgeTrial } from "../../../../../maintenance/actions/drill/verdict";
 import { impactOf } from "../../../../../maintenance/probe/impact";
 import { drillHeader, drillJunit, drillTable } from "../../../../../maintenance/report/drillReport";
 import { noColours } from "../../../../../maintenance/report/paint";
+import { kubeadmInventory } from "../../../../fakes/kubeadmCluster";
 import { sampleDisruptionFacts } from "../../checks/disruption/sampleDisruptionFacts";
 
 /** Ten requests a second for a minute; those sent from `from` until `to` seconds get `change`. */
@@ -48,7 +49,8 @@ function judged(name, samples, change = {}, facts = {}) {
     };
     const drill = DRILLS.find((each) => each.name === name)!;
     const times = { injectedAt: 10_000, detectedAt: 12_000, clearedAt: 45_000, healthyAt: 50_000 };
-    return judgeTrial({ drill, round: 1, hosts: ["w1"], before, ...times, ...change }, samples);
+    const { detectedAt, ...trial } = { scenario: scenarioOf([drill]), round: 1, gaps: [], before, ...times, ...change };
+    return judgeTrial({ ...trial, faults: [{ drill, hosts: ["w1"], detectedAt }] }, samples);
 }
 
 describe("a drill's verdict", () => {
@@ -70,6 +72,28 @@ describe("a drill's verdict", () => {
     it("names leader election that is off", () => {
         const { reasons } = judged("scheduler-leader-killed", quiet, { detectedAt: undefined });
         assert.match(reasons[0], /leader election is off/);
+    });
+
+    it("blames a gap only for a failure that it can cause, on a host that it affects", () => {
+        const outage = requests("api-read", [10, 30]);
+        const blamed = (name, samples, change = {}, affects = ["w1"]) => {
+            const gaps = ["admin-socket", "readyz-check", "nopreempt", "vip-move"].map((id) => ({ id, affects }));
+            return judged(name, samples, { gaps, ...change }).gaps?.map(({ id }) => id);
+        };
+        assert.deepEqual(blamed("etcd-follower-hung", outage), ["readyz-check"]);
+        assert.deepEqual(blamed("load-balancer-reset", outage), ["nopreempt"]);
+        assert.deepEqual(blamed("haproxy-hung", quiet, { detectedAt: undefined }), ["vip-move"]);
+        assert.equal(blamed("etcd-follower-hung", outage, {}, ["cp1"]), undefined);
+        assert.equal(blamed("etcd-follower-hung", requests("ingress", [10, 30])), undefined);
+        assert.equal(blamed("api-server-hung", outage, { detectedAt: 22_000 }), undefined);
+    });
+
+    it("names no key of a stack on an existing cluster", () => {
+        for (const { name } of DRILLS.filter(({ response }) => response)) {
+            const { reasons } = judged(name, quiet, { detectedAt: undefined }, { inventory: kubeadmInventory() });
+            assert.match(reasons[0], /^expected that .*: /, name);
+            assert.doesNotMatch(reasons[0], /quorate diff|stack|\b(endpoint|etcd|leaderElection)\.\w/, name);
+        }
     });
 
     it("is failed after a lost write, even if the prober was too busy", () => {
@@ -104,6 +128,17 @@ describe("the reports of drills", () => {
     it("count failures and skipped drills", () => {
         assert.match(drillJunit(report), /tests="2" failures="1" errors="0" skipped="1"/);
         assert.match(drillTable(report, noColours), /0 of 1 drill passed, 1 skipped \(seed 7\)$/);
+    });
+
+    it("print a gap's fix and the new alerts, as text", () => {
+        const edits = [{ file: "haproxy.cfg", remove: [], add: ["option httpchk GET /readyz"] }];
+        const gaps = [{ id: "readyz-check", hosts: ["lb1"], problem: "<i>", edits, next: "reload" }];
+        const full = { ...report, drills: [{ ...failed, reasons: [], gaps, alerts: ["<i>Down\u001b"] }] };
+        for (const text of [drillTable(full, noColours), drillJunit(full), drillHeader(full).text]) {
+            assert.match(text, /new alerts: .*Down[^]*Gap readyz-check on lb1[^]*\+option httpchk GET/);
+            assert.ok(!text.includes("\u001b"));
+        }
+        for (const text of [drillJunit(full), drillHeader(full).text]) assert.ok(!text.includes("<i>"));
     });
 
     it("keep a host's error as text", () => {

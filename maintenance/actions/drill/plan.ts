@@ -1,0 +1,97 @@
+import { Duration } from "../../../model/duration";
+import { isOwnMachine } from "../../base/machineName";
+import type { ClusterPorts } from "../../cluster/clusterPorts";
+import type { FaultControl } from "../../cluster/faults";
+import { distributionOf } from "../../distributions/distribution";
+import type { Drill, Scenario } from "./drills";
+import { expectedResponse } from "./responses";
+import { candidates, drillBlockers, type DrillFacts, faultOn, targetTitle } from "./targets";
+
+/** A drill's fault, and the hosts that get it. */
+export interface PlacedFault {
+    readonly drill: Drill;
+    readonly hosts: readonly string[];
+    /** When the cluster reacted, in milliseconds since 1970. */
+    detectedAt?: number;
+}
+
+/** The cluster's ports, and those of a drill. */
+export type DrillPorts = ClusterPorts & { readonly faults: FaultControl };
+
+/** A fault outlasts its drill's outage limits, and its detection, by this much. Otherwise its end would hide a failure. */
+export const MARGIN = Duration.seconds(3);
+const MIN_HOLD_SECONDS = 12;
+/** The time that quorate has to revert a fault before its host does. */
+const EXPIRY = Duration.seconds(15);
+/** Hosts that are asked whether they can have a fault. */
+const MAX_CANDIDATES = 7;
+/** Faults that quorate could not observe or record from the same host. */
+const DISABLING: readonly Drill["fault"]["kind"][] = ["reset", "isolate", "disk"];
+
+/** Chooses hosts that the cluster can lose all together, or returns why there are none. A host has one fault at most. */
+export async function placeFaults(
+    { drills }: Scenario,
+    facts: DrillFacts,
+    ports: DrillPorts,
+    seed: number,
+): Promise<readonly PlacedFault[] | string> {
+    let choices: PlacedFault[][] = [[]];
+    for (const drill of drills) {
+        const own = candidates(drill.target, facts, seed).slice(0, MAX_CANDIDATES);
+        if (own.length === 0) return `it needs ${targetTitle(drill.target)}, and the cluster has none`;
+        choices = choices.flatMap((placed) =>
+            own
+                .filter((hosts) => !hostsOf(placed).some((host) => hosts.includes(host)))
+                .map((hosts) => [...placed, { drill, hosts }]),
+        );
+    }
+    let first: string | undefined;
+    for (const placed of choices) {
+        const blockers = drillBlockers(facts, hostsOf(placed.filter(({ drill }) => !drill.losesQuorum)));
+        const query = () =>
+            placed.flatMap(({ drill, hosts }) => hosts.map((host) => whyNot(host, drill, facts, ports)));
+        const reasons = blockers.length > 0 ? blockers : (await Promise.all(query())).flat();
+        if (reasons.length === 0) return placed;
+        first ??= reasons.join("; ");
+    }
+    return first ?? `it needs ${targetsOf(drills)} on different hosts`;
+}
+
+/** The hosts that get these faults. */
+export function hostsOf(faults: readonly PlacedFault[]): string[] {
+    return faults.flatMap(({ hosts }) => hosts);
+}
+
+/** In words, as in `the etcd leader and a worker`. */
+export function targetsOf(drills: readonly Drill[]): string {
+    return drills.map(({ target }) => targetTitle(target)).join(" and ");
+}
+
+async function whyNot(host: string, { fault }: Drill, facts: DrillFacts, ports: DrillPorts): Promise<string[]> {
+    if (fault.kind === "overload") return [];
+    if (DISABLING.includes(fault.kind) && isOwnMachine(facts.bootIds[host]))
+        return [`${host}: quorate runs on it; run this drill from another machine`];
+    const own = faultOn(host, fault, facts.inventory);
+    const why = typeof own === "string" ? own : await ports.faults.obstacle(host, own);
+    // No stack has set such a host up to return by itself.
+    const isBootUnknown = fault.kind === "reset" && !distributionOf(facts.inventory).hasStack;
+    const atBoot = isBootUnknown ? (await ports.hosts.rebootObstacles(host, true)).problems : [];
+    return [why, ...atBoot].filter((reason) => reason !== "").map((reason) => `${host}: ${reason}`);
+}
+
+/** How long the faults last at least. A killed process or a reset host returns by itself. */
+export function holdOf({ drills, limits }: Scenario): Duration {
+    const isInstant = drills.every(({ fault }) => fault.kind === "kill" || fault.kind === "reset");
+    return MARGIN.plus(Duration.seconds(isInstant ? 0 : Math.max(limits.api, limits.ingress, MIN_HOLD_SECONDS)));
+}
+
+/**
+ * When one of a scenario's faults ends by itself. An isolated host cannot be told to revert it earlier.
+ * @param alertTimeout how long the scenario waits for an alert
+ */
+export function lifetimeOf(drill: Drill, scenario: Scenario, before: DrillFacts, alertTimeout?: Duration): Duration {
+    const detections = scenario.drills.map((each) => expectedResponse(each, before)?.limit ?? 0);
+    const seconds = Math.max(holdOf(scenario).wholeSeconds, ...detections, alertTimeout?.wholeSeconds ?? 0);
+    const needed = Duration.seconds(Math.ceil(seconds));
+    return drill.fault.kind === "isolate" ? needed : needed.plus(EXPIRY);
+}
