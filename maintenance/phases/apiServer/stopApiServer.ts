@@ -3,6 +3,7 @@ import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { EndpointDownError, EndpointUnwatchedError } from "../../cluster/hosts";
 import { electsApiAddress } from "../../endpoints/design";
+import { requireOtherApiServer } from "../gate/lastChecks";
 import type { HostScope } from "../hostScope";
 import { leaveServices } from "../pods/leaveServices";
 
@@ -30,6 +31,7 @@ export function stopApiServer<S extends HostScope = HostScope>({
         async run(scope) {
             const { host, ports, progress, action, runId, settings } = scope;
             if (withIngress && !keepsServing(scope)) await leaveServices(scope);
+            await requireOtherApiServer(scope);
             try {
                 await ports.hosts.stopApiServer(host.name, {
                     withIngress,

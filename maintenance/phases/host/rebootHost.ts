@@ -11,6 +11,7 @@ import { DeadlineError, until } from "../../base/until";
 import { RebootInhibitedError } from "../../cluster/hosts";
 import { stopsApi } from "../../cluster/outages";
 import { awaitNonePending } from "../awaitNonePending";
+import { requireQuorumWithout } from "../gate/lastChecks";
 import { leaveServices, orReconnect } from "../pods/leaveServices";
 import { apiBehindBalancers, leavesIngressRotation } from "../traffic/behindBalancers";
 import { runsMember, ensureNotLeader } from "../etcd/moveLeaderAway";
@@ -93,6 +94,7 @@ async function requestReboot(scope: HostScope, isResumed: boolean): Promise<bool
         if (outcome === "rebooted") return false;
         if (outcome === "failed") failures++;
         await withdrawAgain(scope);
+        if (runsMember(scope)) await requireQuorumWithout(scope);
         if (!(await scope.confirmOut())) return false;
         if (ageOf(start, ports.clock) < DISCONNECTED.milliseconds) break;
     }

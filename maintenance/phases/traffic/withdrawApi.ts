@@ -2,6 +2,7 @@ import type { HostScope, RollingContext } from "../hostScope";
 import { END_CONNECTIONS_DEADLINE } from "../../endpoints/haproxy/haproxy";
 import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";
+import { requireOtherApiServer } from "../gate/lastChecks";
 import { apiBehindBalancers } from "./behindBalancers";
 
 type Scope = HostScope<Omit<RollingContext, "settings"> & { readonly settings: unknown }>;
@@ -23,6 +24,7 @@ export const withdrawApi: Phase<Scope> = {
     ...WITHDRAWAL,
 
     async run(scope) {
+        await requireOtherApiServer(scope);
         await scope.ports.balancers.setApi(scope.host.name, "drain");
         await closeConnections(scope);
     },

@@ -225,7 +225,12 @@ export class RebootingHost {
                     const failure = this.etcdFailures.shift();
                     return failure === undefined ? this.act(`leader away from ${host}`) : Promise.reject(failure);
                 },
-                view: () => Promise.resolve({ members: [{ host: this.name, unhealthy: next(this.memberUnhealthy) }] }),
+                view: async () => ({
+                    members: [
+                        { host: this.name, unhealthy: next(this.memberUnhealthy) },
+                        ...["peer1", "peer2"].map((host) => ({ host, started: true, unhealthy: "" })),
+                    ],
+                }),
             },
             hosts: {
                 bootId: () => {
