@@ -8,7 +8,7 @@ import { healthy } from "./healthy";
 import { noDrift } from "./traces";
 
 /** Runs `quorate drill`, which must exit with this status, and returns its results. */
-export async function drilled(lab: ClusterLab, expected: number, ...words: readonly string[]) {
+export async function drilled(lab: Pick<ClusterLab, "quorate">, expected: number, ...words: readonly string[]) {
     const { status, stdout, stderr } = await lab.quorate(
         "drill",
         ...words,

@@ -67,6 +67,12 @@ describe("quorate drill", function () {
         assert.equal(await abandon("memory-pressure", "--seed", "1"), first);
     });
 
+    it("loses no write with a hung etcd leader and a reset load balancer at once", async () => {
+        const [{ verdict, hosts, figures }] = await drilled(lab, 0, "etcd-leader-hung+load-balancer-reset");
+        assert.deepEqual([verdict, hosts.length, figures.lostWrites], ["passed", 2, 0]);
+        await healthy(lab);
+    });
+
     it("fails with one replica, and names it", async () => {
         const scale = (replicas) => kubectlOk(lab, "scale", "deployment/web", `--replicas=${replicas}`);
         await scale(1);

@@ -5,12 +5,13 @@ import { parse, stringify } from "yaml";
 import { finish } from "../../../lab/process";
 import { ensurePrograms } from "../../../lab/programs";
 import { Progress } from "../../../lab/progress";
-import { findHost } from "../../../lab/topology";
+import { findHost, labNetwork } from "../../../lab/topology";
 import { until } from "../../../lab/wait";
 import { ageKeys } from "../../contract/steps/snapshotHost";
 import { printedGaps } from "../../fakes/printedGaps";
 import { root } from "../../unit/docs/manualText";
 import { untilExpired } from "../cluster/broken";
+import { drilled } from "../cluster/drilled";
 import { kubectlOk } from "../cluster/pods";
 import { journal, newestRun, runs } from "../cluster/runFolders";
 import { bootIds } from "../cluster/traces";
@@ -49,6 +50,7 @@ for (const profile of ["kubeadm", "kubespray"] as const) {
         if (profile !== "kubeadm") return;
         data(lab);
         ssh(lab);
+        drills(lab);
     });
 }
 
@@ -261,5 +263,51 @@ function ssh(lab: ClusterLab): void {
         assert.match(logs["w2"]!, /Accepted publickey for maintainer from 10\.89\.0\.5 .*-CERT/);
         assert.ok(![stdout, stderr, ...Object.values(logs)].join().includes(SUDO_PASSWORD));
         assert.equal((await finish("grep", ["-rF", SUDO_PASSWORD, newestRun(operator)])).status, 1);
+    });
+}
+
+/** Last, because it changes the load balancers' timing. */
+function drills(lab: ClusterLab): void {
+    const HAPROXY = "/etc/haproxy/haproxy.cfg";
+    const onBalancers = (command: string) => onEach(lab, operator.balancers, command);
+    const allowDrills = () => (operator.clusterFile += "allowDrills: true\n");
+
+    it("drills: with a TCP check, api-server-hung fails and names the /readyz gap", async () => {
+        await closeGaps(operator);
+        assert.equal((await operator.quorate("drill", "--yes")).status, 4);
+        allowDrills();
+        const withoutHttp = "/^backend kube_api/,/^frontend/ { /httpchk\\|http-check\\|check-ssl/d }";
+        await onBalancers(`sed -i.checked '${withoutHttp}' ${HAPROXY} && systemctl reload haproxy`);
+        try {
+            const [{ reasons, gaps }] = await drilled(operator, 5, "api-server-hung");
+            assert.match(reasons.join(), /the likely cause is the availability gap readyz-check/);
+            assert.match(JSON.stringify(gaps), /GET \/readyz/);
+        } finally {
+            await onBalancers(`mv ${HAPROXY}.checked ${HAPROXY} && systemctl reload haproxy`);
+        }
+    });
+
+    it("drills: with the gaps closed and the advised timing, every drill that applies passes", async () => {
+        await closeGaps(operator);
+        allowDrills();
+        const [{ reasons }] = await drilled(operator, 5, "api-server-hung");
+        const [, timeout, servers] = /set `(timeout .*?)` and `(default-server .*?)`/.exec(reasons.join()) ?? [];
+        assert.ok(servers, reasons.join());
+        const flush = `ip -4 address flush scope global to ${labNetwork.virtualAddress}/32`;
+        await onBalancers(`set -e
+            sed -i 's/^backend kube_api$/&\\n    ${timeout}\\n    ${servers}/' ${HAPROXY}
+            sed -i 's/interval 3/interval 1/; s/fall 10/fall 2/' /etc/keepalived/keepalived.conf
+            mkdir -p /etc/systemd/system/keepalived.service.d
+            printf '%s\\n' '[Service]' Restart=always RestartSec=5 'ExecStartPre=-${flush}' \\
+                >/etc/systemd/system/keepalived.service.d/override.conf
+            systemctl daemon-reload
+            systemctl reload haproxy keepalived`);
+        await operator.awaitHealthy();
+        const notPassed = (await drilled(operator, 0)).filter(({ verdict }) => verdict !== "passed");
+        assert.deepEqual(
+            notPassed.map(({ name, verdict }) => [name, verdict]),
+            [["disk-full", "skipped"]],
+        );
+        await operator.awaitHealthy();
     });
 }

@@ -1,5 +1,6 @@
 import { failureDetectionCases } from "../cluster/failureDetection";
 import { loadGeneratorCases } from "../cluster/loadGenerator";
+import { secondFailureCases } from "../cluster/secondFailure";
 import { stormCases } from "../cluster/storm";
 import { suiteCluster } from "../clusterLab";
 
@@ -9,6 +10,7 @@ describe("outages", function () {
     const lab = suiteCluster();
 
     describe("as quorate probe and an independent load generator count them", () => loadGeneratorCases(lab));
+    describe("of a second host during a reboot", () => secondFailureCases(lab));
     describe("of all control planes at the same moment", () => stormCases(lab));
     describe("with fast failure detection, and an endpoint name", () => failureDetectionCases(lab));
 });
