@@ -46,6 +46,10 @@ class Incident extends Operator {
                 if (!isUp(world, world.hosts.get(name))) throw new Error(`${name}: no route to host`);
             };
             for (const name of ["stopApiServer", "startApiServer", "reboot"]) wrap("hosts", name, reach);
+            const { reboot } = ports.hosts;
+            // The power may fail while the request is on its way, and a reboot turns no host on.
+            ports.hosts.reboot = (name) =>
+                reboot(name).finally(() => this.offSince.has(name) && (this.host(name).upAt = Infinity));
             for (const name of Object.keys(ports.kubelets)) wrap("kubelets", name, reach);
             for (const [port, names] of Object.entries(CHANGES))
                 for (const name of names) wrap(port, name, (host, state) => this.record(name, host, state));
