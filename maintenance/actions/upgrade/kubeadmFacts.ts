@@ -12,7 +12,9 @@ import {
     addonTarget,
     etcdTarget,
     etcdTargetProblems,
+    etcdWarnings,
     type NodeVersions,
+    reachableEtcd,
     runtimeWarnings,
     targetProblems,
 } from "./kubeadmRules";
@@ -70,7 +72,8 @@ async function inspect(query: KubeadmQuery, nodes: readonly NodeVersions[], invo
     const offers = await onEveryHost(involved, (name) => ports.kubernetesPackages.resolve(name, `v${version}`, report));
     const controlPlane = involved.find((name) => inventoryHost(inventory, name).role === "control-plane");
     const tags = controlPlane === undefined ? {} : await ports.kubeadm.imageTags(controlPlane, version);
-    const etcdTag = etcdTarget(nodes, tags["etcd"]);
+    const wantedEtcd = etcdTarget(nodes, tags["etcd"]);
+    const etcdTag = wantedEtcd && reachableEtcd(nodes, wantedEtcd);
     const to = packagedRelease(version, tagVersion(etcdTag ?? ""));
     const previews = await onEveryHost(involved, (name) =>
         ports.kubeadm.preview(name, { kubernetes: version, etcdTag }),
@@ -86,7 +89,7 @@ async function inspect(query: KubeadmQuery, nodes: readonly NodeVersions[], invo
     const perHost = (lines: (name: string) => readonly string[] | undefined): string[] =>
         wishes.selected.flatMap((name) => (lines(name) ?? []).map((line) => withHost(name, line)));
     warnings.push(...perHost((name) => offers.get(name)?.warnings), ...perHost((name) => previews.get(name)?.warnings));
-    warnings.push(...runtimeWarnings(await ports.nodes.list()));
+    warnings.push(...etcdWarnings(wantedEtcd, etcdTag), ...runtimeWarnings(await ports.nodes.list()));
     return {
         to,
         hosts,

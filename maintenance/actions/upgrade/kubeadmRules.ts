@@ -49,6 +49,25 @@ export function etcdTarget(nodes: readonly NodeVersions[], proposed: string | un
     return [...tags, proposed ?? ""].reduce((best, tag) => (isOlder(version(best), version(tag)) ? tag : best));
 }
 
+/** The tag itself, or else that of the release from which etcd reaches it, and which every member needs first. Pure. */
+export function reachableEtcd(nodes: readonly NodeVersions[], tag: string): string {
+    const needed = ETCD_NEEDS[minorOf(tagVersion(tag) ?? "")];
+    const versions = nodes.flatMap(({ etcd }) => etcd?.version ?? []);
+    if (needed === undefined || !versions.some((version) => isOlder(version, needed))) return tag;
+    // A member that has the new minor version is not downgraded.
+    if (versions.some((version) => minorDistance(needed, version) > 0)) return tag;
+    return reachableEtcd(nodes, etcdTarget(nodes, tag.startsWith("v") ? `v${needed}` : `${needed}-0`) ?? tag);
+}
+
+/** Says what is left for another run. Pure. */
+export function etcdWarnings(wantedTag: string | undefined, tag: string | undefined): string[] {
+    if (wantedTag === tag) return [];
+    const [wanted, reached] = [wantedTag, tag].map((each) => tagVersion(each ?? ""));
+    return [
+        `etcd gets ${reached} instead of kubeadm's ${wanted}, because every member needs that release before the next minor version; to upgrade etcd further, run the same command again afterwards, which drains no node`,
+    ];
+}
+
 /** Why the members cannot get this version of etcd. Pure. */
 export function etcdTargetProblems(nodes: readonly NodeVersions[], target: string): string[] {
     const needed = ETCD_NEEDS[minorOf(target)];
