@@ -87,8 +87,17 @@ export interface ReleaseControl extends ReleaseReadings {
     restart(host: string, services: readonly Service[], report: Report): Promise<void>;
     /** Restarts a kubelet that the activation has connected directly to its own API server. */
     useLocalBalancer(controlPlane: string, report: Report): Promise<void>;
-    /** Restores the files that this run has replaced, and restarts these services. */
-    rollBack(host: string, runId: string, services: readonly Service[], reporter: Reporter): Promise<void>;
+    /**
+     * Restores the files that this run has replaced, and restarts these services.
+     * @param keepsEtcd leaves etcd's manifest as it is; only on a cluster that kubeadm has created
+     */
+    rollBack(
+        host: string,
+        runId: string,
+        services: readonly Service[],
+        reporter: Reporter,
+        keepsEtcd?: boolean,
+    ): Promise<void>;
     /** @throws RemoteError unless a write, a read, a watch and a pod log succeed through the host's own API server */
     canary(controlPlane: string): Promise<void>;
     /** Makes the host's controller manager and scheduler lead, once for each release. @throws RemoteError if one fails as the leader */

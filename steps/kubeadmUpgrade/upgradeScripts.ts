@@ -93,10 +93,11 @@ export function activateScript(host: InventoryHost, { runId, to }: ReleaseChange
     return maintenanceScript("activate-release", settings, ...texts);
 }
 
-/** Restores the files that a run has replaced, and restarts these services; idempotent. */
-export function rollBackScript(run: string, restarts: readonly Service[]): string {
+/** Restores the files that a run has replaced, and restarts these services; idempotent. @param keepsEtcd except for etcd's manifest */
+export function rollBackScript(run: string, restarts: readonly Service[], keepsEtcd = false): string {
     const texts = [...SWITCHING, ...SHARED.ending, SHARED.stopForRollback, load("rollBack.sh"), SHARED.restart];
-    return maintenanceScript("roll-back-release", { ...SHARED.restartSettings, run, restarts }, ...texts);
+    const settings = { ...SHARED.restartSettings, run, restarts, keeps_etcd: keepsEtcd };
+    return maintenanceScript("roll-back-release", settings, ...texts);
 }
 
 /** Prints the health, version and restart count of a node's components. */

@@ -81,15 +81,21 @@ function hasFailed(error: unknown): error is RemoteError {
 
 /** The error for a release or kubelet settings that have failed on the host: a RollbackError wherever a rollback is possible. */
 function releaseFailure(scope: Scope, why: string): Error {
-    if (workOf(scope).isIrreversible && restartOf(scope) !== undefined)
+    const keepsEtcd = workOf(scope).isIrreversible && restartOf(scope) !== undefined;
+    if (keepsEtcd && !rollsBackAroundEtcd(scope))
         return new Error(`${why}; it is not rolled back, because etcd may have upgraded its data`);
     const canRollBack = changesRelease(scope) || hasKubeletFields(scope);
     if (canRollBack && scope.notes.read(UNCORDONED) !== undefined)
         return new Error(
             `${why}; it is not rolled back, because it has passed this check before and may run pods again`,
         );
-    return canRollBack ? new RollbackError(`${scope.host.name} was rolled back: ${why}`) : new Error(why);
+    if (!canRollBack) return new Error(why);
+    const except = keepsEtcd ? `, except for etcd ${changeOf(scope).to.etcd}, which may have upgraded its data` : "";
+    return new RollbackError(`${scope.host.name} was rolled back${except}: ${why}`);
 }
+
+/** In a stack, a new etcd minor version has an upgrade of its own, and a host's release is one unit. */
+const rollsBackAroundEtcd = ({ settings }: Scope): boolean => settings.upgrade.kubeadm !== undefined;
 
 function rethrowAsReleaseFailure(scope: Scope): (error: unknown) => never {
     return (error) => {
@@ -98,15 +104,18 @@ function rethrowAsReleaseFailure(scope: Scope): (error: unknown) => never {
 }
 
 /** Whether the last member may have started its new etcd minor version, which upgrades the data of all members. */
-async function hasBootedIrreversibly({ host, ports, notes }: Scope): Promise<boolean> {
-    const before = notes.read(BOOT_BEFORE);
-    return before !== undefined && (await ports.hosts.bootId(host.name)) !== before;
+async function hasStartedNewEtcd(scope: Scope): Promise<boolean> {
+    const before = scope.notes.read(BOOT_BEFORE);
+    if (before === undefined) return false;
+    return restartOf(scope) !== undefined || (await scope.ports.hosts.bootId(scope.host.name)) !== before;
 }
 
 /** Restores the files that the run has replaced, and restarts nothing. */
 async function restoreFiles(scope: Scope): Promise<void> {
-    if (!changesRelease(scope) || (await hasBootedIrreversibly(scope))) return;
-    await scope.ports.releases.rollBack(scope.host.name, scope.runId, [], scope.progress);
+    if (!changesRelease(scope)) return;
+    const keepsEtcd = await hasStartedNewEtcd(scope);
+    if (keepsEtcd && !rollsBackAroundEtcd(scope)) return;
+    await scope.ports.releases.rollBack(scope.host.name, scope.runId, [], scope.progress, keepsEtcd);
 }
 
 /** For a phase whose undo starts kubelet, which must not read the configuration that {@link prepareRelease} has written. */
@@ -232,14 +241,16 @@ export const activateRelease: Phase<Scope> = {
     },
     async undo(scope) {
         const { host, ports, runId } = scope;
-        if (await hasBootedIrreversibly(scope)) {
+        const keepsEtcd = await hasStartedNewEtcd(scope);
+        if (keepsEtcd && !rollsBackAroundEtcd(scope)) {
             scope.progress.warn("it keeps the new release: it has rebooted, and etcd may have upgraded its data");
             return ports.releases.activate(host.name, changeOf(scope), scope.progress);
         }
         // A member that has never restarted still runs the previous release.
-        const restarts = servicesToRestart(scope).filter((each) => each !== "etcd" || restartOf(scope) !== undefined);
+        const hasRestarted = keepsEtcd || restartOf(scope) !== undefined;
+        const restarts = servicesToRestart(scope).filter((each) => each !== "etcd" || hasRestarted);
         await withdrawForRollback(scope, restarts);
-        await ports.releases.rollBack(host.name, runId, restarts, scope.progress);
+        await ports.releases.rollBack(host.name, runId, restarts, scope.progress, keepsEtcd);
     },
 };
 

@@ -55,6 +55,8 @@ export interface UpgradePlan {
     /** Of the first control plane whose static pods change. */
     readonly manifestDiff: readonly string[];
     readonly surged: readonly string[];
+    /** The last member to start a new minor version of etcd, which then upgrades its data. */
+    readonly irreversible?: { readonly host: string; readonly etcd: string };
     /** Only with `--kubernetes`: what a plain `kubeadm upgrade` would discard. An add-on's edit has no host. */
     readonly edits?: readonly (ManualEdit & { readonly host?: string })[];
 }
@@ -172,6 +174,7 @@ export function planUpgrade(health: DisruptionFacts, facts: UpgradeFacts, option
             cluster,
             manifestDiff: manifestDiff(inOrder),
             surged,
+            ...(last && { irreversible: { host: last.name, etcd: to.etcd } }),
             ...(facts.kubeadm && { edits: editsOf(facts) }),
         },
         upgrade: { to, hosts: Object.fromEntries(work), ...(kubeadm && { kubeadm }) },

@@ -37,7 +37,7 @@ const REBOOTS = { always: ["reboot"], required: ["reboot if required"], never: [
 
 /** The plan as text, without its heading or a final newline. Hosts with the same changes share their lines. */
 export function upgradeText(
-    { steps, hosts, cluster, manifestDiff, surged, edits }: UpgradePlan,
+    { steps, hosts, cluster, manifestDiff, surged, irreversible, edits }: UpgradePlan,
     inventory?: ClusterInventory,
 ): string {
     if (steps.length === 0) return WORDS.nothing;
@@ -57,6 +57,7 @@ export function upgradeText(
         ...[...changes].map(([lines, same]) => `${shortList(same.map(({ host }) => host))}:\n${lines}`),
         ...(cluster.length === 0 ? [] : ["The cluster:", indented(cluster.map(changeText))]),
         ...(manifestDiff.length === 0 ? [] : ["Static pod manifests:", indented(manifestDiff)]),
+        ...(irreversible ? [irreversibleText(irreversible, edits !== undefined)] : []),
         ...(edits ? editLines(edits) : []),
         ...surged.map((deployment) => `New pod first: ${deployment}`),
     ].join("\n");
@@ -74,6 +75,11 @@ export function editLines(edits: NonNullable<UpgradePlan["edits"]>): string[] {
         });
     });
     return ["Edits by hand that are kept, and that a plain `kubeadm upgrade` would discard:", ...lines];
+}
+
+function irreversibleText({ host, etcd }: NonNullable<UpgradePlan["irreversible"]>, isKubeadm: boolean): string {
+    const rest = isKubeadm ? " If that host fails, the rest of its upgrade is rolled back." : "";
+    return `etcd ${etcd} cannot be rolled back once it has started on ${host}.${rest}`;
 }
 
 function stepText(step: Step): string {

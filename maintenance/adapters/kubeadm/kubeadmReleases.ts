@@ -53,11 +53,11 @@ export function kubeadmReleases(shared: ReleaseControl, access: KubeadmAccess): 
             await step(host, "activate-release", script, reporter);
             await packages.install(host, `v${change.to.kubernetes}`, "kubelet", (line) => reporter.report(line));
         },
-        async rollBack(host, runId, services, reporter) {
+        async rollBack(host, runId, services, reporter, keepsEtcd) {
             const version = await progress(host, runId, "version");
             if (version === undefined) return;
             await packages.rollBack(host, version, (line) => reporter.report(line));
-            const script = rollingBack(inventory, host, services, scripts.rollBackScript(runId, services));
+            const script = rollingBack(inventory, host, services, scripts.rollBackScript(runId, services, keepsEtcd));
             await step(host, "roll-back-release", script, reporter);
         },
         verifyLeaders: (host, reporter) =>

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { prepareScript } from "../../../steps/kubeadmUpgrade/upgradeScripts";
+import { prepareScript, rollBackScript } from "../../../steps/kubeadmUpgrade/upgradeScripts";
 import { bashHost } from "./bashHost";
 
 const FLAGS = "/var/lib/kubelet/kubeadm-flags.env";
@@ -17,4 +17,28 @@ describe("preparing a kubeadm upgrade", () => {
         const copy = `/var/backups/quorate-upgrade/run-1/files${host().at(FLAGS)}`;
         assert.deepEqual([host().read(copy), host().mode(copy)], [host().read(FLAGS), "0640"]);
     });
+});
+
+describe("rolling a kubeadm upgrade back", () => {
+    const host = bashHost();
+    const BACKUP = "/var/backups/quorate-upgrade/run-1";
+    const MANIFESTS = ["etcd", "kube-apiserver"].map((name) => `/etc/kubernetes/manifests/${name}.yaml`);
+
+    for (const [keepsEtcd, etcd] of [
+        [false, "previous"],
+        [true, "repaired"],
+    ])
+        it(`restores ${keepsEtcd ? "every file but etcd's manifest" : "every file"}`, () => {
+            host().write(`${BACKUP}/run`, "run-1");
+            host().write(`${BACKUP}/activated`, "");
+            host().write(FLAGS, "");
+            for (const path of MANIFESTS) {
+                host().write(`${BACKUP}/files${host().at(path)}`, "previous");
+                host().write(`${BACKUP}/next${host().at(path)}`, "new");
+                host().write(path, path.includes("etcd") ? "repaired" : "new");
+            }
+            const { code, stdout, stderr } = host().run(rollBackScript("run-1", [], keepsEtcd));
+            assert.deepEqual([code, stderr, ...MANIFESTS.map((path) => host().read(path))], [0, "", etcd, "previous"]);
+            assert.equal(stdout.includes("etcd.yaml was edited"), !keepsEtcd);
+        });
 });

@@ -17,7 +17,10 @@ import { assertConsistent, hostsWith, planIn, upgradeOf } from "../../engine/sim
 import { REBOOT_W1 } from "../reboot/sampleRebootOptions";
 
 const [OLD, NEW] = [packagedRelease("1.35.4", "3.6.6"), packagedRelease("1.36.3", "3.6.8")];
+const NEXT = packagedRelease("1.37.3", "3.7.0");
 const NODES = ["cp1", "cp2", "cp3", "w1", "w2"];
+const BEFORE_NEXT = { ...NEW, etcd: "3.6.11" };
+const SINGLE = "lb1 lb2 cp1* w1+ w2+";
 
 function cluster({ from = OLD, to = NEW, shape = "lb1 lb2 cp1* cp2* cp3* w1+ w2+", recipients = ["age1x"] } = {}) {
     const shaped = shapedWorld(shape);
@@ -70,7 +73,7 @@ describe("the upgrade of a kubeadm cluster", () => {
 
     for (const [title, shape, nodes] of [
         ["leaves external etcd alone", "lb1 lb2 e1* e2* e3* cp1 cp2 cp3 w1+ w2+", NODES],
-        ["completes with one control plane", "lb1 lb2 cp1* w1+ w2+", ["cp1", "w1", "w2"]],
+        ["completes with one control plane", SINGLE, ["cp1", "w1", "w2"]],
     ])
         it(title, async () => {
             const { world } = cluster({ shape });
@@ -140,9 +143,9 @@ describe("the upgrade of a kubeadm cluster", () => {
         ["a downgrade", /1.35.1 would be a downgrade/, { to: packagedRelease("1.35.1") }],
         ["an unsupported version", /1.34 or newer/, { to: packagedRelease("1.33.1") }],
         [
-            "an etcd that is too old",
-            /needs 3.5.26 .*imageTag to 3.5.26-0/,
-            { from: packagedRelease("1.35.4", "3.5.21") },
+            "an etcd that is too old for a version without a known upgrade path",
+            /3.9.0 needs the previous minor version .*set etcd.local.imageTag/,
+            { to: packagedRelease("1.36.3", "3.9.0") },
         ],
         ["a cluster without a snapshot key", /recipients` in the cluster file/, { recipients: [] }],
         [
@@ -159,6 +162,28 @@ describe("the upgrade of a kubeadm cluster", () => {
             change?.(kubeadm);
             assert.match(await refusalOf(world, options), expected);
             assert.equal(kubeadm.cache.size, 0);
+        });
+
+    for (const [from, between, to] of [
+        [NEW, "3.6.11", NEXT],
+        [packagedRelease("1.35.4", "3.5.21"), "3.5.26", NEW],
+    ])
+        it(`reaches ${to.kubernetes} with etcd ${between}, and etcd ${to.etcd} in a second run without a drain`, async () => {
+            const { world, hosts, kubeadm } = cluster({ from, to: { ...to, etcd: between } });
+            kubeadm.etcd = to.etcd;
+            const { warnings } = await planIn(world);
+            const announced = `etcd gets ${between} instead of kubeadm's ${to.etcd}.* run the same command again`;
+            assert.match(warnings.join("\n"), new RegExp(announced));
+            for (const staged of [world.releases.staged, to]) {
+                world.releases.staged = staged;
+                assert.equal((await (await upgradeOf(world)).run()).kind, "finished");
+                assertConsistent(world);
+                for (const name of NODES) assert.equal(hosts[name].running.kubelet.kubernetes, to.kubernetes);
+                for (const name of NODES.slice(0, 3)) assert.equal(hosts[name].running.etcd.etcd, staged.etcd);
+            }
+            assert.equal(hosts.w1.cordons, 1);
+            const last = await planIn(world);
+            assert.deepEqual([last.plan.steps, last.warnings.filter((line) => line.includes("etcd gets"))], [[], []]);
         });
 
     it("does not advise a pinned etcd tag once a member has a newer one", async () => {
@@ -220,6 +245,27 @@ describe("the upgrade of a kubeadm cluster", () => {
         assert.deepEqual(hostsWith(world, NEW), []);
     });
 
+    for (const [shape, reboot] of [
+        [SINGLE, "required"],
+        [SINGLE, "always"],
+        [undefined, "required"],
+    ])
+        it(`keeps only a new etcd minor version if the API server of ${shape ? "the only" : "the last"} member crash-loops, with --reboot ${reboot}`, async () => {
+            const { world, hosts } = cluster({ from: BEFORE_NEXT, to: NEXT, shape });
+            hosts.cp1.fault = "crash-loop";
+            const { plan } = await planIn(world, { reboot });
+            assert.match(upgradeText(plan), /etcd 3.7.0 cannot be rolled back once it has started on cp1/);
+            const { run, drive } = await upgradeOf(world, { reboot });
+            drive.settings.acceptDowntime = world.hasOutages;
+            assert.match((await run()).why, /cp1 was rolled back, except for etcd 3.7.0.*crash-looping/);
+            assertConsistent(world);
+            assert.deepEqual(hosts.cp1.files, { ...BEFORE_NEXT, etcd: NEXT.etcd });
+            delete hosts.cp1.fault;
+            assert.equal((await run()).kind, "finished");
+            assertConsistent(world);
+            assert.equal(hosts.cp1.running["control-plane"], NEXT);
+        });
+
     it("never lowers the version of etcd or an add-on, and leaves add-ons of others alone", () => {
         assert.equal(etcdTarget([{ etcd: { tag: "3.6.6-0" } }, { etcd: { tag: "3.6.10-0" } }], "3.6.8-0"), "3.6.10-0");
         const target = (image, leftAlone?) => addonTarget({ name: "coredns", image, leftAlone }, "v1.14.2");
@@ -261,4 +307,26 @@ describe("a killed upgrade of a kubeadm cluster @simulation", function () {
                     else if (next === "run") await assertUpgraded(world);
                 }
             });
+
+    for (const next of ["run", "abort"])
+        it(`gets the only API server back from a crash loop on a new etcd with ${next === "run" ? "resume" : next}`, async () => {
+            const start = async () => {
+                const { world, hosts } = cluster({ from: BEFORE_NEXT, to: NEXT, shape: SINGLE });
+                hosts.cp1.fault = "crash-loop";
+                const upgrade = await upgradeOf(world);
+                upgrade.drive.settings.acceptDowntime = true;
+                return { world, hosts, ...upgrade };
+            };
+            const whole = await start();
+            await whole.run();
+            for (const [entry, found] of whole.drive.entries.entries()) {
+                if (found.kind !== "phase" || found.host !== "cp1") continue;
+                const { world, hosts, ...upgrade } = await start();
+                const killed = upgrade.run({ killedAt: { entry, written: found.state === "started" } });
+                await assert.rejects(killed, (error) => (error.cause ?? error) instanceof Killed, pointOf(found));
+                await upgrade[next]();
+                assertConsistent(world);
+                assert.equal(hosts.cp1.running["control-plane"].kubernetes, NEW.kubernetes, pointOf(found));
+            }
+        });
 });

@@ -183,6 +183,14 @@ describe("the rollback on a kubeadm node", () => {
         assert.match(sent.get("roll-back-release").command, /^restarts=\(control-plane\)$/m);
     });
 
+    it("keeps etcd's manifest only on request", async () => {
+        for (const keepsEtcd of [false, true]) {
+            const { releases, sent } = node({ progress: "version v1.35.4\n" });
+            await releases.rollBack("cp1", "run-1", [], REPORTER, keepsEtcd);
+            assert.match(sent.get("roll-back-release").command, new RegExp(`^keeps_etcd=${keepsEtcd}$`, "m"));
+        }
+    });
+
     it("does nothing on a node that the run has not changed", async () => {
         const { releases, changes } = node();
         await releases.rollBack("cp1", "run-1", [], REPORTER);

@@ -14,6 +14,8 @@ export interface SimKubeadm {
     readonly repositories: Record<string, string>;
     readonly previews: Record<string, Partial<NodePreview>>;
     unpullable?: RegExp;
+    /** The new kubeadm's default, if it is not the staged version. */
+    etcd?: string;
 }
 
 /** Adds repositories and registries, and the rule that nothing is used before its download or after its deletion. */
@@ -52,7 +54,7 @@ export function withKubeadm(world: World, ports: ClusterPorts, request: Request)
                 return { kubernetes: [files.kubernetes], etcdTag: running.etcd && `${files.etcd}-0` };
             }),
             imageTags: request((_name, version) => ({
-                etcd: `${staged.etcd}-0`,
+                etcd: `${releases.kubeadm!.etcd ?? staged.etcd}-0`,
                 "kube-proxy": `v${version}`,
                 coredns: "v1.14.2",
             })),

@@ -119,6 +119,10 @@ function hasFault({ releases }: World, name: string, ...faults: SimInstallation[
 function startServices(world: World, name: string, services: readonly Service[]): void {
     const { hosts } = world.releases!;
     const [host, own] = [world.hosts.get(name)!, hosts[name]!];
+    const isOlderEtcd = ({ running }: SimInstallation) => minorDistance(own.files.etcd, running.etcd!.etcd) > 0;
+    const members = Object.values(hosts).filter(({ running }) => running.etcd);
+    if (services.includes("etcd") && own.running.etcd && members.every(isOlderEtcd))
+        world.violations.push(`etcd of ${name} was downgraded after its data was upgraded`);
     for (const service of services) if (own.running[service]) own.running[service] = own.files;
     if (services.includes("kubelet") && own.kubelet) own.kubelet.isLoaded = own.kubelet.isActive === true;
     if (services.includes("control-plane")) own.startedAt = world.now;
@@ -302,14 +306,15 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
                 if (!isReady(world, world.hosts.get(name)!)) broken(`kubelet of ${name} may reach an older API server`);
                 own.isBypassing = false;
             }),
-            rollBack: script((own, name, _runId, services) => {
+            rollBack: script((own, name, _runId, services, _reporter, keepsEtcd) => {
                 if (own.backup === undefined) return;
                 own.isPrepared = own.isBypassing = false;
                 if (services.includes("control-plane")) {
                     if (isInRotation(world, name)) broken(`the API server of ${name} rolled back in rotation`);
                     world.hosts.get(name)!.apiStoppedAt = Infinity;
                 }
-                switchTo(name, own.backup, services);
+                const { etcd, etcdSettings } = own.files;
+                switchTo(name, keepsEtcd ? { ...own.backup, etcd, etcdSettings } : own.backup, services);
                 restart(world, name, services);
                 if (services.length === 0) own.backup = undefined;
             }),
