@@ -21,6 +21,7 @@ const packageOf: Readonly<Record<string, readonly string[]>> = {
     rpmbuild: ["rpm"],
     createrepo_c: ["createrepo-c"],
     cpio: ["cpio"],
+    runc: ["runc"],
     gcc: ["gcc", "libc6-dev"],
     chromium: ["chromium"],
     python3: ["python3"],
@@ -61,6 +62,7 @@ export const dnfPrograms: readonly string[] = ["dnf", "rpmbuild", "createrepo_c"
 const onDemand = [
     "gcc",
     "iptables",
+    "runc",
     "chromium",
     "python3",
     "age",

@@ -50,13 +50,26 @@ export interface NodePreview {
     readonly warnings: readonly string[];
 }
 
+/** What the new binaries say about a node's settings. */
+export interface SettingsCheck {
+    /** Each has the binary's error, and the files with that setting. */
+    readonly problems: readonly string[];
+    /** Why a binary could not be asked. */
+    readonly warnings: readonly string[];
+}
+
 /** What the upgrade of a cluster that kubeadm has created reads. A method with a version needs that version's unpacked kubeadm. */
 export interface KubeadmReadings {
     cluster(): Promise<KubeadmCluster>;
     manifestVersions(controlPlane: string): Promise<ManifestVersions>;
-    /** By the last part of each image's name. They are kubeadm's defaults, unless its configuration pins them. */
+    /**
+     * By the last part of each image's name. They are kubeadm's defaults, unless its configuration pins them.
+     * @throws RefusedError if that kubeadm rejects its configuration
+     */
     imageTags(controlPlane: string, version: string): Promise<Readonly<Record<string, string>>>;
     preview(node: string, target: KubeadmTarget): Promise<NodePreview>;
+    /** Runs the new kubelet and the images of the preview, which must have been pulled, so that they start nothing. */
+    checkSettings(node: string, target: KubeadmTarget): Promise<SettingsCheck>;
     addonEdits(controlPlane: string, addon: Addon): Promise<readonly ManualEdit[]>;
 }
 

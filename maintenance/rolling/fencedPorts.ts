@@ -111,6 +111,7 @@ const READINGS: Record<
         manifestVersions: true,
         imageTags: true,
         preview: true,
+        checkSettings: true,
         addonEdits: true,
     } satisfies Names<KubeadmReadings>,
     kubernetesPackages: { resolve: true } satisfies Names<Pick<KubernetesPackages, "resolve">>,

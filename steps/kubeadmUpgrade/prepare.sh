@@ -1,5 +1,6 @@
 # Writes a node's next files to $backup/next, and copies the ones that they replace to $backup/files. Nothing that runs reads either.
-# Standard input has kubeadm's configuration in base64, then `PATH SHA256 BASE64` for each manifest. Needs backup.sh and kubeadm.sh.
+# Standard input has kubeadm's configuration in base64, then `PATH SHA256 BASE64` for each manifest. Needs backup.sh, kubeadm.sh
+# and kubeletFlags.sh.
 ! is_prepared || exit 0
 install -d -m 0700 "${backup%/*}" "$backup"
 rm -rf "$backup"/{files,next,activated,renewed}
@@ -28,7 +29,6 @@ fi
 # These phases remove flags that the next kubelet rejects. They also overwrite config.yaml, fail on a comment, and drop or garble flags
 # without a value. So they get temporary files, and only show which flags to remove.
 flags=$(next_file /var/lib/kubelet/kubeadm-flags.env)
-comment='^\s*[#;]' value="(=| +)[^-[:space:]\"'\\][^[:space:]\"'\\]*"
 mapfile -t words < <(grep -v "$comment" "$flags" | grep -oE -e "--[a-z0-9_-]+$value" | sed -E 's/ +/=/')
 echo "KUBELET_KUBEADM_ARGS=\"${words[*]}\"" >"$backup/migrated"
 cp /var/lib/kubelet/config.yaml "$backup/discarded"
@@ -39,7 +39,7 @@ migrate_flags() {
 unshare --mount bash -c "$(declare -p kubeadm; declare -f run_kubeadm migrate_flags); migrate_flags \"\$@\"" - "$backup/migrated" "$backup/discarded" >/dev/null
 removed=()
 for flag in "${words[@]%%=*}"; do grep -qF -e "$flag=" "$backup/migrated" || removed+=("$flag"); done
-for flag in "${removed[@]}"; do sed -i -E "/$comment/!s/$flag$value *//g" "$flags"; done
+for flag in "${removed[@]}"; do remove_flag "$flags" "$flag"; done
 rm "$backup"/{migrated,discarded}
 # From 1.34, kubeadm turns this flag into a field.
 if [[ ${removed[*]} == *--container-runtime-endpoint* ]]; then

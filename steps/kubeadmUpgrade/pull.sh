@@ -1,8 +1,6 @@
 # Pulls each of $images that is absent. Like kubeadm, it calls the CRI, so the runtime's mirrors and credentials apply; hosts may have
-# no crictl. $requests has a gRPC message for each image.
+# no crictl. $requests has a gRPC message for each image. Needs criSocket.sh.
 set -euo pipefail
-socket=$(sed -nE 's/^[^#]*(containerRuntimeEndpoint"?: *|--container-runtime-endpoint[= ])["'\'']?(unix:\/\/)?(\/[^"'\'' ]+).*/\3/p' \
-    /var/lib/kubelet/{config.yaml,kubeadm-flags.env} /etc/{default,sysconfig}/kubelet 2>/dev/null | tail -n 1) || :
 work=$(mktemp -d /run/quorate-pull.XXXXXX)
 trap 'rm -rf "$work"' EXIT
 
@@ -11,7 +9,7 @@ returns_image() {
     : >"$work/body"
     : >"$work/headers"
     base64 -d <<<"$2" | curl --silent --show-error --max-time 600 --noproxy '*' --http2-prior-knowledge \
-        --unix-socket "${socket:-/run/containerd/containerd.sock}" --header 'content-type: application/grpc' --header 'te: trailers' \
+        --unix-socket "$socket" --header 'content-type: application/grpc' --header 'te: trailers' \
         --data-binary @- --dump-header "$work/headers" --output "$work/body" "http://localhost/runtime.v1.ImageService/$1" 2>"$work/error"
     [ "$(stat -c %s "$work/body")" -gt 5 ]
 }

@@ -4,7 +4,8 @@ import { API_FLAG } from "../apiServer/apiServerScripts";
 import { loadScript } from "../hostScript";
 import { maintenanceScript, STEP_FUNCTIONS } from "../maintenanceScript";
 import { IS_SERVING, MANIFEST_COPIES, VERIFY_LEADERS } from "../manifests/manifestScripts";
-import { unpackedKubeadm } from "../packages/kubernetesScripts";
+import { unpackedKubeadm, unpackedKubelet } from "../packages/kubernetesScripts";
+import { UNIT_COMMAND } from "../reboot/rebootScripts";
 import { type Addon, ADDONS, type ReleaseChange, type Service, SHARED, UPGRADE_LOCK } from "../release/releaseScripts";
 import { shellQuote } from "../shellQuote";
 
@@ -13,6 +14,8 @@ export const CONTROL_PLANE = ["kube-apiserver", "kube-controller-manager", "kube
 
 const load = (name: string): string => loadScript(__dirname, name);
 const KUBEADM = load("kubeadm.sh");
+const KUBELET_FLAGS = load("kubeletFlags.sh");
+const CRI_SOCKET = load("criSocket.sh");
 const SERVING = [IS_SERVING, API_FLAG, load("serving.sh")];
 // With coreutils 9.1, as in Debian 12, `cp -p --parents` copies an absolute path only if the working directory is the root.
 const SWITCHING = [
@@ -48,7 +51,12 @@ export function listImagesScript(version: string): string {
 
 /** Pulls the images that a node lacks, and fails with the first that cannot be pulled. */
 export function pullScript(images: readonly string[]): string {
-    return maintenanceScript("pull-images", { images, requests: images.map(imageRequest) }, load("pull.sh"));
+    return maintenanceScript(
+        "pull-images",
+        { images, requests: images.map(imageRequest) },
+        CRI_SOCKET,
+        load("pull.sh"),
+    );
 }
 
 /** The CRI's ImageStatusRequest and PullImageRequest have an ImageSpec as field 1, which has the image as field 1. */
@@ -60,6 +68,18 @@ function imageRequest(image: string): string {
     prefix.writeUInt32BE(message.length, 1);
     return Buffer.concat([prefix, message]).toString("base64");
 }
+
+/** Part of the invalid setting that ends a trial. A binary that reports only this one has accepted the others. */
+export const STOP_WORD = "quorate-trial";
+
+/** Prints how the unpacked kubelet exits with the node's settings, and their files, which may contain secrets. */
+export function tryKubeletScript(version: string): string {
+    const settings = { kubeadm: kubeadmOf(version), kubelet: unpackedKubelet(`v${version}`), stop_word: STOP_WORD };
+    return maintenanceScript("try-kubelet", settings, UNIT_COMMAND, KUBELET_FLAGS, load("tryKubelet.sh"));
+}
+
+/** See tryImages.sh for its input and output. */
+export const TRY_IMAGES = maintenanceScript("try-images", {}, CRI_SOCKET, load("tryImages.sh"));
 
 /** Prints `version V` if this run may have changed the host, and `prepared yes` unless a rollback has started. */
 export function showProgressScript(run: string): string {
@@ -76,7 +96,7 @@ export function prepareScript({ runId, to }: ReleaseChange, manifestCount: numbe
         manifest_count: manifestCount,
         kubelet_server: kubeletServer,
     };
-    return maintenanceScript("prepare-release", settings, ...SWITCHING, KUBEADM, load("prepare.sh"));
+    return maintenanceScript("prepare-release", settings, ...SWITCHING, KUBEADM, KUBELET_FLAGS, load("prepare.sh"));
 }
 
 /** Puts the prepared files in place; idempotent. @param isServing for the only control plane, which has not been stopped */

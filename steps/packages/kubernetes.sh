@@ -79,7 +79,7 @@ resolve_package() {
     target=$(offered "$1" | awk -v prefix="$version-" 'index($0, prefix) == 1' | tail -n 1)
     [ -n "$target" ] || decline "the repository for v$minor has no $1 $version; it has: $(offered "$1" | sed 's/-.*//' | uniq | xargs | grep . || echo none)" \
         "choose one of these versions, or update the mirror"
-    [[ $verb == resolve && $1 != kubeadm ]] || fetch new "$1" "$target"
+    [[ $verb == resolve && $1 == kubectl ]] || fetch new "$1" "$target"
     use_repository "$(cut -d. -f1,2 <<<"$now")"
     offered "$1" | grep -xF "$now" >/dev/null ||
         decline "the repository no longer has the installed $1 $now, which a rollback needs" "add it to the mirror, or install a revision that the repository has"
@@ -112,11 +112,14 @@ keep_edited_units() {
     done
 }
 
-# unpack_kubeadm DIRECTORY
-unpack_kubeadm() {
+# unpack_binaries DIRECTORY
+unpack_binaries() {
+    local name
     mkdir -p "$work/unpacked" "${unpacked%/*}"
-    (cd "$work/unpacked" && "${format}_unpack" "$1/new/kubeadm.$format")
-    mv -f "$work/unpacked/usr/bin/kubeadm" "$unpacked"
+    for name in kubeadm kubelet; do
+        (cd "$work/unpacked" && "${format}_unpack" "$1/new/$name.$format" $name)
+        mv -f "$work/unpacked/usr/bin/$name" "${unpacked%/*}/$name"
+    done
     timeout 60 "$unpacked" version --output short >"$work/errors" 2>&1 ||
         decline "the new kubeadm does not run: $(last_errors)" "check that $cache is not mounted with noexec"
 }
@@ -147,13 +150,13 @@ resolve() {
     edited_units | awk '{ print "warning " $1 " was edited, and its package replaces it, so the upgrade keeps it as " $2 }'
     if described=$(describe_download); then
         echo "$described"
-        unpack_kubeadm "$downloaded"
+        unpack_binaries "$downloaded"
         return
     fi
     for name in "${names[@]}"; do resolve_package "$name"; done
     use_repository "$minor"
     ! "${format}_is_unverified" || echo "warning $source_file turns off the signature checks of the Kubernetes packages"
-    unpack_kubeadm "$work/packages"
+    unpack_binaries "$work/packages"
     [ "$verb" = download ] || return 0
     echo "$source_minor" >"$work/packages/minor"
     find "$work/packages" "${unpacked%/*}" ! -type l -exec sync {} +

@@ -9,7 +9,7 @@ rpm_installed() {
 
 rpm_name() { timeout 60 rpm --query --nosignature --queryformat '%{NAME}' --package "$1"; }
 rpm_version() { timeout 60 rpm --query --nosignature --queryformat '%{EVR}' --package "$1"; }
-rpm_unpack() { cpio --quiet --extract --make-directories ./usr/bin/kubeadm < <(rpm2cpio "$1"); }
+rpm_unpack() { cpio --quiet --extract --make-directories "./usr/bin/$2" < <(rpm2cpio "$1"); }
 rpm_verify() { timeout 120 rpm --verify --nodeps --noscripts "$1"; }
 rpm_is_unverified() { grep -qiE '^gpgcheck *= *(0|no|false|off)' "$repository"/sources/*; }
 

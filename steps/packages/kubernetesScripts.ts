@@ -21,6 +21,11 @@ export function unpackedKubeadm(version: string): string {
     return `${CACHE}/resolved/${version}/kubeadm`;
 }
 
+/** The new kubelet is next to it. */
+export function unpackedKubelet(version: string): string {
+    return `${CACHE}/resolved/${version}/kubelet`;
+}
+
 /**
  * `resolve` and `download` print lines of `source FILE`, `package NAME INSTALLED TARGET` and `warning TEXT`. If they refuse, they print
  * `refused REASON` and `advice TEXT`, and exit with 0.

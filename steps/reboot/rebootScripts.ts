@@ -55,7 +55,9 @@ export function bootIdScript(host: InventoryHost): string {
     );
 }
 
-const CONFIGURATIONS = ["unitCommand.sh", "configurations.sh"].map((name) => loadScript(__dirname, name));
+/** The function `load_unit`, which reads how systemd would start a service. */
+export const UNIT_COMMAND = loadScript(__dirname, "unitCommand.sh");
+const CONFIGURATIONS = [UNIT_COMMAND, loadScript(__dirname, "configurations.sh")];
 
 /**
  * Prints the services that would not survive a restart, one a line.

@@ -1,5 +1,6 @@
 import { ensureArtifact } from "../../lab/artifacts/artifact";
 import { clusterArtifacts } from "../../lab/artifacts/catalogue";
+import { ensurePrograms } from "../../lab/programs";
 import { Progress } from "../../lab/progress";
 import { debianEtcdTools } from "../contract/steps/etcdTools";
 import { sshdRoot } from "../contract/steps/openSshServer";
@@ -13,6 +14,7 @@ async function main(): Promise<void> {
     await snapshotTools();
     await debianEtcdTools();
     await sshdRoot();
+    await ensurePrograms(["runc"], new Progress());
     for (const artifact of clusterArtifacts.filter(({ name }) =>
         ["containerd", "kubernetes", "skipper"].includes(name),
     )) {

@@ -5,7 +5,13 @@ import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { errorLine } from "../../base/errorLine";
 import { findingsOf } from "../../checks/check";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
-import { type KubeadmCluster, type ManualEdit, type NodePreview, tagVersion } from "../../cluster/kubeadm";
+import {
+    type KubeadmCluster,
+    type KubeadmTarget,
+    type ManualEdit,
+    type NodePreview,
+    tagVersion,
+} from "../../cluster/kubeadm";
 import type { Report } from "../../cluster/report";
 import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
 import {
@@ -18,7 +24,7 @@ import {
     runtimeWarnings,
     targetProblems,
 } from "./kubeadmRules";
-import { onEveryHost, refuseIfAny, withHost } from "./onEveryHost";
+import { onEveryHost, refuseIfAny, withHosts } from "./onEveryHost";
 import { apiObstacles, gatherPackageFacts, type UpgradeFacts, type UpgradeChoices } from "./upgradeFacts";
 
 /** An upgrade of a kubeadm cluster that is being planned. */
@@ -32,8 +38,8 @@ export interface KubeadmQuery {
 }
 
 /**
- * Progress comes from the running versions, so an upgrade that was started by hand is finished. The new kubeadm is unpacked on the
- * hosts only for the duration of this call.
+ * Progress comes from the running versions, so an upgrade that was started by hand is finished. The new kubeadm and kubelet are
+ * unpacked on the hosts only for the duration of this call; the control planes' new images stay.
  * @throws RefusedError for a version that the cluster cannot get
  */
 export async function gatherKubeadmFacts(query: KubeadmQuery): Promise<UpgradeFacts> {
@@ -76,7 +82,7 @@ async function inspect(query: KubeadmQuery, nodes: readonly NodeVersions[], invo
     const etcdTag = wantedEtcd && reachableEtcd(nodes, wantedEtcd);
     const to = packagedRelease(version, tagVersion(etcdTag ?? ""));
     const previews = await onEveryHost(involved, (name) =>
-        ports.kubeadm.preview(name, { kubernetes: version, etcdTag }),
+        checkedPreview(query, name, { kubernetes: version, etcdTag }),
     );
     const packages = await gatherPackageFacts(inventory, wishes, ports, report);
     const hosts = inventory.hosts.map((host) => {
@@ -87,7 +93,7 @@ async function inspect(query: KubeadmQuery, nodes: readonly NodeVersions[], invo
     const cluster = await ports.kubeadm.cluster();
     const { images, warnings, ...addons } = await inspectAddons(cluster, tags, controlPlane ?? "", ports);
     const perHost = (lines: (name: string) => readonly string[] | undefined): string[] =>
-        wishes.selected.flatMap((name) => (lines(name) ?? []).map((line) => withHost(name, line)));
+        withHosts(wishes.selected.flatMap((host) => (lines(host) ?? []).map((line) => ({ host, line }))));
     warnings.push(...perHost((name) => offers.get(name)?.warnings), ...perHost((name) => previews.get(name)?.warnings));
     warnings.push(...etcdWarnings(wantedEtcd, etcdTag), ...runtimeWarnings(await ports.nodes.list()));
     return {
@@ -104,6 +110,24 @@ async function inspect(query: KubeadmQuery, nodes: readonly NodeVersions[], invo
         ],
         kubeadm: { ...addons, etcdTag, warnings },
     };
+}
+
+/** A selected node's preview, with what the new binaries say about its settings. They are in the images, so it pulls those. */
+async function checkedPreview(
+    { wishes, ports, report }: KubeadmQuery,
+    node: string,
+    target: KubeadmTarget,
+): Promise<NodePreview> {
+    const preview = await ports.kubeadm.preview(node, target);
+    // The next files are not known before a conflict is resolved.
+    if (!wishes.selected.includes(node) || preview.objections.length > 0) return preview;
+    try {
+        if (preview.images.length > 0) await ports.kubeadm.pull(node, preview.images, report);
+        const { problems, warnings } = await ports.kubeadm.checkSettings(node, target);
+        return { ...preview, objections: problems, warnings: [...preview.warnings, ...warnings] };
+    } catch (error) {
+        return { ...preview, objections: [errorLine(error)] };
+    }
 }
 
 function releaseOf({ oldest, etcd }: NodeVersions, to: Release, preview: NodePreview | undefined): Release {

@@ -7,9 +7,13 @@ import { shortList } from "../../base/shortList";
 
 const PARALLEL = 20;
 
-/** The line, starting with the host's name. */
-export const withHost = (host: string, line: string): string =>
-    line.startsWith(`${host}: `) ? line : `${host}: ${line}`;
+/** Each distinct line once, starting with the names of its hosts. */
+export function withHosts(lines: readonly { readonly host: string; readonly line: string }[]): string[] {
+    const same = groupBy(lines, ({ host, line }) =>
+        line.startsWith(`${host}: `) ? line.slice(host.length + 2) : line,
+    );
+    return [...same].map(([line, group]) => `${shortList(group.map(({ host }) => host))}: ${line}`);
+}
 
 /** For the time before the first host's upgrade. @throws RefusedError */
 export function refuseIfAny(objections: readonly string[]): void {
@@ -25,15 +29,14 @@ export async function onEveryHost<T>(
     const limit = pLimit(PARALLEL);
     const results = await Promise.allSettled(hosts.map((host) => limit(() => work(host))));
     const answers = new Map<string, T>();
-    const failures: { host: string; why: string }[] = [];
+    const failures: { host: string; line: string }[] = [];
     for (const [index, result] of results.entries()) {
         const host = hosts[index] ?? "";
         if (result.status === "fulfilled") answers.set(host, result.value);
         else if (result.reason instanceof LockLostError) throw result.reason;
-        else failures.push({ host, why: withHost(host, reasonOf(result.reason)).slice(host.length) });
+        else failures.push({ host, line: reasonOf(result.reason) });
     }
-    const same = [...groupBy(failures, ({ why }) => why)];
-    refuseIfAny(same.map(([why, group]) => `${shortList(group.map(({ host }) => host))}${why}`));
+    refuseIfAny(withHosts(failures));
     return answers;
 }
 

@@ -56,6 +56,8 @@ export interface UpgradedManifest {
     readonly component: string;
     /** Undefined if the live file stays. */
     readonly text: string | undefined;
+    /** The new kubeadm's rendering, without the edits. */
+    readonly rendered: string;
     readonly image: string;
     readonly edits: readonly ManualEdit[];
     /** From the live file to the new one. */
@@ -85,6 +87,7 @@ export function upgradeManifest(
     return {
         component,
         text: changes.length === 0 ? undefined : text,
+        rendered: texts.next,
         image: mainContainer(merged, component).image ?? "",
         edits: described(edits, file, component),
         changes,

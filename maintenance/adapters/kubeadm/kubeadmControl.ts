@@ -2,13 +2,15 @@ import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import { listImagesScript, pullScript, renderAddonScript } from "../../../steps/kubeadmUpgrade/upgradeScripts";
 import { ADDONS } from "../../../steps/release/releaseScripts";
+import { RefusedError } from "../../base/refusedError";
 import { imageParts, type KubeadmControl, type KubeadmTarget, type NodePreview } from "../../cluster/kubeadm";
 import { runDetached } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
-import type { Remote } from "../ssh/remote";
+import { type Remote, RemoteError } from "../ssh/remote";
 import { readCluster, readConfigMap, type ReadObject, readWorkload } from "./clusterObjects";
 import { KUBELET_CONFIG, kubeletEdits, type Workload, workloadEdits } from "./edits";
 import { NodeFiles } from "./nodeFiles";
+import { checkSettings } from "./settingsCheck";
 
 const PULL = { unit: "quorate-pull-images", what: "pulling images", deadline: Duration.parse("1h") };
 
@@ -20,16 +22,15 @@ export function openKubeadmControl(remote: Remote, inventory: ClusterInventory, 
         manifestVersions: async (host) => (await filesOf(host)).versions(),
         async imageTags(host, kubernetes) {
             const node = await filesOf(host);
-            const list = await node.run(
-                listImagesScript(kubernetes),
-                "listing images",
-                node.configuration({ kubernetes }),
-            );
+            const list = await node
+                .run(listImagesScript(kubernetes), "listing images", node.configuration({ kubernetes }))
+                .catch(refuseConfiguration(kubernetes));
             const images = list.trim().split("\n").map(imageParts);
             return Object.fromEntries(images.map(({ repository, tag }) => [repository.replace(/.*\//, ""), tag]));
         },
         preview: async (host, target) =>
             preview(await filesOf(host), target, await readConfigMap(read, "kubelet-config", "kubelet")),
+        checkSettings: async (host, target) => checkSettings(await filesOf(host), target),
         async addonEdits(host, addon) {
             const [node, live] = await Promise.all([filesOf(host), readWorkload(read, addon)]);
             if (live === undefined) return [];
@@ -44,6 +45,16 @@ export function openKubeadmControl(remote: Remote, inventory: ClusterInventory, 
                 { report },
             );
         },
+    };
+}
+
+/** For `catch`, at the new kubeadm's first use of its configuration. */
+function refuseConfiguration(version: string): (error: unknown) => never {
+    return (error) => {
+        if (!(error instanceof RemoteError && error.exit === 1)) throw error;
+        const remedy = "remove or correct it with `kubectl -n kube-system edit configmap kubeadm-config`";
+        const reason = `kubeadm ${version} rejects a setting in the ConfigMap kube-system/kubeadm-config (${error.stderrTail}): ${remedy}`;
+        throw new RefusedError("upgrade", [reason], "then run again");
     };
 }
 

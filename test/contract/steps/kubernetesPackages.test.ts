@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { kubernetesPackages } from "../../../maintenance/adapters/host/kubernetesPackages";
-import { kubernetesPackagesScript } from "../../../steps/packages/kubernetesScripts";
+import { kubernetesPackagesScript, unpackedKubelet } from "../../../steps/packages/kubernetesScripts";
 import { type Format, LOCKS, packageHost, SOURCE } from "./packageHost";
 
 const VERSION = "v1.36.3";
@@ -42,7 +42,7 @@ for (const format of ["deb", "rpm"] as const) {
         const byHand = format === "deb" ? "dpkg --install" : "rpm --upgrade";
         const unsign = `cd ${repository("1.36")}; ${format === "deb" ? "rm InRelease" : "rpmsign --delsign *.rpm; rm -r repodata; createrepo_c ."}`;
 
-        it("are resolved to exact revisions, with a kubeadm that runs, and without a change", async () => {
+        it("are resolved to exact revisions, with a kubeadm and a kubelet that run, and without a change", async () => {
             const files = () => host.run("find /var/cache /var/lib/apt* /etc/apt /etc/dnf -type f -ls || true");
             const before = [host.state(), files()];
             const { kubeadm, ...offer } = await host.resolve();
@@ -50,7 +50,7 @@ for (const format of ["deb", "rpm"] as const) {
                 ([name, revision]) => ({ name, installed: "1.35.4-1.1", target: `1.36.3-${revision}` }),
             );
             assert.deepEqual(offer, { packages, source: SOURCE[format], warnings: [] });
-            assert.equal(host.run(kubeadm), "v1.36.3-1.1");
+            assert.deepEqual([host.run(kubeadm), host.run(unpackedKubelet(VERSION))], ["v1.36.3-1.1", "v1.36.3-2.1"]);
             await host.clean("resolved");
             assert.deepEqual([host.state(), files()], before);
         });

@@ -13,6 +13,13 @@ import { shellQuote } from "../../../steps/shellQuote";
 /** On the loopback interface of the host's own network namespace; kubeadm refuses 127.0.0.1. */
 export const ADDRESS = "192.0.2.21";
 
+/** What systemd shows of the unit that the packages install. */
+const KUBELET_UNIT = `MainPID=0
+ExecStart={ path=/usr/bin/kubelet ; argv[]=/usr/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS ; ignore_errors=no ; pid=0 }
+Environment="KUBELET_KUBECONFIG_ARGS=--bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf" KUBELET_CONFIG_ARGS=--config=/var/lib/kubelet/config.yaml
+EnvironmentFiles=/var/lib/kubelet/kubeadm-flags.env (ignore_errors=yes)
+EnvironmentFiles=/etc/default/kubelet (ignore_errors=yes)`;
+
 /** Everything that scripts write is in memory. The namespaces end when standard input is closed. */
 const SETUP = `set -e
 mount -t tmpfs none "$1"; cd "$1"; mkdir etc work bin programs
@@ -20,7 +27,9 @@ for directory in "\${@:2}"; do mkdir "programs/\${directory##*/}"; mount --bind 
 mount -t overlay -o "lowerdir=/etc,upperdir=$1/etc,workdir=$1/work" none /etc
 for directory in /var /run /opt /etc/kubernetes; do mkdir -p $directory; mount -t tmpfs none $directory; done
 ip link set lo up; ip address add ${ADDRESS}/32 dev lo
-printf '#!/bin/sh\\n[ "$2" != --property=MainPID ] || echo 0\\n' >bin/systemctl; chmod +x bin/systemctl; ln -s /bin/true bin/sync
+echo ${shellQuote(KUBELET_UNIT)} >kubelet.service
+printf '#!/bin/sh\\ncase $2 in --property=MainPID) echo 0 ;; kubelet.service) cat ~/kubelet.service ;; esac\\n' >bin/systemctl
+chmod +x bin/systemctl; ln -s /bin/true bin/sync
 echo ready; read -r _`;
 
 /** A host with its own files, processes and network, but without systemd or kubelet. */

@@ -291,6 +291,8 @@ export const SENT: readonly string[] = [
     packaged.renderScript(),
     packaged.renderAddonScript("coredns"),
     packaged.pullScript(["coredns:v1"]),
+    packaged.tryKubeletScript("1.36.3"),
+    packaged.TRY_IMAGES,
     packaged.prepareScript(change, 1),
     packaged.activateScript(controlPlane, change, false),
     packaged.rollBackScript("1", release.SERVICES),

@@ -100,14 +100,14 @@ describe("the upgrade of a kubeadm cluster", () => {
         assert.deepEqual([hostsWith(world, OLD), world.releases.recorded.kubernetes], [["w1"], NEW.kubernetes]);
     });
 
-    it("plans with each edit once, and leaves nothing on the hosts", async () => {
+    it("plans with each edit once, and leaves only the control planes' images on the hosts", async () => {
         const { world, kubeadm } = cluster();
         const edits = [{ file: "config.yaml", field: "maxPods", change: "added" }];
         Object.assign(kubeadm.previews, { w1: { edits }, w2: { edits } });
         const { plan, warnings } = await planIn(world);
         assert.match(upgradeText(plan), /would discard:\n {2}config.yaml on w1, w2:\n {4}maxPods \(added\)$/);
         assert.doesNotMatch(`${upgradeText(plan)} ${warnings}`, /0\.0\.0/);
-        assert.deepEqual([kubeadm.cache.size, kubeadm.pulled.size], [0, 0]);
+        assert.deepEqual([kubeadm.cache.size, kubeadm.pulled.size], [0, 3]);
     });
 
     it("warns once about the nodes with containerd 1, and refuses nothing", async () => {
@@ -155,6 +155,18 @@ describe("the upgrade of a kubeadm cluster", () => {
             ({ repositories }) => (repositories.w1 = repositories.w2 = "unsigned"),
         ],
         ["a conflict", /^cp3: a conflict$/, {}, ({ previews }) => (previews.cp3 = { objections: ["a conflict"] })],
+        [
+            "a setting that the new binaries reject, once for all hosts",
+            /^cp2: a flag\ncp2, w1, w2: a gate$/,
+            {},
+            (kubeadm) => (kubeadm.rejected = { cp2: ["a flag", "a gate"], w1: ["a gate"], w2: ["a gate"] }),
+        ],
+        [
+            "a control plane's image that cannot be pulled",
+            /^cp3: cannot pull kube-apiserver:v1.36.3$/,
+            {},
+            (kubeadm) => (kubeadm.unpullable = /cp3 kube-apiserver/),
+        ],
         ["a worker before the control planes", /kubelet on w1 would be newer/, {}, undefined, { selected: ["w1"] }],
     ])
         it(`refuses ${title}`, async () => {
@@ -227,8 +239,8 @@ describe("the upgrade of a kubeadm cluster", () => {
     ])
         it(`stops before any host leaves service if ${host} cannot pull ${image}, and resumes`, async () => {
             const { world, kubeadm, hosts } = cluster();
-            kubeadm.unpullable = new RegExp(`${host} .*${image}`);
             const { run } = await upgradeOf(world);
+            kubeadm.unpullable = new RegExp(`${host} .*${image}`);
             const { kind, why } = await run();
             assert.match(`${kind} ${why}`, new RegExp(`^refused .*${host}: cannot pull .*${image}:v1.36.3`));
             assert.ok(NODES.every((name) => hosts[name].cordons === 0));

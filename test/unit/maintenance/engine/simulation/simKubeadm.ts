@@ -13,6 +13,8 @@ export interface SimKubeadm {
     /** Why a host's repository is refused. */
     readonly repositories: Record<string, string>;
     readonly previews: Record<string, Partial<NodePreview>>;
+    /** What the new binaries reject on a host. */
+    rejected?: Record<string, string[]>;
     unpullable?: RegExp;
     /** The new kubeadm's default, if it is not the staged version. */
     etcd?: string;
@@ -68,6 +70,11 @@ export function withKubeadm(world: World, ports: ClusterPorts, request: Request)
                     warnings: [],
                     ...previews[name],
                 };
+            }),
+            checkSettings: request((name) => {
+                expect(cache.has(name), `${name} lacks the new kubelet`);
+                for (const image of imagesOf(name)) expect(pulled.has(`${name} ${image}`), `${name} lacks ${image}`);
+                return { problems: releases.kubeadm!.rejected?.[name] ?? [], warnings: [] };
             }),
             addonEdits: request(() => []),
             pull: request((name, images) => {
