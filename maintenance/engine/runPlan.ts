@@ -1,3 +1,4 @@
+import { DeferredError } from "../base/deferredError";
 import { InterruptedError } from "../base/interruptedError";
 import { LockLostError } from "../base/lockErrors";
 import { RefusedError } from "../base/refusedError";
@@ -229,6 +230,7 @@ async function reportResults<C extends Context>(
             continue;
         }
         run.reporter.hostEnded(subject, "put-back", cause.message);
+        if (cause instanceof DeferredError) continue;
         const kind = cause instanceof RefusedError ? "refused" : "failed";
         stopped ??= { kind: cause instanceof InterruptedError ? "interrupted" : kind, why: cause.message, cause };
     }

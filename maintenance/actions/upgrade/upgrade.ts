@@ -2,10 +2,11 @@ import { ConfigError } from "../../../model/configError";
 import type { PackageScope } from "../../../steps/packages/packageScript";
 import { type Addon, ADDONS } from "../../../steps/release/releaseScripts";
 import { ageOf, readClock } from "../../base/clockReading";
+import { DeferredError } from "../../base/deferredError";
 import type { Io } from "../../base/io";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import { RefusedError } from "../../base/refusedError";
-import { findingsOf } from "../../checks/check";
+import { findingLines, findingsOf } from "../../checks/check";
 import { evaluate } from "../../checks/evaluate";
 import { hostsReachable } from "../../checks/hostsReachable";
 import { type HostPart, outagesOf } from "../../cluster/outages";
@@ -21,7 +22,7 @@ import {
     isSelectedWorker,
     selectedHosts,
 } from "../../rolling/draining";
-import { declaredGates } from "../../preflight/gates";
+import { alertFindings, declaredGates, podFindings } from "../../preflight/gates";
 import { leaseJob } from "../../rolling/jobs";
 import { type RollingAction, rollingAction } from "../../rolling/rolling";
 import type { Job } from "../../engine/run";
@@ -82,15 +83,28 @@ export interface UpgradeRequest extends DrainRequest, UnattendedRequest {
 }
 
 const before = requireStartable(gate("gate"), replacedUnits);
-/** A download can take so long that the gate before it is out of date. */
+/** A download can take so long that the gates before it are out of date. */
 const download: typeof downloadPackages = {
     ...downloadPackages,
     async run(scope) {
         const start = readClock(scope.ports.clock);
         await downloadPackages.run(scope);
-        if (ageOf(start, scope.ports.clock) > STILL_TRUE.milliseconds) await before.run(scope);
+        if (ageOf(start, scope.ports.clock) <= STILL_TRUE.milliseconds) return;
+        await before.run(scope);
+        // When a resumed run repeats the download, the host may be out of service already.
+        if (!scope.hasFinished(downloadPackages.name)) await requireOpenGates(scope);
     },
 };
+
+/** For a host in the sequence of its role. @throws DeferredError */
+async function requireOpenGates(scope: HostScope<UpgradeContext>): Promise<void> {
+    const { name, role } = scope.host;
+    const run = { ...scope, action: UPGRADE, plan: { steps: [{ role, hosts: [name] }] } };
+    const found = (await Promise.all([alertFindings(run), podFindings(run, [name])])).flat();
+    if (found.length > 0)
+        throw new DeferredError(`upgrade of ${name}`, findingLines(found), "the run waits for that gate");
+}
+
 const install = requireStartable(installPackages, replacedUnits);
 
 /**

@@ -185,6 +185,40 @@ describe("the preflight", () => {
         assert.doesNotMatch(text, /withdraw-ingress/);
     });
 
+    for (const [title, gate, order] of [
+        [
+            "a pod gate that closes during a long download defers that host",
+            { pods: { namespace: "batch" } },
+            "w1 w2 w1",
+        ],
+        [
+            "an alert that fires during a long download is waited for",
+            { alertmanager: { url: "http://127.0.0.1:9093" } },
+            "w1 w1 w2",
+        ],
+    ])
+        it(title, async () => {
+            operator = new Operator(undefined, { healthChecks: [{ name: "own", timeout: "30m", ...gate }] });
+            const { world } = operator;
+            const downloads = [];
+            let blockedUntil = 0;
+            world.blockers = () => (world.now < blockedUntil ? [{ name: "pod batch/report", node: "w1" }] : []);
+            for (const name of ["w1", "w2"]) world.releases.hosts[name].updates = ["openssl"];
+            operator.inject(({ packages, nodes }) => {
+                const [{ download }, { cordon }] = [packages, nodes];
+                packages.download = (name, ...rest) => {
+                    if (downloads.push(name) === 1) blockedUntil = (world.now += 600_000) + 600_000;
+                    return download(name, ...rest);
+                };
+                nodes.cordon = (name, ...rest) => {
+                    assert.ok(name !== "w1" || world.now >= blockedUntil, "w1 was cordoned while the gate was closed");
+                    return cordon(name, ...rest);
+                };
+            });
+            const { code, text } = await operator.quorate("upgrade --host w1 --host w2 --packages all");
+            assert.deepEqual([code, downloads.join(" ")], [0, order], text);
+        });
+
     it("does not add the wait for an earlier fault to the wait for a healthy cluster", async () => {
         operator = new Operator();
         earlierFault(operator);
