@@ -21,6 +21,7 @@ import type { StopOptions } from "../../cluster/hosts";
 import type { HostContext, HostScope } from "../../phases/hostScope";
 import { notedLocalPods, noteLocalPods } from "../../phases/node/localPodsNote";
 import { uncordon } from "../../phases/node/uncordon";
+import { withoutStaticEndpoints } from "../../phases/pods/leaveServices";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
 import { type HostWork, targetRelease, type UpgradeContext } from "./settings";
 import { verificationFailure } from "./verification";
@@ -57,16 +58,18 @@ function changeOf(scope: Scope): ReleaseChange {
     return { runId: scope.runId, from, to, restarts, etcdTag: scope.settings.upgrade.kubeadm?.etcdTag };
 }
 
-/**
- * The services to restart. A kubelet of another minor version derives new UIDs from unchanged manifests, and starts a second etcd pod,
- * which crash-loops until the first one has stopped.
- */
+/** A kubelet of another minor version derives new UIDs from unchanged manifests. */
+function recreatesStaticPods(scope: Scope): boolean {
+    if (!changesRelease(scope)) return false;
+    const { from, to } = changeOf(scope);
+    return minorDistance(from.kubernetes, to.kubernetes) !== 0;
+}
+
+/** The services to restart. A recreated etcd pod would crash-loop until the first one has stopped. */
 function servicesToRestart(scope: Scope): readonly Service[] {
     const { restarts } = workOf(scope);
     const hasEtcdPod = isNode(scope.host) && runsMember(scope) && layoutOf(scope.host).etcdUnit === undefined;
-    if (!hasEtcdPod || !changesRelease(scope) || restarts.includes("etcd")) return restarts;
-    const { from, to } = changeOf(scope);
-    return minorDistance(from.kubernetes, to.kubernetes) === 0 ? restarts : [...restarts, "etcd"];
+    return hasEtcdPod && recreatesStaticPods(scope) && !restarts.includes("etcd") ? [...restarts, "etcd"] : restarts;
 }
 
 function kubeletChangeOf(scope: Scope): KubeletChange {
@@ -273,8 +276,11 @@ export const restartHost: Phase<Scope> = {
         const restarts = servicesToRestart(scope);
         await scope.confirmOut();
         if (restarts.includes("etcd") || mayRestartMember(scope)) await ensureNotLeader(scope);
-        if (restarts.length > 0)
-            await ports.releases.restart(host.name, restarts, reportTo(scope)).catch(rethrowAsReleaseFailure(scope));
+        const restart = (): Promise<void> =>
+            ports.releases.restart(host.name, restarts, reportTo(scope)).catch(rethrowAsReleaseFailure(scope));
+        // A control plane's pods have left their Services before its API server stopped.
+        if (host.role === "worker" && recreatesStaticPods(scope)) await withoutStaticEndpoints(scope, restart);
+        else if (restarts.length > 0) await restart();
         // No boot starts the daemon again. One whose VIP needs the API server starts only after the verification.
         const needsApi = vipOf(scope.inventory)?.movesBefore.includes("api-stop");
         if (distributionOf(scope.inventory).stopsVipDaemon && !needsApi && releaseAddress.shouldRun?.(scope))

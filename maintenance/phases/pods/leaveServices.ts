@@ -10,7 +10,9 @@ import { leavesIngressRotation } from "../traffic/behindBalancers";
 const NOTE = "service-endpoints";
 type Progress = "leaving" | "left" | "failed";
 
-interface KubeletState {
+interface Options {
+    /** Whether the host stays up, and only its static pods stop. */
+    readonly isForStaticPods?: boolean;
     readonly isKubeletStopped?: boolean;
     /**
      * Whether an earlier request has rebooted the host meanwhile. Its new kubelet is left alone. @throws if it is
@@ -39,14 +41,11 @@ export function gainsFromLeaving(pod: ServingPod, isOutOfRotation: boolean): boo
  * set their Ready condition back, so it is disconnected first; its return is also the rollback. Changes nothing if there is no such
  * pod. Idempotent. A failure is a warning, because the host can stop without this.
  */
-export async function leaveServices(
-    scope: HostScope,
-    kubelet: KubeletState = {},
-): Promise<"done" | "failed" | "rebooted"> {
+export async function leaveServices(scope: HostScope, options: Options = {}): Promise<"done" | "failed" | "rebooted"> {
     const { host, notes, progress, settings } = scope;
     if (!isNode(host) || !settings.sigtermDelay?.milliseconds) return "done";
     const hasFailed = progressOf(scope) === "failed";
-    const failure = await leave(scope, settings.sigtermDelay, kubelet).catch((error: unknown) => {
+    const failure = await leave(scope, settings.sigtermDelay, options).catch((error: unknown) => {
         if (error instanceof DeadlineError) return error.message;
         throw error;
     });
@@ -65,10 +64,21 @@ export async function orReconnect<T>(scope: HostScope, shutDown: () => Promise<T
     try {
         return await shutDown();
     } catch (error) {
-        if (progressOf(scope) !== undefined)
-            await scope.ports.kubelets.reconnect(scope.host.name).catch(() => undefined);
+        await reconnect(scope);
         throw error;
     }
+}
+
+/** Runs the restart of a worker's kubelet that recreates its static pods, while they are out of their Services. */
+export async function withoutStaticEndpoints(scope: HostScope, restart: () => Promise<void>): Promise<void> {
+    await leaveServices(scope, { isForStaticPods: true });
+    await orReconnect(scope, restart);
+    await reconnect(scope);
+}
+
+/** After a failure, the host's timer does it. */
+async function reconnect(scope: HostScope): Promise<void> {
+    if (progressOf(scope) !== undefined) await scope.ports.kubelets.reconnect(scope.host.name).catch(() => undefined);
 }
 
 /**
@@ -78,10 +88,12 @@ export async function orReconnect<T>(scope: HostScope, shutDown: () => Promise<T
 async function leave(
     scope: HostScope,
     delay: Duration,
-    { isKubeletStopped, hasRebooted }: KubeletState,
+    { isKubeletStopped, hasRebooted, isForStaticPods = false }: Options,
 ): Promise<string | undefined> {
     const { host, ports, notes, progress } = scope;
-    const [first] = await retried(scope, "the list of its Services' endpoints", () => gainingPods(scope));
+    const [first] = await retried(scope, "the list of its Services' endpoints", () =>
+        gainingPods(scope, isForStaticPods),
+    );
     // Pods that an earlier call has marked stay unready only while kubelet stays disconnected.
     if (first === undefined && [undefined, "failed"].includes(progressOf(scope))) return "";
     if (first !== undefined) {
@@ -95,7 +107,7 @@ async function leave(
         );
         if (refusal !== "") return refusal;
     }
-    const refusal = await withdraw(scope);
+    const refusal = await withdraw(scope, isForStaticPods);
     if (progressOf(scope) === "left") return refusal;
     progress.report(`proxies get ${delay} to stop routing to the pods on ${host.name}`);
     await ports.clock.pause(delay.milliseconds);
@@ -104,7 +116,7 @@ async function leave(
 }
 
 /** Marks a pod at each poll that finds it: a status update of kubelet may have been in flight. @returns the first refusal */
-async function withdraw(scope: HostScope): Promise<string> {
+async function withdraw(scope: HostScope, onlyStatic: boolean): Promise<string> {
     const { ports, notes } = scope;
     const refusals = new Map<string, string>();
     await awaitNonePending(scope, {
@@ -112,7 +124,7 @@ async function withdraw(scope: HostScope): Promise<string> {
         deadline: TIMEOUT,
         interval: POLL,
         async missing() {
-            const pods = (await gainingPods(scope)).filter(({ uid }) => !refusals.has(uid));
+            const pods = (await gainingPods(scope, onlyStatic)).filter(({ uid }) => !refusals.has(uid));
             if (pods.length === 0) return [];
             if (progressOf(scope) === "left") await notes.write(NOTE, "leaving" satisfies Progress);
             const mark = async (pod: ServingPod): Promise<void> => {
@@ -126,9 +138,10 @@ async function withdraw(scope: HostScope): Promise<string> {
     return [...refusals.values()][0] ?? "";
 }
 
-async function gainingPods(scope: HostScope): Promise<ServingPod[]> {
+async function gainingPods(scope: HostScope, onlyStatic: boolean): Promise<ServingPod[]> {
     const pods = await scope.ports.pods.serving([scope.host.name]);
-    return pods.filter((pod) => gainsFromLeaving(pod, leavesIngressRotation(scope)));
+    const stops = ({ nodeWorkload }: ServingPod): boolean => !onlyStatic || nodeWorkload?.split("/")[1] === "Pod";
+    return pods.filter((pod) => stops(pod) && gainsFromLeaving(pod, leavesIngressRotation(scope)));
 }
 
 /** @throws DeadlineError */

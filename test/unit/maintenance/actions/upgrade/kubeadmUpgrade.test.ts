@@ -83,6 +83,24 @@ describe("the upgrade of a kubeadm cluster", () => {
             await assertUpgraded(world, nodes);
         });
 
+    for (const [title, areStatic, to, withdrawn] of [
+        [
+            "withdraws a worker's static pods from their Services before a new minor version recreates them",
+            true,
+            NEW,
+            true,
+        ],
+        ["leaves them in their Services for a patch version", true, packagedRelease("1.35.5", OLD.etcd), false],
+        ["leaves a worker's DaemonSet pods in their Services", false, NEW, false],
+    ])
+        it(title, async () => {
+            const world = Object.assign(cluster({ to }).world, { hasDaemonSet: true, areStatic });
+            assert.equal((await (await upgradeOf(world)).run()).kind, "finished");
+            await assertUpgraded(world);
+            const { markedAt, disconnectedUntil } = world.hosts.get("w2");
+            assert.deepEqual([markedAt !== undefined, disconnectedUntil], [withdrawn, undefined]);
+        });
+
     it("finishes an upgrade that was started by hand", async () => {
         const { world, hosts } = cluster();
         runs(hosts.cp1, NEW);

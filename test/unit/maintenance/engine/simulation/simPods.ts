@@ -67,7 +67,7 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
                     name: `daemon-${node}`,
                     uid: node,
                     node,
-                    nodeWorkload: "default/DaemonSet/daemon",
+                    nodeWorkload: world.areStatic ? `default/Pod/daemon-${node}` : "default/DaemonSet/daemon",
                     isReplaceable: true,
                 })),
         ),

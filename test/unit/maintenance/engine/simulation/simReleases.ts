@@ -14,6 +14,7 @@ import { type SimKubeadm, withKubeadm } from "./simKubeadm";
 import type { Request } from "./simPorts";
 import type { SimHost, World } from "./world";
 import {
+    brokenByPodsEnd,
     brokenByServersEnd,
     isApiStopped,
     isBalancer,
@@ -153,6 +154,12 @@ function restart(world: World, name: string, services: readonly Service[]): void
     const hasNewUids = startsPods && minorDistance(running.kubelet!.kubernetes, files.kubernetes) !== 0;
     if (hasNewUids && running.etcd && !host.host.layout?.etcdUnit && !services.includes("etcd"))
         world.violations.push(`the kubelet of ${name} started a second etcd pod`);
+    if (
+        world.areStatic &&
+        services.includes("kubelet") &&
+        minorDistance(running.kubelet!.kubernetes, files.kubernetes) > 0
+    )
+        world.violations.push(...brokenByPodsEnd(world, host, "recreated its static pods"));
     if (services.includes("etcd") || isReplaced) {
         world.violations.push(...brokenByServersEnd(world, host, "restarted etcd"));
         if (!isNode(host.host)) host.readyAt = world.now + START_MILLISECONDS;
@@ -160,6 +167,7 @@ function restart(world: World, name: string, services: readonly Service[]): void
     }
     if (startsPods) {
         host.apiStoppedAt = undefined;
+        delete host.disconnectedUntil;
         host.readyAt = world.now + START_MILLISECONDS;
         if (host.ingressReadyAt > world.now) host.ingressReadyAt = host.readyAt + 2000;
     }

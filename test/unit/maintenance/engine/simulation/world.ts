@@ -91,6 +91,8 @@ export interface World {
     readonly surge: boolean;
     /** Whether each node runs a DaemonSet's pod behind one Service. */
     readonly hasDaemonSet?: boolean;
+    /** Makes those pods static pods. */
+    readonly areStatic?: boolean;
     /** Owners that want just one pod. */
     readonly singles: ReadonlySet<string>;
     /** Restarts of them in their order, each with the hosts that were cordoned then. */
