@@ -4,7 +4,7 @@ import { artifactVersions } from "./versions";
 export type Component = "kubernetes" | "etcd" | "containerd" | "coredns" | "pause";
 
 /** A key of {@link labReleases}. */
-export type ReleaseName = "current" | "newer" | "older" | "oldest" | "etcd-3.6" | "etcd-3.7";
+export type ReleaseName = "current" | "newer" | "older" | "oldest" | "etcd-3.6" | "etcd-3.7" | "stock" | "etcd-3.6.11";
 
 /** A set of versions for which the lab can make a bundle. */
 export interface LabRelease {
@@ -58,6 +58,18 @@ export const labReleases: Readonly<Record<ReleaseName, LabRelease>> = {
         about: "the next minor versions of Kubernetes, etcd and containerd",
         versions: { kubernetes: "1.37.3", etcd: "3.7.5", containerd: "2.4.3" },
         module: "newer",
+    },
+    stock: {
+        about: "the etcd that kubeadm installs",
+        versions: { etcd: older.etcd },
+        module: "older",
+        next: "etcd-3.6.11",
+    },
+    "etcd-3.6.11": {
+        about: "the oldest etcd that can be upgraded to 3.7",
+        versions: { etcd: "3.6.11" },
+        module: "etcd-3.6.11",
+        next: "newer",
     },
 };
 

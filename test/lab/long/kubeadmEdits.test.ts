@@ -12,7 +12,7 @@ import { openKubeadmControl } from "../../../maintenance/adapters/kubeadm/kubead
 import { kubeadmAddons, kubeadmReleases } from "../../../maintenance/adapters/kubeadm/kubeadmReleases";
 import { clusterFileInventory, parseClusterFile } from "../../../model/clusterFile";
 import { packagedRelease } from "../../../model/release";
-import { unpackedKubeadm } from "../../../steps/packages/kubernetesScripts";
+import { unpackedKubeadm, unpackedKubelet } from "../../../steps/packages/kubernetesScripts";
 import { DetachedHost } from "../../fakes/detachedHost";
 import { CLUSTER_FILE } from "../../fakes/existingCluster";
 import { missingForLab } from "../../runner/steps";
@@ -215,6 +215,38 @@ describe("the upgrade of a control plane that the real kubeadm has created", fun
         assert.equal(await files(), before);
         assert.match(await host.sh(`cat ${warnings.at(-1).split(" ").at(-1)}`), /# repair/);
         assert.equal(await host.sh("kubeadm version -o short"), `v${FROM}\n`);
+    });
+
+    it("rolls every file but etcd's manifest back, and can prepare the upgrade again", async () => {
+        const etcd = manifestPath("etcd");
+        const others = async () => (await files()).replace(/^.*etcd\.yaml\n/m, "");
+        const before = await others();
+        await host.sh(`cp -p ${etcd} ~`);
+        for (const step of ["prepare", "activate"]) await releases[step](CP, changeOf("kept"), reporter);
+        for (const services of [RESTARTS, []]) await releases.rollBack(CP, "kept", services, reporter, true);
+        assert.equal(await others(), before);
+        assert.deepEqual(await kubeadm.manifestVersions(CP), {
+            kubernetes: [FROM, FROM, FROM],
+            etcdTag: TARGET.etcdTag,
+        });
+        await releases.prepare(CP, changeOf("kept"), reporter);
+        await releases.rollBack(CP, "kept", [], reporter);
+        await host.sh(`mv ~/etcd.yaml ${etcd}`);
+    });
+
+    it("accepts a removed kubelet flag only in the file from which kubeadm deletes it", async () => {
+        const [flags, flag] = ["/var/lib/kubelet/kubeadm-flags.env", "--pod-infra-container-image=pause:3"];
+        await host.install(older, "kubeadm", unpackedKubeadm(`v${FROM}`));
+        await host.install(older, "kubelet", unpackedKubelet(`v${FROM}`));
+        await host.sh(`cp -p ${flags} ~; echo 'KUBELET_KUBEADM_ARGS="--v=1 ${flag}"' >${flags}`);
+        const problems = async () => (await kubeadm.checkSettings(WORKER, { kubernetes: FROM })).problems.join();
+        const before = await files();
+        // This host has no container runtime yet, which kubelet queries after it has accepted its settings.
+        assert.match(await problems(), /would not start .*container runtime/);
+        assert.equal(await files(), before);
+        await host.sh(`echo 'KUBELET_EXTRA_ARGS=${flag}' >/etc/default/kubelet`);
+        assert.match(await problems(), /etc.default.kubelet .*unknown flag: --pod-infra-container-image/);
+        await host.sh(`rm /etc/default/kubelet; mv ~/kubeadm-flags.env ${flags}`);
     });
 
     it("keeps the edits, also if each step is repeated, and the new API server reads Secrets", async () => {

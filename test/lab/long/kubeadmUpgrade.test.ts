@@ -6,18 +6,16 @@ import { imageReference } from "../../../lab/artifacts/imageCatalogue";
 import { releaseVersions } from "../../../lab/artifacts/labReleases";
 import { cniScript, nodeScript } from "../../../lab/kubeadm/nodes";
 import { KUBERNETES_SOURCE, repositoryOf } from "../../../lab/kubeadm/repositories";
-import { prepareLab } from "../../../lab/prepare";
-import { ensurePrograms } from "../../../lab/programs";
-import { Progress } from "../../../lab/progress";
 import { ageKeys } from "../../contract/steps/snapshotHost";
 import { kubectlOk } from "../cluster/pods";
 import { journal } from "../cluster/runFolders";
 import { bootIds } from "../cluster/traces";
-import { type ClusterLab, describeProfile, orSkip, suiteCluster } from "../clusterLab";
+import type { ClusterLab } from "../clusterLab";
 import { assertEtcUnchanged, closeGaps, CONTROL_PLANES, etcOfHosts, NODES, onEach } from "../existing/hosts";
 import { assertEditsWork, editByHand } from "../existing/manualEdits";
-import { Operator } from "../existing/operator";
+import type { Operator } from "../existing/operator";
 import { LOAD, nothingLeft, withoutFailedRequest } from "../existing/runs";
+import { brokenApiServer, describeUpgrade, withFault } from "../existing/upgrades";
 import { countedInRun, countedText, ROUTE } from "../probing";
 
 const OLD = releaseVersions("older").kubernetes;
@@ -28,13 +26,16 @@ const IMAGES = "ctr -n k8s.io images";
 const API_IMAGE = imageReference("kube-apiserver");
 const SAVE_IMAGE = `${IMAGES} tag ${API_IMAGE} lab.test/saved:1`;
 const RESTORE_IMAGE = `${IMAGES} tag --force lab.test/saved:1 ${API_IMAGE} && ${IMAGES} rm lab.test/saved:1`;
+/** The old version has this feature gate, and the new one does not. */
+const GATE = "MemoryManager";
 /** These checks fail on a machine with cgroup v1, or with little CPU time. */
 const IGNORED = "--ignore-preflight-errors=SystemVerification,CreateJob";
 
 let operator: Operator;
 
 // The cases before `upgrade:` leave the old version; those after it need the new one.
-describeUpgrade("kubeadm", (lab) => {
+describeUpgrade("kubeadm", "older", (lab, operatorOf) => {
+    before(() => void (operator = operatorOf()));
     before(async () => {
         await editByHand(operator);
         await closeGaps(operator);
@@ -46,6 +47,7 @@ describeUpgrade("kubeadm", (lab) => {
         undisturbed(lab, async () => {
             const { stdout, stderr } = await operator.succeeds(...upgradeTo(), "--dry-run");
             console.log(stdout + stderr);
+            assert.doesNotMatch(stdout + stderr, /could not be checked/);
             for (const text of [OLD, NEW, ...NODES, "encryption-provider-config", "audit-policy-file", "maxPods"])
                 assert.ok((stdout + stderr).includes(text), text);
         }));
@@ -55,8 +57,7 @@ describeUpgrade("kubeadm", (lab) => {
     it("rollback: an API server that crash-loops fails no request", async () => {
         const manifests = () => onEach(lab, CONTROL_PLANES, "cat /etc/kubernetes/manifests/kube-*.yaml");
         const before = await manifests();
-        const plant = `${SAVE_IMAGE} && ${IMAGES} tag --force ${imageReference("kube-scheduler")} ${API_IMAGE}`;
-        await withFault(CONTROL_PLANES, plant, RESTORE_IMAGE, async () => {
+        await withFault(lab, CONTROL_PLANES, brokenApiServer(NEW), async () => {
             const { status, stdout, stderr } = await operator.quorate(
                 ...upgradeTo(),
                 "--no-snapshot",
@@ -109,7 +110,9 @@ describeUpgrade("kubeadm", (lab) => {
     });
 });
 
-describeUpgrade("single", (lab) => {
+describeUpgrade("single", "older", (lab, operatorOf) => {
+    before(() => void (operator = operatorOf()));
+
     it("upgrade: needs --accept-downtime, and shares each drain with OS updates and the reboot", async () => {
         // The only worker's pods need another node.
         await kubectlOk(lab, "patch", "node/cp1.lab.test", "--patch", '{"spec":{"taints":[]}}');
@@ -143,46 +146,64 @@ function refusals(lab: ClusterLab): void {
     it("refusal: an unsigned repository", () => {
         const signature = `${repositoryOf("current")}/InRelease`;
         const plant = `rm -rf /var/cache/quorate-kubernetes; mv ${signature} /root/`;
-        return withFault(["w2"], plant, `mv /root/InRelease ${signature}`, () =>
+        return withFault(lab, ["w2"], [plant, `mv /root/InRelease ${signature}`], () =>
             undisturbed(lab, () => refuses(NEW, /w2.* is not signed/)),
+        );
+    });
+
+    it("refusal: a removed feature gate in kubelet's file, by the dry run", () => {
+        const file = "/var/lib/kubelet/config.yaml";
+        const plant = `cp -p ${file} /root/; echo 'featureGates: { ${GATE}: true }' >>${file}`;
+        return withFault(lab, ["w2"], [plant, `mv /root/config.yaml ${file}`], () =>
+            undisturbed(lab, () => refuses(NEW, new RegExp(`w2\\S* kubelet .* in ${file} \\(.*${GATE}`), "--dry-run")),
+        );
+    });
+
+    it("refusal: a removed feature gate in kubeadm-config, by the dry run", () => {
+        const kubectl = "kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system";
+        const edit = (script: string) =>
+            `${kubectl} get configmap kubeadm-config -o yaml | sed '${script}' | ${kubectl} replace -f -`;
+        const plant = edit(
+            "/^    kind: ClusterConfiguration/a\\    featureGates: { ControlPlaneKubeletLocalMode: true }",
+        );
+        return withFault(lab, ["cp3"], [plant, edit("/ControlPlaneKubeletLocalMode/d")], () =>
+            undisturbed(lab, () => refuses(NEW, /kubeadm-config \(.*ControlPlaneKubeletLocalMode/, "--dry-run")),
+        );
+    });
+
+    it("refusal: a removed feature gate in a manifest, by the dry run", () => {
+        const file = "/etc/kubernetes/manifests/kube-scheduler.yaml";
+        // kubelet must not see the temporary file of `sed -i`.
+        const edit = (
+            script: string,
+            runsWithGate: string,
+        ) => `sed '${script}' ${file} >/root/edited; cat /root/edited >${file}
+            for _ in {1..120}; do
+                ${runsWithGate} pgrep -f '^kube-scheduler.*${GATE}' && curl -fks https://127.0.0.1:10259/healthz && exit
+                sleep 1
+            done; exit 1`;
+        const plant = edit(`/^    - kube-scheduler$/a\\    - --feature-gates=${GATE}=true`, "");
+        return withFault(lab, ["cp3"], [plant, edit(`/${GATE}/d`, "!")], () =>
+            undisturbed(lab, () => refuses(NEW, new RegExp(`cp3.* in ${file} \\(.*${GATE}`), "--dry-run")),
         );
     });
 
     it("refusal: an image that cannot be pulled", () => {
         const plant = `${SAVE_IMAGE} && ${IMAGES} rm ${API_IMAGE} && echo '127.0.0.1 registry.k8s.io' >>/etc/hosts`;
         const repair = `${RESTORE_IMAGE} && sed -i /registry.k8s.io/d /etc/hosts`;
-        return withFault(["cp3"], plant, repair, () =>
+        return withFault(lab, ["cp3"], [plant, repair], () =>
             undisturbed(lab, () => refuses(NEW, new RegExp(`cp3.*${API_IMAGE}`))),
         );
     });
 }
 
-function describeUpgrade(profile: "kubeadm" | "single", cases: (lab: ClusterLab) => void): void {
-    describeProfile(profile, 30 * 60_000, () => {
-        before(async function () {
-            await orSkip(this);
-            // The lab's network namespace cannot download anything.
-            await ensurePrograms(["age"], new Progress());
-            await prepareLab(new Progress(), "older");
-        });
-        const lab = suiteCluster("--profile", profile, "--release", "older");
-        before(() => void (operator = new Operator(lab, profile)));
-        after(() => operator?.remove());
-        cases(lab);
-    });
-}
-
-async function withFault(hosts: readonly string[], plant: string, repair: string, work: () => Promise<void>) {
-    await onEach(operator.lab, hosts, plant);
-    try {
-        await work();
-    } finally {
-        await onEach(operator.lab, hosts, repair);
-    }
-}
-
-async function refuses(version: string, reason: RegExp): Promise<void> {
-    const { status, stdout, stderr } = await operator.quorate(...upgradeTo(version), "--no-snapshot", "--no-probe");
+async function refuses(version: string, reason: RegExp, ...more: string[]): Promise<void> {
+    const { status, stdout, stderr } = await operator.quorate(
+        ...upgradeTo(version),
+        "--no-snapshot",
+        "--no-probe",
+        ...more,
+    );
     assert.equal(status, 4, stderr + stdout);
     assert.match((stdout + stderr).replace(/\s+/g, " "), reason);
 }

@@ -11,10 +11,13 @@ import { succeeds } from "../cluster/hardened";
 import { healthy } from "../cluster/healthy";
 import { kubectlOk } from "../cluster/pods";
 import { assertEmptyPreview, assertNothingToUpgrade, releaseOf, upgrade } from "../cluster/upgraded";
-import { orSkip, suiteCluster } from "../clusterLab";
+import { type ClusterLab, orSkip, suiteCluster } from "../clusterLab";
+import { closeGaps } from "../existing/hosts";
+import { nothingLeft, withoutFailedRequest } from "../existing/runs";
+import { brokenApiServer, describeUpgrade, withFault } from "../existing/upgrades";
 import { LOGIN, REGISTRY } from "../labRegistry";
 import { applied } from "../preparedCluster";
-import { countedInRun, RATE, underLoad } from "../probing";
+import { countedInRun, RATE, ROUTE, underLoad } from "../probing";
 import { ensureMirrorPrograms, MIRROR_URL, SiteMirror, VERSIONS } from "../siteMirror";
 
 const HOSTS = ["cp1", "cp2", "cp3"];
@@ -140,3 +143,54 @@ describe("versions that the catalogue lacks, from a mirror", function () {
         await assertEmptyPreview(lab);
     });
 });
+
+const UPGRADE = ["upgrade", "--kubernetes", `v${kubernetes}`, "--no-snapshot"];
+
+describeUpgrade("kubeadm", "stock", (lab, operator) => {
+    it(`stock: one command reaches Kubernetes ${kubernetes}, and fails no request`, async () => {
+        await closeGaps(operator());
+        await withoutFailedRequest(operator(), ...UPGRADE, ...ROUTE);
+        assert.deepEqual(await tagsOf(lab), ["3.6.11-0", `v${kubernetes}`]);
+        const kubelets = await kubectlOk(lab, "get", "nodes", "--output=jsonpath={..kubeletVersion}");
+        assert.deepEqual([...new Set(kubelets.split(" "))], [`v${kubernetes}`]);
+    });
+
+    it(`stock: the same command then reaches etcd ${etcd}, and fails no request`, async () => {
+        await pinEtcd(lab);
+        await withoutFailedRequest(operator(), ...UPGRADE, ...ROUTE);
+        assert.deepEqual(await tagsOf(lab), [`${etcd}-0`, `v${kubernetes}`]);
+    });
+});
+
+describeUpgrade("single", "etcd-3.6.11", (lab, operator) => {
+    it("single: an API server that crash-loops on a new etcd is rolled back, and the run resumes", async () => {
+        const previous = releaseVersions("etcd-3.6.11").kubernetes;
+        // The only worker's pods need another node.
+        await kubectlOk(lab, "patch", "node/cp1.lab.test", "--patch", '{"spec":{"taints":[]}}');
+        await pinEtcd(lab);
+        await operator().discover();
+        await withFault(lab, ["cp1"], brokenApiServer(kubernetes), async () => {
+            const { status, stdout, stderr } = await operator().quorate(...UPGRADE, "--accept-downtime", "--no-probe");
+            assert.equal(status, 1, stderr + stdout);
+            assert.match(stderr, /cannot be rolled back once[^]*was rolled back, except for etcd .*crash-looping/);
+        });
+        assert.deepEqual(await tagsOf(lab), [`${etcd}-0`, `v${previous}`]);
+        await nothingLeft(operator());
+        await operator().succeeds("resume", "--no-probe");
+        assert.deepEqual(await tagsOf(lab), [`${etcd}-0`, `v${kubernetes}`]);
+    });
+});
+
+/** The lab builds a later patch release than kubeadm's default. */
+async function pinEtcd(lab: ClusterLab): Promise<void> {
+    const kubectl = "kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system";
+    const pin = `s/^      local:$/&\\n        imageTag: ${etcd}-0/`;
+    await lab.on("cp1", `${kubectl} get configmap kubeadm-config -o yaml | sed '${pin}' | ${kubectl} replace -f -`);
+}
+
+/** The distinct image tags of the etcd members and the API servers. */
+async function tagsOf(lab: ClusterLab): Promise<string[]> {
+    const words = ["--selector=component in (etcd,kube-apiserver)", "--output=jsonpath={..spec.containers[0].image}"];
+    const images = await kubectlOk(lab, "get", "pods", "--namespace=kube-system", ...words);
+    return [...new Set(images.split(" ").map((image) => image.replace(/.*:/, "")))].sort();
+}
