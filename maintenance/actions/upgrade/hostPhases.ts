@@ -15,7 +15,7 @@ import { distributionOf } from "../../distributions/distribution";
 import { releaseAddress } from "../../phases/address/releaseAddress";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { verify } from "../../phases/verify";
-import { runsMember, ensureNotLeader } from "../../phases/etcd/moveLeaderAway";
+import { ensureNotLeader, moveLeaderAway, runsMember } from "../../phases/etcd/moveLeaderAway";
 import { rebootHost } from "../../phases/host/rebootHost";
 import type { StopOptions } from "../../cluster/hosts";
 import type { HostContext, HostScope } from "../../phases/hostScope";
@@ -183,7 +183,11 @@ export const installPackages: Phase<Scope> = {
     keepsServing: true,
     title: ({ host }) => `install package updates on ${host.name}`,
     shouldRun: installsPackages,
-    run: (scope) => scope.ports.packages.install(scope.host.name, workOf(scope).packages ?? "all", scope.progress),
+    async run(scope) {
+        // The member may have won an election while the VIP moved.
+        if (moveLeaderAway.shouldRun?.(scope)) await moveLeaderAway.run(scope);
+        await scope.ports.packages.install(scope.host.name, workOf(scope).packages ?? "all", scope.progress);
+    },
     undo: ({ host, ports }) => ports.packages.hold(host.name),
 };
 
