@@ -12,9 +12,10 @@ cp $flags "$work/flags" || exit
 try_kubelet() (
     properties=${properties/"EnvironmentFiles=$flags "/"EnvironmentFiles=$work/flags "}
     load_unit || exit
-    [[ ${arguments[*]} != *--lock-file* ]] || arguments+=("--lock-file=$work/lock")
+    overrides=("--cert-dir=$work/pki" "--root-dir=/dev/null/$stop_word")
+    [[ ${arguments[*]} != *--lock-file* ]] || overrides+=("--lock-file=$work/lock")
     timeout --kill-after=5 90 unshare --net --mount sh -c 'mount --rbind -o ro /etc/kubernetes /etc/kubernetes && exec "$@"' - \
-        "$kubelet" "${arguments[@]}" "--cert-dir=$work/pki" "--root-dir=/dev/null/$stop_word" 2>&1 </dev/null
+        "$kubelet" "${arguments[@]}" "${overrides[@]}" 2>&1 </dev/null
 )
 
 # kubeadm_removes NAME: whether the upgrade will delete this flag. If so, it is deleted from the copy.
