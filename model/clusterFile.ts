@@ -91,7 +91,9 @@ export const clusterFileSchema = z.strictObject({
     context: z.string().min(1).optional().describe("kubeconfig context; the current one is used if it is missing."),
     id: storedText("a UID", (text) => /^[0-9a-f]+(-[0-9a-f]+)*$/.test(text))
         .optional()
-        .describe("UID of kube-system. A file without it serves only to renew expired certificates."),
+        .describe(
+            "UID of kube-system. A file without it serves only to repair etcd, and to renew expired certificates.",
+        ),
     caHash: storedText("a hash, as in sha256:...", (text) => /^sha256:[0-9a-f]{64}$/.test(text)).describe(
         "Hash of the CA's public key. A kubeconfig with another CA is refused.",
     ),

@@ -12,6 +12,15 @@ interface Limit {
     readonly instead: string | Readonly<Record<Installer, string>>;
 }
 
+/** The commands that repair etcd's members. They work with a cluster file that lacks `id`, or whose hosts have changed. */
+export const MEMBER_COMMANDS: readonly string[] = [
+    "etcd members",
+    "etcd promote",
+    "etcd remove",
+    "etcd replace",
+    "recover",
+];
+
 /** The commands that work on another installer's cluster. Every other one is refused, including any that is added later. */
 export const SUPPORTED_COMMANDS: readonly string[] = [
     ...[
@@ -32,7 +41,7 @@ export const SUPPORTED_COMMANDS: readonly string[] = [
         "unpause",
         "notify",
     ],
-    ...["certs list", "certs renew", "etcd members", "export", "import", "restore"],
+    ...["certs list", "certs renew", "export", "import", "restore", ...MEMBER_COMMANDS],
     ...["etcd check", "etcd compact", "etcd defrag", "etcd move-leader", "etcd repair"],
     ...["snapshot create", "snapshot list", "snapshot verify", "snapshot pull", "snapshot prune"],
 ];
@@ -66,22 +75,6 @@ export const LIMITS: readonly Limit[] = [
             kubespray: KUBESPRAY_UPGRADE.instead,
         },
     },
-    {
-        commands: ["etcd promote", "etcd remove", "etcd replace"],
-        reason: "quorate does not change the members of another installer's etcd",
-        instead: {
-            kubeadm: "change the member with `etcdctl member` and kubeadm",
-            kubespray: "change the member with Kubespray's remove-node.yml and cluster.yml",
-        },
-    },
-    {
-        commands: ["recover"],
-        reason: "a recovery rewrites the configuration of etcd, which quorate does not manage on these hosts",
-        instead: {
-            kubeadm: "follow the disaster recovery guide at etcd.io",
-            kubespray: "run Kubespray's recover-control-plane.yml",
-        },
-    },
 ];
 
 /** How a command that works behaves differently. */
@@ -97,7 +90,8 @@ const DIFFERENCES: Readonly<Record<string, string>> = {
     "snapshot create":
         "it needs snapshots.recipients in the cluster file, and keeps the only copy on one control plane",
     "snapshot prune": "only this command applies the policy, and snapshots without a label count as scheduled ones",
-    restore: "etcd must run as static pods on the control planes, and the snapshot must be of the same cluster",
+    restore: "etcd must run on the control planes, and the snapshot must be of the same cluster",
+    recover: "`quorate discover --control-plane HOST` writes the file while the API is down",
 };
 
 /** The sentence about `--cluster` in a command's help; undefined if nothing differs. */

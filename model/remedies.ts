@@ -1,3 +1,6 @@
+const reinstallHosts = (_survivor: string, ...lost: string[]) =>
+    `reinstall ${lost.join(", ")} or configure other hosts instead, and run \`pulumi up\``;
+
 /**
  * Advice whose command depends on the tool that created the cluster. Each remedy is a clause in the imperative, which a message
  * includes as it is. These are for clusters that quorate has created.
@@ -9,6 +12,14 @@ export const QUORATE_REMEDIES = {
     addBalancer: "add a second one",
     removeHost: "remove it from the configuration with `pulumi up`",
     replaceLostHosts: "replace lost hosts first with `quorate recover` (if quorum is lost) and `pulumi up`",
+    /** For a host whose etcd member is healthy. */
+    retireHost: "remove the host from `hosts` and run `pulumi up`, which also drains and resets it",
+    /** For a host whose etcd member is lost with it. */
+    replaceHost: (_host: string) => "replace it in `hosts` and run `pulumi up`",
+    /** After a recovery. It may end with numbered steps, each on its own lines. */
+    replaceLostControlPlanes: reinstallHosts,
+    /** The same if not all of the lost hosts are control planes. */
+    replaceLostMembers: reinstallHosts,
     rejoinHost: "update its hostKey and run `pulumi up`",
     registerNode:
         "run `systemctl restart kubelet` on the host, then `quorate reconcile`; a new host joins with `pulumi up`",
@@ -31,7 +42,7 @@ export const QUORATE_REMEDIES = {
     renewEtcdCertificates: "run `quorate certs renew`",
     installSnapshots: "run pulumi up",
     finishJoin: "run `pulumi up` to finish the join",
-    promoteMember: (host: string, _id: string) => `run \`pulumi up\`, or \`quorate etcd promote ${host}\``,
+    promoteMember: (host: string) => `run \`pulumi up\`, or \`quorate etcd promote ${host}\``,
     /** Only the command. */
     removeMember: (id: string) => `\`quorate etcd remove ${id}\``,
     replaceMember: (host: string, isCorrupt = false) =>
@@ -44,7 +55,17 @@ export const QUORATE_REMEDIES = {
 /** Each installer must provide every remedy. */
 export type Remedies = Readonly<typeof QUORATE_REMEDIES>;
 
-const ETCD_RECOVERY = "follow the disaster recovery guide at etcd.io";
+/** What follows a recovery on another installer's cluster. */
+function replacementSteps(lost: readonly string[], ...steps: readonly string[]): string {
+    const all = [
+        `Keep ${lost.join(", ")} off until reinstalled. With their old disks, lost members can form the old cluster again.`,
+        ...steps,
+        "Run `quorate discover --save FILE`, and then `quorate status`.",
+    ];
+    return ["replace the lost hosts:", ...all.map((step, index) => `  ${index + 1}. ${step}`)].join("\n");
+}
+
+const commands = (...lines: readonly string[]) => lines.map((line) => `\n       ${line}`).join("");
 
 /** For clusters that kubeadm has created. */
 export const KUBEADM_REMEDIES: Remedies = {
@@ -52,7 +73,22 @@ export const KUBEADM_REMEDIES: Remedies = {
     removeHook: "remove balancers.balancerHook in the cluster file",
     addBalancer: "add a second one, and pass it to `quorate discover` with --balancer",
     removeHost: "remove it from the cluster and from the cluster file",
-    replaceLostHosts: "replace lost hosts first with kubeadm, and update the cluster file",
+    replaceLostHosts:
+        "replace lost hosts first with `quorate recover` (if quorum is lost) and kubeadm, and update the cluster file",
+    retireHost:
+        "drain its node, run `kubeadm reset` on the host, which also removes the member, and update the cluster file",
+    replaceHost: (host) => `run \`quorate etcd remove ${host}\`, delete its Node, and join a new host with kubeadm`,
+    replaceLostControlPlanes: (survivor, ...lost) =>
+        replacementSteps(
+            lost,
+            `On ${survivor}, as root:${commands(
+                `kubectl --kubeconfig /etc/kubernetes/admin.conf delete node --ignore-not-found ${lost.join(" ")}`,
+                'kubeadm token create --print-join-command --certificate-key "$(kubeadm init phase upload-certs --upload-certs | tail -n 1)"',
+            )}`,
+            "Copy the files that your API servers need, such as an encryption configuration, to each new host. Run the printed join command there, on one host at a time.",
+        ),
+    replaceLostMembers: (_survivor, ...lost) =>
+        replacementSteps(lost, "Add one new member at a time with `etcdctl member add`, and start etcd on its host."),
     rejoinHost: "join it again with kubeadm",
     registerNode: "run `systemctl restart kubelet` on the host; a new host joins with `kubeadm join`",
     resyncNode: "run `systemctl restart kubelet` on it",
@@ -74,22 +110,34 @@ export const KUBEADM_REMEDIES: Remedies = {
         "renew them with the CA that signed them (`kubeadm certs renew` on a host that has its key), then restart one member at a time",
     installSnapshots: "check that bash and coreutils are installed",
     finishJoin: "start etcd on its host to finish the join",
-    promoteMember: (_host, id) => `run \`etcdctl member promote ${id}\``,
-    removeMember: (id) => `\`etcdctl member remove ${id}\``,
-    replaceMember: (host) => `replace the member of ${host} with \`etcdctl member\` and kubeadm`,
-    recoverQuorum: ETCD_RECOVERY,
-    recoverDamaged: ETCD_RECOVERY,
+    promoteMember: (host) => `run \`quorate etcd promote ${host}\``,
+    removeMember: QUORATE_REMEDIES.removeMember,
+    replaceMember: QUORATE_REMEDIES.replaceMember,
+    recoverQuorum: QUORATE_REMEDIES.recoverQuorum,
+    recoverDamaged: QUORATE_REMEDIES.recoverDamaged,
     restoreElsewhere: () => "restore a downloaded snapshot as the disaster recovery guide at etcd.io describes",
 };
 
-const RECOVERY_PLAYBOOK = "run Kubespray's recover-control-plane.yml";
+const rerunKubespray = (survivor: string, ...lost: string[]) =>
+    replacementSteps(
+        lost,
+        "Delete their Nodes with `kubectl delete node`.",
+        `In Kubespray's inventory, list ${survivor} first in the groups etcd and kube_control_plane, and replace the lost hosts. Then run:${commands(
+            "ansible-playbook -i INVENTORY --become cluster.yml --limit etcd,kube_control_plane -e ignore_assert_errors=yes -e etcd_retries=10",
+        )}`,
+    );
 
 /** For clusters that Kubespray has created. */
 export const KUBESPRAY_REMEDIES: Remedies = {
     ...KUBEADM_REMEDIES,
     removeHost: "remove it with Kubespray's remove-node.yml and from the cluster file",
     replaceLostHosts:
-        "replace lost hosts first with Kubespray's recover-control-plane.yml, and update the cluster file",
+        "replace lost hosts first with `quorate recover` (if quorum is lost) and Kubespray, and update the cluster file",
+    retireHost: "remove the host with Kubespray's remove-node.yml and from the cluster file",
+    replaceHost: (host) =>
+        `run \`quorate etcd remove ${host}\`, delete its Node, and add a new host with Kubespray's cluster.yml`,
+    replaceLostControlPlanes: rerunKubespray,
+    replaceLostMembers: rerunKubespray,
     rejoinHost: "run Kubespray's cluster.yml",
     registerNode: "run `systemctl restart kubelet` on the host; a new host joins with Kubespray's cluster.yml",
     restoreDns: "run Kubespray's cluster.yml",
@@ -97,7 +145,4 @@ export const KUBESPRAY_REMEDIES: Remedies = {
     keepShutdownDelay:
         "Kubespray rewrites the file, so also add the flags to kube_kubeadm_apiserver_extra_args in its inventory, and the grace period to kubeadm_patches",
     renewEtcdCertificates: "renew them with Kubespray's cluster.yml and `-e force_etcd_cert_refresh=true`",
-    replaceMember: (host) => `replace the member of ${host} with Kubespray's remove-node.yml and cluster.yml`,
-    recoverQuorum: RECOVERY_PLAYBOOK,
-    recoverDamaged: RECOVERY_PLAYBOOK,
 };

@@ -76,7 +76,7 @@ function nonVoterFindings({ inventory }: MemberFacts, member: EtcdMemberView): F
             subject: hostInWords(member),
             found: "its etcd member is a learner",
             expected: "a voter",
-            next: `wait until it is in sync, then ${remedies.promoteMember(host, id)}`,
+            next: `wait until it is in sync, then ${remedies.promoteMember(host)}`,
         }),
     ];
 }

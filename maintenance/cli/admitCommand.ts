@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { clusterFileNote } from "../../model/installers";
+import { clusterFileNote, MEMBER_COMMANDS } from "../../model/installers";
 import { RefusedError } from "../base/refusedError";
 import { incompleteFileError } from "../cluster/fileDifference";
 
@@ -18,8 +18,8 @@ export function admitCommand(command: Command): void {
     const { inventory } = clusterFile;
     const name = `${nameOf(command)}${kubernetes ? " --kubernetes" : packages ? " --packages" : ""}`;
     command.setOptionValue("commandName", name);
-    if (inventory.foundingId === undefined && !/^(certs|resume|abort|unlock)\b/.test(name))
-        throw incompleteFileError(name);
+    const isRepair = MEMBER_COMMANDS.includes(name) || /^(certs|resume|abort|unlock)\b/.test(name);
+    if (inventory.foundingId === undefined && !isRepair) throw incompleteFileError(name);
     const { name: creator, limitOf } = distributions.distributionOf(inventory);
     const limit = limitOf(name);
     if (limit)

@@ -1,4 +1,5 @@
 import { Duration } from "../../model/duration";
+import { MEMBER_COMMANDS } from "../../model/installers";
 import { openApiCaller } from "../adapters/kubernetes/apiCaller";
 import { apiServers } from "../adapters/kubernetes/apiUrls";
 import type { StackOutputs } from "../adapters/pulumi/stackOutputs";
@@ -51,7 +52,11 @@ export async function matchedRemote(
     const { inventory } = outputs;
     if (distributionOf(inventory).pinsHosts) return remote;
     const comparison = await compareClusterFile(outputs, remote, options, io);
-    requireMatch(options.commandName ?? "the command", comparison, refuses, io);
+    const command = options.commandName ?? "the command";
+    // Lost and reinstalled hosts differ from the file, and these commands deal with them. Nothing is sent to such a host.
+    const isTolerated = ({ subject }: FileDifference) =>
+        MEMBER_COMMANDS.includes(command) && inventory.hosts.some(({ name }) => name === subject);
+    requireMatch(command, comparison, (difference) => refuses(difference) && !isTolerated(difference), io);
     return identifyingRemote(remote, { inventory, comparison, timeout: options.timeout, refuses });
 }
 

@@ -17,7 +17,7 @@ export const UPDATE_FILE =
 export function incompleteFileError(command: string): RefusedError {
     return new RefusedError(
         command,
-        ["the cluster file has no id, so it serves only to renew certificates that have expired"],
+        ["the cluster file has no id, so it serves only to repair etcd, and to renew certificates that have expired"],
         "once the API responds, complete it with `quorate discover --save FILE`",
     );
 }

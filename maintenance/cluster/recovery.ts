@@ -4,8 +4,12 @@ import type { Report } from "./report";
 export interface MemberRemains {
     /** False if the host was reinstalled. */
     readonly isMember: boolean;
-    /** Undefined if the data is lost. */
+    /** Undefined if the data is lost, also if the member has since started an empty cluster. */
     readonly data: MemberData | undefined;
+    /** Why the data of another installer's member cannot be moved. */
+    readonly dataProblem?: string | undefined;
+    /** Why no new member can be started in its place. */
+    readonly joinProblem?: string | undefined;
 }
 
 export interface MemberData {

@@ -12,8 +12,10 @@ export interface Replacement {
     traces(host: string, id: string): Promise<ReplacementTraces>;
     /** @throws Error if the disk lacks space for a new member in addition to the old member's data */
     checkRoom(host: string): Promise<void>;
-    /** Moves a stopped member's data to `/var/lib/etcd/replaced-ID`. */
+    /** Moves a stopped member's data to `replaced-ID` in its data directory. */
     layAside(host: string, id: string): Promise<void>;
     /** Starts a new member without data. @param members all members, in the format of `--initial-cluster` */
     begin(host: string, members: string): Promise<void>;
+    /** On another installer's host: once the learner has caught up, leaves it to that installer's own configuration. */
+    finishJoin(host: string): Promise<void>;
 }

@@ -11,7 +11,7 @@ import {
 import { layoutOf } from "../../model/hostLayout";
 import { type ClusterInventory, inService, inventoryHosts, inventoryMembers } from "../../model/inventory";
 import { STORED_FORMATS } from "../../model/storedFormat";
-import { openEtcd } from "../adapters/etcd/etcdctl";
+import { openClusterEtcd } from "../adapters/etcd/emptyCluster";
 import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { keyHashes } from "../adapters/host/keyHashes";
 import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
@@ -211,7 +211,7 @@ export async function endpointOf(
 
 /** Asks each host for its member, as every run will. @throws RefusedError unless hosts and members match one to one */
 async function readMembers(remote: Remote, inventory: ClusterInventory) {
-    const etcd = openEtcd(remote);
+    const etcd = openClusterEtcd(remote, inventory);
     const results = await Promise.all(
         inventoryMembers(inventory).map(async (host) => {
             try {
@@ -224,7 +224,7 @@ async function readMembers(remote: Remote, inventory: ClusterInventory) {
     );
     refuseAny(
         results.filter((result) => typeof result === "string"),
-        "quorate needs etcdctl and a client certificate on the host of each member, and etcd needs quorum",
+        "quorate needs etcdctl and a client certificate on the host of each member, and etcd needs quorum; to repair etcd first, run `quorate discover --control-plane HOST`",
     );
     const read = results.filter((result) => typeof result !== "string");
     const list = read[0]?.list ?? [];

@@ -18,7 +18,7 @@ export async function withEtcdHosts(
     nodes: FoundNodes,
     { listsMembers = true } = {},
 ): Promise<FoundHost[]> {
-    const used = await usedByApiServers(login, nodes);
+    const used = await usedByApiServers(login, nodes, !listsMembers);
     const known = [...new Set([...nodes, ...used])];
     const urls = listsMembers ? await peerUrls(login, used[0]) : [];
     const peers = await Promise.all(hostnames(urls).map((name) => locate(login, nodes[0], known, name)));
@@ -42,7 +42,8 @@ export async function withEtcdHosts(
     });
 }
 
-async function usedByApiServers(login: Login, nodes: FoundNodes): Promise<FoundHost[]> {
+/** @param mayBeLost one server that can be read is enough */
+async function usedByApiServers(login: Login, nodes: FoundNodes, mayBeLost: boolean): Promise<FoundHost[]> {
     const controlPlanes = nodes.filter(({ entry }) => entry.role === "control-plane");
     if (controlPlanes.every(({ found }) => found["etcd"])) return controlPlanes;
     const serversOf = ({ found }: FoundHost) =>
@@ -50,8 +51,9 @@ async function usedByApiServers(login: Login, nodes: FoundNodes): Promise<FoundH
     const isLocal = (name: string) => name === "localhost" || name.startsWith("127.");
     const names = [...new Set(controlPlanes.flatMap(serversOf))].filter((name) => !isLocal(name));
     const located = await Promise.all(names.map((name) => locate(login, nodes[0], nodes, name)));
+    const failures = located.filter((host) => typeof host === "string");
     refuseAny(
-        located.filter((host) => typeof host === "string"),
+        mayBeLost && failures.length < located.length ? [] : failures,
         "check that etcd runs there, and that `ssh HOST sudo true` works without a prompt; pass --ssh-address NAME=DESTINATION as needed",
     );
     return [

@@ -1,6 +1,6 @@
 import type { Duration } from "../../model/duration";
 import { type ClusterInventory, hasMember, type InventoryHost } from "../../model/inventory";
-import { type Remote, RemoteError, type RemoteHost, type Tunnels } from "../adapters/ssh/remote";
+import { OtherMachineError, type Remote, RemoteError, type RemoteHost, type Tunnels } from "../adapters/ssh/remote";
 import { type FileDifference, UPDATE_FILE } from "../cluster/fileDifference";
 import { type Comparison, hasAddress, hostDifferences, otherMachine } from "./differences";
 import { describeHost, type HostDescription } from "./hostDescription";
@@ -24,8 +24,7 @@ export function identifyingRemote(remote: Remote & Tunnels, wanted: Identificati
     const verify = async ({ name }: RemoteHost): Promise<void> => {
         const host = wanted.inventory.hosts.find((each) => each.name === name);
         if (host === undefined || verified.has(name)) return;
-        const why = mismatch(host, await describeHost(remote, host, { timeout: wanted.timeout }), wanted);
-        if (why !== undefined) throw new RemoteError(name, `${why}; ${UPDATE_FILE}`);
+        requireMatch(host, await describeHost(remote, host, { timeout: wanted.timeout }), wanted);
         verified.add(name);
     };
     return {
@@ -35,15 +34,17 @@ export function identifyingRemote(remote: Remote & Tunnels, wanted: Identificati
     };
 }
 
-function mismatch(host: InventoryHost, found: HostDescription, wanted: Identification): string | undefined {
+function requireMatch(host: InventoryHost, found: HostDescription, wanted: Identification): void {
     const { inventory, comparison, refuses } = wanted;
+    const mismatch = (why: string) => new RemoteError(host.name, `${why}; ${UPDATE_FILE}`);
     // A node behind NAT does not have its address.
     const bootId = comparison.nodes?.find(({ name }) => name === host.name)?.bootId;
     if (bootId === undefined || bootId !== found["boot-id"]) {
         const other = otherMachine(inventory.caHash, host, found);
-        if (other !== undefined) return other;
-        if (!hasAddress(host, found)) return "cannot be identified, because `ip address` prints nothing there";
+        if (other !== undefined) throw new OtherMachineError(host.name, `${other}; ${UPDATE_FILE}`);
+        if (!hasAddress(host, found)) throw mismatch("cannot be identified, because `ip address` prints nothing there");
     }
-    if (host.role === "worker" && !hasMember(inventory, host.name)) return undefined;
-    return hostDifferences(inventory, host, found).find(refuses)?.found;
+    if (host.role === "worker" && !hasMember(inventory, host.name)) return;
+    const difference = hostDifferences(inventory, host, found).find(refuses);
+    if (difference !== undefined) throw mismatch(difference.found);
 }

@@ -9,14 +9,15 @@ import { ownClusterError } from "./clusterObjects";
 import { rootCaHashes } from "./differences";
 import { type Discovery, type DiscoveryRequest, endpointOf, entryOf, installerOf, SUBJECT } from "./discover";
 import { withEtcdHosts } from "./etcdHosts";
-import { FIX_SSH, type FoundHost, nodeHost, refuseAny } from "./findHosts";
+import { FIX_SSH, type FoundHost, hostname, nodeHost, refuseAny } from "./findHosts";
 import type { HostDescription } from "./hostDescription";
+import { withListedMembers } from "./listedMembers";
 import { refuseOtherCluster, withFileSettings } from "./previousFile";
-import { type Login, reach } from "./reachHosts";
+import { type Login, reach, type Reached } from "./reachHosts";
 
 /**
- * Describes the control planes from their manifests, over SSH alone. The file lacks `id` and the workers, so it serves only to renew
- * expired certificates.
+ * Describes the control planes from their manifests, and the hosts of the members that etcd lists, over SSH alone. The file lacks `id` and the workers, so it serves only to repair
+ * etcd, and to renew expired certificates.
  * @param destinations of the control planes
  * @throws RefusedError, ConfigError
  */
@@ -27,7 +28,7 @@ export async function discoverWithoutApi(
     if (previous.id !== undefined)
         refuseAny(
             ["the file is complete already"],
-            "run `quorate certs renew --cluster FILE`, or save to another file",
+            "pass it to `quorate recover` or `quorate certs renew` with --cluster, or save to another file",
         );
     const reached = await Promise.all(destinations.map((destination) => findControlPlane(login, destination)));
     const [first, ...others] = new Map(reached.map((host) => [host.found["boot-id"], host])).values();
@@ -41,7 +42,10 @@ export async function discoverWithoutApi(
         "pass only the control planes of one cluster",
     );
     refuseOtherCluster(previous, { caHash });
-    const hosts = await withEtcdHosts(login, [first, ...others], { listsMembers: false });
+    const servers = await withEtcdHosts(login, [first, ...others], { listsMembers: false });
+    const { hosts, warnings, isComplete } = await withListedMembers(login, servers, (host, address) =>
+        serverOf(host, address, caHash),
+    );
     const found: ClusterFileInput = {
         kind: CLUSTER_FILE_KIND,
         formatVersion: STORED_FORMATS.clusterFile.version,
@@ -54,7 +58,20 @@ export async function discoverWithoutApi(
         hosts: hosts.map((host) => entryOf(host, previous)),
     };
     const text = clusterFileText(withFileSettings(found, previous), new Map());
-    return { text, inventory: readClusterText(text, SUBJECT).inventory, warnings: omittedPeers(hosts) };
+    const { inventory } = readClusterText(text, SUBJECT);
+    return { text, inventory, warnings: [...warnings, ...(isComplete ? [] : omittedPeers(hosts))] };
+}
+
+/** The host of a listed member, unless it was reinstalled. */
+function serverOf(reached: Reached, peerAddress: string, caHash: string): FoundHost | undefined {
+    const { etcd, api, runtime = "containerd" } = reached.found;
+    if (api === undefined)
+        return etcd === undefined
+            ? undefined
+            : { ...reached, entry: { name: hostname(reached), role: "etcd", address: peerAddress } };
+    const name = nodeName(reached.found);
+    if (name === undefined || !rootCaHashes(reached.found).includes(caHash)) return undefined;
+    return nodeHost({ name, role: "control-plane", address: peerAddress, bootId: undefined, runtime }, reached);
 }
 
 async function findControlPlane(login: Login, destination: string): Promise<FoundHost> {

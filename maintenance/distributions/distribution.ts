@@ -22,6 +22,8 @@ export interface Distribution {
     readonly toleratesRebooters: boolean;
     /** Its configuration has no priority that quorate can lower, so it is stopped to move the VIP. */
     readonly stopsVipDaemon: boolean;
+    /** quorate writes the API servers' manifests, so a recovery can change their --etcd-servers. */
+    readonly writesManifests: boolean;
     readonly defaultsToNodeProxies: boolean;
     /** The name or address that nodes use for the endpoint, and a second name that must work from anywhere. */
     endpointNames(endpoint: ClusterInventory["endpoint"]): readonly [string, (string | undefined)?];

@@ -27,6 +27,7 @@ export const KUBEADM: Distribution = {
     hasAvailabilityGaps: true,
     toleratesRebooters: false,
     stopsVipDaemon: true,
+    writesManifests: false,
     defaultsToNodeProxies: false,
     // The certificate may have only the endpoint's name, which may resolve only on the nodes.
     endpointNames: ({ address, name }) => [name ?? address],
@@ -43,11 +44,9 @@ function snapshotCall(words: readonly string[], inventory: ClusterInventory, hos
 }
 
 function requireStacked(inventory: ClusterInventory): void {
-    const reasons = inventoryMembers(inventory).flatMap(({ name, role, layout }) => {
-        if (layout?.etcdUnit !== undefined)
-            return [`etcd on ${name} is the unit ${layout.etcdUnit}, which could start while its data is replaced`];
-        return role === "control-plane" ? [] : [`etcd on ${name} is not on a control plane`];
-    });
+    const reasons = inventoryMembers(inventory)
+        .filter(({ role }) => role !== "control-plane")
+        .map(({ name }) => `etcd on ${name} is not on a control plane`);
     const without = inventoryHosts(inventory, "control-plane").filter(({ name }) => !hasMember(inventory, name));
     if (reasons.length === 0)
         reasons.push(...without.map(({ name }) => `the control plane ${name} has no etcd member`));

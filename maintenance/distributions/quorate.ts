@@ -15,6 +15,7 @@ export const QUORATE: Distribution = {
     hasAvailabilityGaps: false,
     toleratesRebooters: true,
     stopsVipDaemon: false,
+    writesManifests: true,
     defaultsToNodeProxies: false,
     endpointNames: ({ address, name }) => [address, name],
     snapshots: {

@@ -1,6 +1,6 @@
 import type { Duration } from "../../model/duration";
 import type { ClusterPorts, ClusterPortsOptions } from "../cluster/clusterPorts";
-import { openEtcd } from "../adapters/etcd/etcdctl";
+import { openClusterEtcd } from "../adapters/etcd/emptyCluster";
 import { openDrainedServices } from "../adapters/host/drainedServices";
 import { openApiCaller, openServerCaller } from "../adapters/kubernetes/apiCaller";
 import { openCertificateControl } from "../adapters/host/certificateControl";
@@ -70,7 +70,7 @@ export function openClusterPorts(
             readiness: (path) => readReadiness(access, timeout, path),
         },
         leaders: openLeaders(api),
-        etcd: openEtcdControl(openEtcd(remote), inventory, clock),
+        etcd: openEtcdControl(openClusterEtcd(remote, inventory), inventory, clock),
         hosts,
         power: openPowerControl(remote, inventory, openPowerStore(api)),
         kubelets: openKubeletControl(remote, inventory, api),

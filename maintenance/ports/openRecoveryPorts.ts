@@ -6,7 +6,7 @@ import { lockableHosts, type RecoveryPorts, servingHosts } from "../cluster/reco
 import type { RestoreTraces } from "../cluster/restore";
 import { openEtcdControl } from "../adapters/etcd/etcdControl";
 import { hasCorruptAlarm } from "../adapters/etcd/etcdOutput";
-import { openEtcd } from "../adapters/etcd/etcdctl";
+import { EMPTY_CLUSTER, openClusterEtcd } from "../adapters/etcd/emptyCluster";
 import { openMembership } from "../adapters/etcd/membershipControl";
 import { openEtcdUpkeep } from "../adapters/etcd/upkeepControl";
 import { unreadyApiServer } from "../adapters/host/apiServerOnHost";
@@ -41,7 +41,7 @@ export function openRecoveryPorts(
         close: () => ssh.close(),
     };
     const clock = systemClock;
-    const etcd = openEtcd(remote);
+    const etcd = openClusterEtcd(remote, inventory);
     const ports: RecoveryPorts = {
         clock,
         etcd: openEtcdControl(etcd, inventory, clock),
@@ -58,7 +58,11 @@ export function openRecoveryPorts(
             const status = await etcd.status(inventoryHost(inventory, host));
             return { ...status, isCorrupt: hasCorruptAlarm(status) };
         },
-        unreadyApiServer: (host) => unreadyApiServer(remote, inventoryHost(inventory, host)),
+        async unreadyApiServer(name) {
+            const host = inventoryHost(inventory, name);
+            // The API server of an empty cluster must provide neither the Lease nor the state of the nodes.
+            return (await unreadyApiServer(remote, host)) || ((await etcd.runsEmptyCluster(host)) ? EMPTY_CLUSTER : "");
+        },
         async survey() {
             unreachable.clear();
             const hosts = lockableHosts(inventory);

@@ -1,6 +1,8 @@
+import type { HostLayout } from "../../model/hostLayout";
 import { API_FLAG } from "../apiServer/apiServerScripts";
 import { loadScript } from "../hostScript";
 import { maintenanceScript, OWN_SERVERS } from "../maintenanceScript";
+import { hasDataFunction, MEMBER_SETTINGS, memberProcess } from "../members/memberProcess";
 
 /** Prints how a host is set up; see describe.sh. @param peer an IPv4 address; the host's address towards it is printed too */
 export function describeScript(peer = ""): string {
@@ -14,6 +16,13 @@ export const DESCRIBE_MANIFESTS = maintenanceScript(
     API_FLAG,
     loadScript(__dirname, "describeManifests.sh"),
 );
+
+/** Prints etcd's member list, also without quorum; see listMembers.sh. */
+export function listMembersScript(layout: HostLayout): string {
+    const { settings, functions } = memberProcess({ etcd: { topology: "stacked", members: [] } }, { layout });
+    const texts = [MEMBER_SETTINGS, hasDataFunction({ layout }), loadScript(__dirname, "listMembers.sh")];
+    return maintenanceScript("list-members", settings, ...functions, ...texts);
+}
 
 /** Prints a line for each IPv4 address of each name, in the resolver's order: the name, a tab and the address. @param seconds for each name */
 export function resolveScript(names: readonly string[], seconds: number): string {

@@ -21,3 +21,5 @@ follow_member() {
     said=$(ls -t /var/log/pods/kube-system_etcd-*/etcd/*.log 2>/dev/null | head -n 1)
     [ -z "$said" ] || timeout "$1" tail -n 0 -f "$said"
 }
+# Its flags, as text.
+member_config() { cat "$kept" "$manifest" 2>/dev/null; }

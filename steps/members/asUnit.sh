@@ -22,3 +22,5 @@ start_member() { timeout 60 systemctl start --no-block "$unit"; }
 has_begun() { rm -f "$beginning"; }
 # follow_member SECONDS: what it says from now on; nothing when it does not run.
 follow_member() { ! member_runs || timeout "$1" journalctl --quiet --unit="$unit" --lines=0 --follow --output=cat; }
+# Its flags, as text.
+member_config() { cat "/etc/systemd/system/$unit.service" 2>/dev/null; }

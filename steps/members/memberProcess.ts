@@ -2,6 +2,7 @@ import { type HostLayout, layoutOf } from "../../model/hostLayout";
 import type { ClusterInventory } from "../../model/inventory";
 import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { ETCD_BEGINNING, ETCD_HELD, ETCD_UNIT } from "../etcd/etcdUnit";
+import { memberUnit } from "../host/hostUnits";
 import { profileOf } from "../hostProfile";
 import { loadScript, type ShellSettings } from "../hostScript";
 import { END_SERVERS, OWN_SERVERS, RETRY } from "../maintenanceScript";
@@ -13,8 +14,8 @@ export type EtcdTopology = Pick<ClusterInventory, "etcd">;
 
 /**
  * How a host's own member of etcd is kept from starting, started and ended. Whoever touches its process or its data does it by the functions
- * `has_member`, `member_runs`, `may_start`, `forbid_start`, `allow_start`, `start_member`, `has_begun`, `end_member`, `restart_member` and
- * `follow_member`, which are there for each way in which a member can run.
+ * `has_member`, `member_runs`, `may_start`, `forbid_start`, `allow_start`, `start_member`, `has_begun`, `end_member`, `restart_member`,
+ * `follow_member` and `member_config`, which are there for each way in which a member can run.
  */
 export interface MemberProcess {
     readonly settings: ShellSettings;
@@ -42,19 +43,47 @@ export const AS_UNIT: MemberProcess = {
 
 /** A static pod that another installer has set up. Its manifest is parked outside /etc. */
 export const AS_OTHER_POD: MemberProcess = {
-    settings: { ...AS_POD.settings, kept: "/var/lib/quorate/etcd-manifest.yaml" },
+    settings: {
+        ...AS_POD.settings,
+        kept: "/var/lib/quorate/etcd-manifest.yaml",
+        beginning: "/etc/kubernetes/manifests/quorate-etcd-learner.yaml",
+    },
     functions: [...AS_POD.functions, load("parkOutside.sh")],
 };
+
+/** A unit that another installer has set up. */
+const asOtherUnit = (unit: string): MemberProcess => ({
+    settings: {
+        unit,
+        held: "/var/lib/quorate/etcd-held",
+        beginning: "/var/lib/quorate/etcd-beginning",
+        drop_in: `/etc/systemd/system/${unit.replace(/\.service$/, "")}.service.d/zz-quorate.conf`,
+    },
+    functions: [...AS_UNIT.functions, load("withDropIn.sh")],
+});
 
 /** A host, which has a layout if another installer has set it up. */
 export interface MemberHost {
     readonly layout?: HostLayout | undefined;
 }
 
-/** How a host's member runs. A layout also sets `data`, and always means a static pod: quorate never stops another installer's unit. */
-export function memberProcess({ etcd }: EtcdTopology, host: MemberHost = {}): MemberProcess {
-    if (profileOf(host).hasManagedMember) return etcd.topology === "external" ? AS_UNIT : AS_POD;
-    return { ...AS_OTHER_POD, settings: { ...AS_OTHER_POD.settings, data: layoutOf(host).etcdDataDirectory } };
+/** How a host's member runs. Its settings include `data`. */
+export function memberProcess(topology: EtcdTopology, host: MemberHost = {}): MemberProcess {
+    const unit = memberUnit(topology, host);
+    const [pod, asUnit] = profileOf(host).hasManagedMember ? [AS_POD, () => AS_UNIT] : [AS_OTHER_POD, asOtherUnit];
+    const { settings, functions } = unit === undefined ? pod : asUnit(unit);
+    return { settings: { data: layoutOf(host).etcdDataDirectory, ...settings }, functions };
+}
+
+/** The function `member_setting`; needs those of a member's process. */
+export const MEMBER_SETTINGS = load("memberSettings.sh");
+
+/** That, and the functions `data_problem` and `join_problem`. */
+export const MEMBER_PROBLEMS = MEMBER_SETTINGS + load("memberProblems.sh");
+
+/** The function `has_data`; needs `data`. quorate's own members never start an empty cluster. */
+export function hasDataFunction(host: MemberHost): string {
+    return profileOf(host).hasManagedMember ? 'has_data() { [ -e "$data/member/snap/db" ]; }' : load("hasData.sh");
 }
 
 /** The functions `own_etcd` and `copy_etcd_from_image`; need `OWN_SERVERS` and the settings of `AS_POD`. */

@@ -1,30 +1,53 @@
+import { Duration } from "../../model/duration";
+import { layoutOf } from "../../model/hostLayout";
+import { type ApiServerHost, KUBELET_RETURN } from "../apiServer/apiServerScripts";
+import { memberUnit } from "../host/hostUnits";
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
-import { type EtcdTopology, HOLD_MEMBER, MEMBER, memberProcess } from "./memberProcess";
+import { clientsOf } from "../restore/restoreFiles";
+import { type EtcdTopology, HOLD_MEMBER, type MemberHost, memberProcess } from "./memberProcess";
 
 const load = (name: string) => loadScript(__dirname, name);
 
 /** Fails where a new member has no room beside the data of the old one. @param size of the other members' database; 0 when unknown */
-export function checkRoomScript(size: number): string {
-    return maintenanceScript("check-room", { ...MEMBER, size }, load("room.sh"));
+export function checkRoomScript(size: number, host: MemberHost = {}): string {
+    return maintenanceScript("check-room", { data: layoutOf(host).etcdDataDirectory, size }, load("room.sh"));
 }
 
 /** Puts the data of a stopped member aside. @param run names the replacement */
-export function layAsideScript(topology: EtcdTopology, run: string): string {
-    const { settings, functions } = memberProcess(topology);
-    const texts = [...functions, HOLD_MEMBER, load("layAside.sh")];
-    return maintenanceScript("lay-aside", { ...MEMBER, ...settings, run }, ...texts);
+export function layAsideScript(topology: EtcdTopology, run: string, host?: MemberHost): string {
+    const { settings, functions } = memberProcess(topology, host);
+    return maintenanceScript("lay-aside", { ...settings, run }, ...functions, HOLD_MEMBER, load("layAside.sh"));
 }
 
 /** Starts a new member there. @param members all of them, as `--initial-cluster` names them */
-export function beginMemberScript(topology: EtcdTopology, members: string): string {
-    const { settings, functions } = memberProcess(topology);
-    const text = load(topology.etcd.topology === "external" ? "beginUnit.sh" : "beginPod.sh");
+export function beginMemberScript(topology: EtcdTopology, members: string, host: MemberHost = {}): string {
+    const { settings, functions } = memberProcess(topology, host);
+    const text = load(memberUnit(topology, host) === undefined ? "beginPod.sh" : "beginUnit.sh");
     return maintenanceScript("begin-member", { ...settings, members }, ...functions, text);
 }
 
+/** The new member must first receive the whole database. */
+export const SYNC_DEADLINE = Duration.parse("15m");
+const RESTART_DEADLINE = Duration.parse("3m");
+/** Until {@link finishJoinScript} has succeeded or failed. */
+export const FINISH_JOIN_DEADLINE = SYNC_DEADLINE.plus(RESTART_DEADLINE.times(3));
+
+/** On another installer's host: waits until the new member has caught up, and removes what {@link beginMemberScript} has added. */
+export function finishJoinScript(topology: EtcdTopology, host: ApiServerHost): string {
+    const { settings, functions } = memberProcess(topology, host);
+    const waits = { seconds: SYNC_DEADLINE.wholeSeconds, restart_seconds: RESTART_DEADLINE.wholeSeconds };
+    return maintenanceScript(
+        "finish-join",
+        { ...settings, ...waits, kubelet_return: KUBELET_RETURN },
+        ...functions,
+        clientsOf(host),
+        load("finishJoin.sh"),
+    );
+}
+
 /** Prints how far a replacement has come. */
-export function showReplacementScript(topology: EtcdTopology, run: string): string {
-    const { settings, functions } = memberProcess(topology);
-    return maintenanceScript("show-replacement", { ...MEMBER, ...settings, run }, ...functions, load("traces.sh"));
+export function showReplacementScript(topology: EtcdTopology, run: string, host?: MemberHost): string {
+    const { settings, functions } = memberProcess(topology, host);
+    return maintenanceScript("show-replacement", { ...settings, run }, ...functions, load("traces.sh"));
 }

@@ -2,5 +2,4 @@
 # them, when there are any.
 has_member || exit 0
 echo member
-[ ! -e "$data/member/snap/db" ] ||
-    echo "data $(du -s -B1 "$data/member" | cut -f1) $(df --output=avail -B1 "$data" | tail -n 1)"
+! has_data || echo "data $(du -s -B1 "$data/member" | cut -f1) $(df --output=avail -B1 "$data" | tail -n 1)"

@@ -2,10 +2,11 @@
 # Each attempt saves the etcd binary first, and rebuilds the data: the old cluster may have served since the previous one. Without the binary, this
 # attempt has finished. Needs the functions of its process.
 made=$data/restored-$run
+PATH=$work/bin:$PATH
 if [[ ! -d $data/before-$run && (-e $work/etcd || ! -d $made) ]]; then
     cd "$work" || exit 1
     [ ! -d "$made" ] || mv -T "$made" stale || exit 1
-    find . -mindepth 1 -maxdepth 1 ! -name etcd -exec rm -rf {} +
+    find . -mindepth 1 -maxdepth 1 ! -name etcd ! -name bin -exec rm -rf {} +
     mkdir own && cp -a --reflink=auto "$data/member" own/ || exit 1
     # It may have begun again meanwhile, as kubelet comes back by itself, and units do after a boot.
     ! member_runs || { echo "etcd is running; expected it to be stopped; rerun the command" >&2; exit 1; }

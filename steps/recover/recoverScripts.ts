@@ -1,55 +1,68 @@
 import { Duration } from "../../model/duration";
 import { layoutOf } from "../../model/hostLayout";
 import type { InventoryMember } from "../../model/inventory";
+import { memberUnit } from "../host/hostUnits";
 import { profileOf } from "../hostProfile";
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
 import { WRITE_MANIFESTS } from "../manifests/manifestScripts";
-import { ETCD_BINARY, type EtcdTopology, MEMBER, type MemberHost, memberProcess } from "../members/memberProcess";
-import { shellQuote } from "../shellQuote";
+import {
+    ETCD_BINARY,
+    type EtcdTopology,
+    hasDataFunction,
+    MEMBER_PROBLEMS,
+    MEMBER_SETTINGS,
+    type MemberHost,
+    memberProcess,
+} from "../members/memberProcess";
 
 const load = (name: string) => loadScript(__dirname, name);
 
 /** What is made on the way, beside the data. */
-const workOf = (run: string) => ({ work: `${MEMBER.data}/.recovery-${run}` });
+const workOf = (run: string, host: MemberHost) => ({ work: `${layoutOf(host).etcdDataDirectory}/.recovery-${run}` });
 
 /** In a certificate. */
 const asName = (address: string) => `IP:${address}`;
 
-/** Prints what is left of a host's etcd member. */
+/** Prints what is left of a host's etcd member. For another installer's, `data-problem` and `join-problem` follow, each with any reason. */
 export function lookForDataScript(topology: EtcdTopology, host: MemberHost = {}): string {
     const { settings, functions } = memberProcess(topology, host);
-    const texts = host.layout?.etcdUnit === undefined ? functions : ["has_member() { :; }"];
-    return maintenanceScript("look-for-data", { ...MEMBER, ...settings }, ...texts, load("look.sh"));
+    const problems = [MEMBER_PROBLEMS, 'echo "data-problem $(data_problem)"', 'echo "join-problem $(join_problem)"'];
+    const texts = [hasDataFunction(host), load("look.sh"), ...(profileOf(host).hasManagedMember ? [] : problems)];
+    return maintenanceScript("look-for-data", settings, ...functions, ...texts);
 }
 
 /** Prints a line that starts with `data` if the member has data. An operator may have moved its manifest anywhere. */
 export function hasDataScript(topology: EtcdTopology, host: MemberHost): string {
     if (profileOf(host).hasManagedMember) return lookForDataScript(topology);
-    return `[ ! -e ${shellQuote(layoutOf(host).etcdDataDirectory)}/member/snap/db ] || echo data exists`;
+    const settings = { data: layoutOf(host).etcdDataDirectory };
+    return maintenanceScript("has-data", settings, hasDataFunction(host), "! has_data || echo data exists");
 }
 
 /** How long {@link showLastEntryScript} may take with etcd's longest election timeout, 50 s. */
 export const LAST_ENTRY_TIMEOUT = Duration.parse("5m");
 
 /** Prints the newest entry in the log of an etcd member that has no quorum. */
-export function showLastEntryScript(topology: EtcdTopology): string {
-    const { settings, functions } = memberProcess(topology);
-    return maintenanceScript("last-entry", settings, ...functions, load("lastEntry.sh"));
+export function showLastEntryScript(topology: EtcdTopology, host?: MemberHost): string {
+    const { settings, functions } = memberProcess(topology, host);
+    return maintenanceScript("last-entry", settings, ...functions, MEMBER_SETTINGS, load("lastEntry.sh"));
 }
 
-/** Lets a member run again that a recovery has stopped, where it has its host for itself. May be run again after an interruption. */
-export function wakeMemberScript(topology: EtcdTopology): string {
-    const { settings, functions } = memberProcess(topology);
-    return maintenanceScript("wake-member", { ...MEMBER, ...settings }, ...functions, load("wake.sh"));
+/** Starts a member's unit that a recovery has stopped. May be run again after an interruption. */
+export function wakeMemberScript(topology: EtcdTopology, host?: MemberHost): string {
+    const { settings, functions } = memberProcess(topology, host);
+    return maintenanceScript("wake-member", settings, ...functions, load("wake.sh"));
 }
 
-/** Keeps the program by which the data can be read. */
-export function keepProgramScript(topology: EtcdTopology, run: string): string {
-    const { settings, functions } = memberProcess(topology);
-    const texts =
-        topology.etcd.topology === "external" ? [load("linkProgram.sh")] : [ETCD_BINARY, load("keepProgram.sh")];
-    return maintenanceScript("keep-program", { ...MEMBER, ...settings, ...workOf(run) }, ...functions, ...texts);
+/** Keeps the binaries that read the data, and fails if the host lacks one. */
+export function keepProgramScript(topology: EtcdTopology, run: string, host: MemberHost = {}): string {
+    const { settings, functions } = memberProcess(topology, host);
+    const texts = [
+        ETCD_BINARY,
+        ...(profileOf(host).hasEtcdctl ? [] : [load("keepTools.sh")]),
+        load(memberUnit(topology, host) === undefined ? "keepProgram.sh" : "linkProgram.sh"),
+    ];
+    return maintenanceScript("keep-program", { ...settings, ...workOf(run, host) }, ...functions, ...texts);
 }
 
 /** Prints the client URLs of the members that an API server asks which have hosts of their own, with commas between. */
@@ -80,14 +93,13 @@ export interface RecoveredCluster {
 }
 
 /** Makes data of a cluster of one, of all that this member has. */
-export function recoverDataScript(run: string, cluster: RecoveredCluster): string {
+export function recoverDataScript(run: string, cluster: RecoveredCluster, host: MemberHost = {}): string {
     const { own, topology, token, revision, mustBeIntact } = cluster;
-    const member = memberProcess(topology);
+    const member = memberProcess(topology, host);
     const settings = {
         ...member.settings,
-        data: MEMBER.data,
         run,
-        ...workOf(run),
+        ...workOf(run, host),
         name: own.name,
         url: own.peerUrl,
         names: ["127.0.0.1", ...topology.etcd.members.map(({ peerUrl }) => new URL(peerUrl).hostname)]

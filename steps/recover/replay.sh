@@ -6,12 +6,13 @@ cd "$work" || exit 1
 running=()
 trap 'kill "${running[@]}" 2>/dev/null; wait' EXIT
 
-# begin NAME URL [FLAGS]: a member that listens at URL, and to root alone. With a quota it would raise an alarm that stays in the data.
+# begin NAME URL [FLAGS]: a member that listens at URL, and to root alone. With a quota it would raise an alarm that stays in the data. The
+# socket is a file in this directory; etcd 3.5 requires the form HOST:PORT.
 begin() {
     timeout 5 ip address add "$(sed 's|.*//||; s|:.*||' <<<"$2")/32" dev lo
-    ./etcd --name "$1" --data-dir "$1" --listen-peer-urls "$2" --initial-advertise-peer-urls "$2" --listen-client-urls "unix://$work/$1.client" \
+    ./etcd --name "$1" --data-dir "$1" --listen-peer-urls "$2" --initial-advertise-peer-urls "$2" --listen-client-urls "unix://$1.client:0" \
         --advertise-client-urls http://127.0.0.1:1 --peer-cert-file peer.crt --peer-key-file peer.key --peer-trusted-ca-file peer.crt \
-        --heartbeat-interval 300 --election-timeout 3000 --quota-backend-bytes=-1 --log-level warn "${@:3}" >"$1.log" 2>&1 &
+        --heartbeat-interval 300 --election-timeout 3000 --quota-backend-bytes=-1 "${@:3}" >"$1.log" 2>&1 &
     running+=($!)
 }
 
@@ -20,13 +21,13 @@ succeeds() {
     local end=$((SECONDS + $1)) said
     until said=$("${@:2}" 2>&1); do
         kill -0 "${running[@]}" 2>/dev/null && [ $SECONDS -lt $end ] && sleep 0.2 && continue
-        echo "the data cannot be read: $(tail -n 1 <<<"$said"); etcd logged: $(tail -q -n 1 ./*.log)" >&2
+        echo "the data cannot be read: $(tail -n 1 <<<"$said"); etcd logged: $(grep -hv '"level":"info"' ./*.log | tail -n 1)" >&2
         return 1
     done
 }
 # A member that begins tells nobody but other members anything before there is quorum.
 list_members() { curl --silent --show-error --fail --http1.1 --max-time 5 --cacert peer.crt --cert peer.crt --key peer.key --output members "$url/members"; }
-ask() { env -u ETCDCTL_CACERT -u ETCDCTL_CERT -u ETCDCTL_KEY timeout 3600 etcdctl --endpoints "unix://$work/own.client" "$@"; }
+ask() { env -u ETCDCTL_CACERT -u ETCDCTL_CERT -u ETCDCTL_KEY timeout 3600 etcdctl --endpoints unix://own.client:0 "$@"; }
 refuse_learner() {
     echo "this member is a learner, which cannot be elected; bring a voting member back, or reinstall the hosts and restore a snapshot" >&2
     exit 1
@@ -34,7 +35,8 @@ refuse_learner() {
 
 timeout 5 ip link set lo up
 begin own "$url"
-succeeds 600 list_members || exit 1
+# etcd 3.5 learns the members from its log, and campaigns only once it has applied their changes. A learner never does.
+succeeds 600 grep -qE 'starting a new election|failed to publish local member' own.log && succeeds 60 list_members || exit 1
 # A new member knows no members until it has received the data.
 grep -q peerURLs members || refuse_learner
 all=own=$url

@@ -6,6 +6,8 @@ hold_member
 [ ! -e "restored-$run/encryption.yaml" ] || install_keys "restored-$run/encryption.yaml"
 if [ ! -e "before-$run" ]; then
     [ -d "restored-$run/member" ] || { echo "$data has no staged data for restore $run" >&2; exit 1; }
+    # Another installer's etcd may not run as root.
+    chown -R --reference="$([ -d member ] && echo member || echo .)" "restored-$run/member" || exit 1
     # A member may have lost all it had.
     mkdir -p member && mv member "before-$run" || exit 1
 fi

@@ -8,7 +8,7 @@ import {
 import { loadScript } from "../hostScript";
 import { maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
 import { WRITE_MANIFESTS } from "../manifests/manifestScripts";
-import { type EtcdTopology, memberProcess } from "../members/memberProcess";
+import { type EtcdTopology, type MemberProcess, memberProcess } from "../members/memberProcess";
 import { ADDONS, CLIENTS, clientsOf, KEYS, OTHER_KEYS, ownOf, stagedKeysOf, storeOf } from "./restoreFiles";
 
 /**
@@ -74,13 +74,14 @@ export const MEMBER_START_DEADLINE = Duration.seconds(MEMBER_SECONDS).times(2);
 /** Of the step that stops a stacked control plane. */
 export const STOP_CONTROL_PLANE_UNIT = "quorate-stop-control-plane";
 
-/** Starts everything of a control plane, and first ends a stop that a killed process has left running. Idempotent. */
-export function startControlPlaneScript(host?: ApiServerHost): string {
+/** Starts everything of a control plane, and first ends a stop that a killed process has left running. Idempotent. @param unit of its etcd member */
+export function startControlPlaneScript(host?: ApiServerHost, unit?: MemberProcess): string {
     return maintenanceScript(
         "start-control-plane",
-        {},
+        unit?.settings ?? {},
         WRITE_MANIFESTS,
         `timeout 120 systemctl stop ${STOP_CONTROL_PLANE_UNIT}.service 2>/dev/null`,
+        ...(unit === undefined ? [] : [...unit.functions, "start_member || exit 1"]),
         "release_manifest kube-apiserver",
         host === undefined ? START_API_SERVER : startApiServerScript(host),
     );

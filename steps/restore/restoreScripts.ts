@@ -1,20 +1,23 @@
 import { Duration } from "../../model/duration";
 import { layoutOf } from "../../model/hostLayout";
 import { inventoryHosts, inventoryNodes, type ClusterInventory } from "../../model/inventory";
-import { API_SERVER_STOP_DEADLINE, type ApiServerHost, stopApiServerScript } from "../apiServer/apiServerScripts";
+import {
+    API_SERVER_STOP_DEADLINE,
+    type ApiServerHost,
+    STOP_KUBELET,
+    stopApiServerScript,
+} from "../apiServer/apiServerScripts";
+import { memberUnit } from "../host/hostUnits";
 import { profileOf } from "../hostProfile";
 import { loadScript } from "../hostScript";
 import { PROXY_SERVER } from "../localBalancer/localBalancerScripts";
 import { maintenanceScript, RETRY } from "../maintenanceScript";
 import { WRITE_MANIFESTS } from "../manifests/manifestScripts";
 import {
-    AS_POD,
-    AS_UNIT,
     type EtcdTopology,
     HOLD_MEMBER,
     type MemberHost,
     type MemberProcess,
-    MEMBER,
     memberProcess,
 } from "../members/memberProcess";
 import { KUBE_PROXY_MANIFEST } from "../network/kubeProxy";
@@ -22,7 +25,6 @@ import { REBUILD_POD_NETWORK } from "../network/podNetworkFiles";
 import {
     ADDONS,
     CLAIM,
-    CLIENTS,
     clientsOf,
     databaseOf,
     KEYS,
@@ -45,23 +47,29 @@ const SETTLE_SECONDS = 300;
 const REGISTER_SECONDS = 120;
 
 /** Until everything of a control plane has ended. */
-export const CONTROL_PLANE_STOP_DEADLINE = API_SERVER_STOP_DEADLINE.plus(Duration.seconds(END_SECONDS));
-/** Until a member has ended that has its host for itself. */
+export const CONTROL_PLANE_STOP_DEADLINE = API_SERVER_STOP_DEADLINE.plus(Duration.seconds(UNIT_END_SECONDS));
+/** Until a member has ended whose host has no API server. */
 export const MEMBER_STOP_DEADLINE = Duration.seconds(UNIT_END_SECONDS).plus(Duration.seconds(30));
 
 const DRAINED = { drained: "/var/lib/quorate/drained" };
 
-const endMember = ({ settings, functions }: MemberProcess, seconds: number) =>
-    maintenanceScript("end-member", { ...settings, seconds }, ...functions, 'end_member "$seconds"');
+function endMember(topology: EtcdTopology, host: MemberHost = {}): string {
+    const { settings, functions } = memberProcess(topology, host);
+    const seconds = memberUnit(topology, host) === undefined ? END_SECONDS : UNIT_END_SECONDS;
+    return maintenanceScript("end-member", { ...settings, seconds }, ...functions, 'end_member "$seconds"');
+}
 
 /** Ends the API server, and etcd after it. May be run again after an interruption. */
-export function stopControlPlaneScript(isImmediate: boolean, host?: ApiServerHost): string {
-    const text = `(${stopApiServerScript([], isImmediate, host)}) && (${endMember(AS_POD, END_SECONDS)})`;
+export function stopControlPlaneScript(topology: EtcdTopology, isImmediate: boolean, host?: ApiServerHost): string {
+    const text = `(${stopApiServerScript([], isImmediate, host)}) && (${endMember(topology, host)})`;
     return maintenanceScript("stop-control-plane", {}, text);
 }
 
-/** Ends a member that has its host for itself. */
-export const STOP_MEMBER = endMember(AS_UNIT, UNIT_END_SECONDS);
+/** Ends a member whose host has no API server. kubeadm's external etcd is a static pod, whose kubelet stops first. */
+export function stopMemberScript(topology: EtcdTopology, host: MemberHost = {}): string {
+    if (memberUnit(topology, host) !== undefined) return endMember(topology, host);
+    return maintenanceScript("stop-member", {}, `(${STOP_KUBELET}) && (${endMember(topology, host)})`);
+}
 
 /** Prints the claim that stands then. @param instead one that is taken over */
 export function claimScript(claim: string, instead: string): string {
@@ -99,7 +107,7 @@ export function markDrainedScript(isDrained: boolean): string {
 function dataOf(topology: EtcdTopology, run: string, host?: MemberHost): MemberProcess {
     const { settings, functions } = memberProcess(topology, host);
     return {
-        settings: { ...MEMBER, ...settings, ...KEYS, run },
+        settings: { ...settings, ...KEYS, run },
         functions: [...functions, HOLD_MEMBER, WRITE_MANIFESTS],
     };
 }
@@ -151,11 +159,11 @@ export function settleScript(inventory: ClusterInventory, run: string, revision:
 }
 
 /** Has pods that look for the API server sent to those alone that have these addresses. */
-export function forgetApiServersScript(addresses: readonly string[]): string {
+export function forgetApiServersScript(addresses: readonly string[], host?: ApiServerHost): string {
     return maintenanceScript(
         "forget-api-servers",
         { addresses },
-        CLIENTS,
+        clientsOf(host),
         load("masterLeases.sh"),
         "forget_api_servers",
     );

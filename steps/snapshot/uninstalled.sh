@@ -13,7 +13,7 @@ use_etcd_tools() {
     mkdir -p "$tools" && PATH=$tools:$PATH || return
     if pid=$(own_etcd) && [ -x "/proc/$pid/root/usr/local/bin/etcdctl" ]; then
         PATH=/proc/$pid/root/usr/local/bin:$PATH
-    elif [[ -e $manifest || -e $kept ]]; then
+    elif [ -z "${unit-}" ] && has_member; then
         for name in etcdctl etcdutl etcd; do copy_etcd_from_image "$tools/$name" "$run/image" "$name" 2>/dev/null; done
     fi
     # Some images of etcd 3.5 lack etcdutl; etcdctl has its commands until 3.6.
@@ -91,8 +91,16 @@ own_turn() {
     [ ! -d "$uploads" ] || find "$uploads" -type f -mmin +1440 -delete
 }
 
+# is_real_cluster: a snapshot of a member's empty cluster would push the useful ones out of the retention.
+is_real_cluster() {
+    if [[ -n $former || -z $has_peers ]] || has_data; then return; fi
+    stage || return
+    [ "$(timeout 10 etcdctl --endpoints "$endpoint" member list 2>/dev/null | wc -l)" != 1 ] ||
+        fail "its etcd member has lost its data, and has started an empty cluster; take the snapshot on another control plane with --host, and see quorate status"
+}
+
 # keep_snapshot: takes one, stores it on this host and prints its name. Nothing is pruned.
-keep_snapshot() { own_turn && gather && take && deliver "${places[0]}" && printf '%s\n' "$name"; }
+keep_snapshot() { own_turn && is_real_cluster && gather && take && deliver "${places[0]}" && printf '%s\n' "$name"; }
 
 # inspect_keys: quorate has compared the encryption configurations itself.
 # shellcheck disable=SC2317 # the other parts call it
@@ -104,9 +112,8 @@ peer_of() { printf '%s\n' "$peer_url"; }
 # is_restorable: fails, while everything still runs, where a later step of the restore would.
 is_restorable() {
     require "install it on every control plane" kubectl || return
-    [[ -e $manifest || -e $kept ]] || { fail "$manifest is missing; restore that file first"; return 1; }
-    ! grep -qsE -e '--wal-dir|runAsUser: *[1-9]' "$manifest" "$kept" ||
-        fail "its etcd has a separate WAL directory or does not run as root; $manual_restore"
+    has_member || { fail "${unit:-$manifest} is missing; restore it first"; return 1; }
+    [ -z "$(data_problem)" ] || fail "$(data_problem); $manual_restore"
 }
 
 # shellcheck disable=SC2034 # the other parts read these

@@ -5,7 +5,7 @@ import { API_FLAG } from "../apiServer/apiServerScripts";
 import { FIND_ETCD_TOOL } from "../etcd/etcdctlCommand";
 import { loadScript } from "../hostScript";
 import { maintenanceScript, OWN_SERVERS } from "../maintenanceScript";
-import { ETCD_BINARY, memberProcess } from "../members/memberProcess";
+import { ETCD_BINARY, hasDataFunction, MEMBER_PROBLEMS, memberProcess } from "../members/memberProcess";
 import { shellQuote } from "../shellQuote";
 import { retentionSettings, UPLOAD_STORE } from "./snapshotScripts";
 
@@ -33,11 +33,12 @@ export function uninstalledProgram(words: readonly string[], inventory: ClusterI
     const { clusterName, foundingId = "", versions, etcd } = inventory;
     const layout = layoutOf(host);
     const member = etcd.members.find((each) => each.host === host.name);
+    const etcdProcess = memberProcess(inventory, { layout });
     const [verb = "", store = ""] = words;
     const isCreation = verb.startsWith("create");
     const isRetention = ["judged", "prune"].includes(verb);
     const settings = {
-        ...memberProcess(inventory, { layout }).settings,
+        ...etcdProcess.settings,
         cluster: clusterName,
         founding: foundingId,
         series: `${clusterName}-${foundingId.slice(0, 8)}`,
@@ -49,6 +50,7 @@ export function uninstalledProgram(words: readonly string[], inventory: ClusterI
         peer_url: member?.peerUrl ?? "",
         endpoint: layout.etcdEndpoint,
         members: member === undefined ? etcd.members.map(({ clientUrl }) => clientUrl) : [],
+        has_peers: member !== undefined && etcd.members.length > 1 ? "yes" : "",
         etcd_ca: layout.etcdCaFile,
         etcd_cert: layout.etcdCertFile,
         etcd_key: layout.etcdKeyFile,
@@ -72,7 +74,15 @@ export function uninstalledProgram(words: readonly string[], inventory: ClusterI
         "snapshot",
         settings,
         loadScript(`${__dirname}/../controlPlane`, "identityFiles.sh"),
-        ...[OWN_SERVERS, ETCD_BINARY, FIND_ETCD_TOOL, API_FLAG],
+        ...[
+            OWN_SERVERS,
+            ...etcdProcess.functions,
+            MEMBER_PROBLEMS,
+            hasDataFunction({ layout }),
+            ETCD_BINARY,
+            FIND_ETCD_TOOL,
+            API_FLAG,
+        ],
         ...parts.map(load),
         'moment() { date -u -d "@$1" +%Y%m%dT%H%M%SZ; }',
         load("uninstalled"),

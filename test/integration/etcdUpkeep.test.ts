@@ -124,7 +124,7 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
         const { code, out } = await said((io) => checkEtcd(etcd().cluster, OPTIONS, io));
         assert.equal(code, EXIT.unhealthy);
         assert.match(out, /^cp2: its etcd member has different data from most .*\n$/);
-        assert.match(out, installer ? /replace the member of cp2 with/ : /`quorate etcd replace cp2 --even-healthy`/);
+        assert.match(out, /`quorate etcd replace cp2 --even-healthy`/);
     });
 
     it("brings writes back after the quota was reached, also when it was interrupted before", async () => {

@@ -49,6 +49,8 @@ describe("a snapshot of another installer's cluster", function () {
             `[ "$4" != mount ] || { mkdir -p "$6/usr/local" && cp -r ${host().at("/image")} "$6/usr/local/bin"; }
             [ "$4" != unmount ] || rm -rf "$6/usr"`,
         );
+        // Otherwise it is the empty cluster of a member that has lost its data.
+        member().etcdctl("put", "/other/configmaps/kube-system/kubeadm-config", "");
         member().etcdctl("put", "/registry/secrets/default/a", "k8s:enc:aescbc:v1:old:");
     });
 

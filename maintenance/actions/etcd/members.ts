@@ -1,10 +1,14 @@
+import { layoutOf } from "../../../model/hostLayout";
 import { hasApiServer } from "../../../model/inventory";
+import { QUORATE_REMEDIES, type Remedies } from "../../../model/remedies";
+import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { refuseMissingHook } from "../../endpoints/hook/refuseMissingHook";
 import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
 import { type EtcdMemberView, type EtcdView, isCorrupt, isHealthyVoter, UNIDENTIFIED_MEMBER } from "../../cluster/etcd";
 import { lockedCommand } from "../../cluster/restore";
 import { restoreId } from "../../cluster/restoreRevision";
+import { remediesFor } from "../../distributions/distribution";
 import { type Action, RESUME, type Sequence, singlePhase } from "../../engine/action";
 import type { Step } from "../../engine/plan";
 import { hostJob, type Job } from "../../engine/run";
@@ -15,6 +19,7 @@ import {
     lackOfQuorum,
     refuseDrained,
     refuseExpired,
+    refuseProblems,
     requireMember,
     requireQuorum,
 } from "../../phases/etcd/preflight";
@@ -106,7 +111,7 @@ export function promoteJob(cluster: SshCluster, member: string): Job<MemberConte
         const done = `the etcd member of ${member} is a voting member`;
         if (!learner) return { member, done: `${done} already` };
         if (started) return { member, would: `Would promote the learner on ${member} to a voting member.`, done };
-        const next = "run `pulumi up`, which finishes its join, or `quorate etcd replace`";
+        const next = `${remediesFor(inventory).finishJoin}, or ${remediesFor(inventory).replaceMember(member)}`;
         throw new RefusedError(subject, ["its etcd member was added and has never started"], next);
     });
 }
@@ -118,10 +123,10 @@ export const REMOVE = memberAction(
         name: "remove-member",
         purpose: "change",
         title: () => "remove the member if it stays unresponsive",
-        async run({ settings: { member }, ports }) {
+        async run({ inventory, settings: { member }, ports }) {
             // One that is only slow, or is starting, is not dead. `pulumi up` waits as long.
             if (memberNamed(await ports.etcd.view(), member).host !== "") await ports.clock.pause(15_000);
-            await ports.membership.remove(planRemoval(await ports.etcd.view(), member));
+            await ports.membership.remove(planRemoval(await ports.etcd.view(), member, remediesFor(inventory)));
         },
     }),
 );
@@ -132,7 +137,7 @@ export function removeJob(cluster: SshCluster, name: string): Job<MemberContext>
     return memberJob(cluster, REMOVE, name, async (isResumed) => {
         const view = await requireQuorum(`removal of etcd member ${name}`, { inventory, ports });
         if (isResumed && findMember(view, name) === undefined) return { member: name, done: `${name} is removed` };
-        const { id, host } = planRemoval(view, name);
+        const { id, host } = planRemoval(view, name, remediesFor(inventory));
         const who = host === "" ? `member ${id}` : `member ${id} of ${host}`;
         return { member: id, would: `Would remove ${who} from etcd.`, done: `${who} is removed` };
     });
@@ -152,14 +157,14 @@ function memberNamed({ members }: Pick<EtcdView, "members">, name: string): Etcd
 }
 
 /** The member that may be removed by itself: one that is dead, or on no configured host. Pure. @throws RefusedError */
-export function planRemoval(view: EtcdView, name: string): EtcdMemberView {
+export function planRemoval(view: EtcdView, name: string, remedies: Remedies = QUORATE_REMEDIES): EtcdMemberView {
     const member = memberNamed(view, name);
     const subject = `removal of etcd member ${name}`;
     if (member.host !== "" && isHealthyVoter(member))
         throw new RefusedError(
             subject,
             [`it is healthy, and its host ${member.host} is in the configuration`],
-            "remove the host from `hosts` and run `pulumi up`, which also drains and resets it",
+            remedies.retireHost,
         );
     const lack = lackOfQuorum(view, member.id);
     if (lack !== "") throw new RefusedError(subject, [lack], "bring other members back first");
@@ -192,7 +197,7 @@ export function replaceJob(
             throw new RefusedError(
                 subject,
                 [errorLine(found.failures.get(host))],
-                "nothing was changed; bring the host back, or replace it in `hosts` and run `pulumi up`; without quorum, run `quorate recover` first",
+                `nothing was changed; bring the host back, or ${remediesFor(inventory).replaceHost(host)}; without quorum, run \`quorate recover\` first`,
             );
         const { aside, begun } = interrupted
             ? await ports.replacement.traces(host, interrupted.id)
@@ -218,7 +223,7 @@ export function replaceJob(
         checkReplacement(view, { host, evenHealthy: evenHealthy || interrupted !== undefined, hasNewMember: begun });
         if (interrupted === undefined) refuseOtherAlarm(subject, view, host);
         if (!aside) requireIntactMember(subject, view, host);
-        if (!aside) await ports.replacement.checkRoom(host);
+        if (!aside) await requireReplaceable(subject, cluster, host);
         // A new member that has been removed since has data that no member can use.
         const isVoid = begun && !view.members.some((member) => member.host === host);
         const id = interrupted && !isVoid ? interrupted.id : restoreId(ports.clock.now());
@@ -227,9 +232,18 @@ export function replaceJob(
             id,
             interrupted && "finish",
             `Would replace the etcd member of ${host} with a new one that gets its data from the others.${downtime} The old data is kept on the host.`,
-            `the etcd member of ${host} is replaced; its old data is kept there as /var/lib/etcd/replaced-${id}`,
+            `the etcd member of ${host} is replaced; its old data is kept there as ${layoutOf(inventoryHost(inventory, host)).etcdDataDirectory}/replaced-${id}`,
         );
     });
+}
+
+/** @throws RefusedError or RemoteError if a new member could not start on this host */
+async function requireReplaceable(subject: string, { inventory, recovery }: SshCluster, host: string): Promise<void> {
+    const { isMember, dataProblem, joinProblem } = await recovery.recovery.remains(host);
+    const next = `nothing was changed; restore that file, or if the host was reinstalled, ${remediesFor(inventory).replaceHost(host)}`;
+    if (!isMember) throw new RefusedError(subject, [`${host} has no etcd manifest or unit`], next);
+    refuseProblems(subject, [[host, dataProblem ?? joinProblem]]);
+    await recovery.replacement.checkRoom(host);
 }
 
 /** The new member gets its data from another one. */

@@ -3,6 +3,7 @@ import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
 import { onAllHosts } from "../../base/onAllHosts";
 import type { Phase } from "../../base/phase";
+import { distributionOf } from "../../distributions/distribution";
 import { type Action, RESUME } from "../../engine/action";
 import { REPLACE_MEMBER } from "../../phases/etcd/replaceMember";
 import {
@@ -35,10 +36,14 @@ const limitEndpoints: RecoverPhase = {
     name: "limit-endpoints",
     purpose: "traffic",
     title: () => "remove the lost members from the endpoints of external etcd's API servers",
-    shouldRun: ({ settings }) => settings.servers.length > 0,
-    run: ({ settings, ports }) =>
-        onAllHosts(settings.servers, (host) => ports.recovery.askOnly(host, settings.endpoints)),
+    shouldRun: (scope) => editedServers(scope).length > 0,
+    run: (scope) =>
+        onAllHosts(editedServers(scope), (host) => scope.ports.recovery.askOnly(host, scope.settings.endpoints)),
 };
+
+function editedServers({ inventory, settings }: Pick<RecoverContext, "inventory" | "settings">): readonly string[] {
+    return distributionOf(inventory).writesManifests ? settings.servers : [];
+}
 
 const keepBinary: RecoverPhase = {
     name: "keep-binary",

@@ -1,8 +1,8 @@
 import { RefusedError } from "../../base/refusedError";
-import type { LogEntry, MemberData } from "../../cluster/recovery";
+import type { LogEntry, MemberData, MemberRemains } from "../../cluster/recovery";
 
 /** What is left of etcd on a host with a member. */
-export interface Remnant {
+export interface Remnant extends Pick<MemberRemains, "dataProblem" | "joinProblem"> {
     readonly host: string;
     /** It does not answer, or was installed anew. */
     readonly isGone: boolean;

@@ -1,15 +1,20 @@
-import { inventoryMembers } from "../../../model/inventory";
+import { isIPv4 } from "node:net";
+import { layoutOf } from "../../../model/hostLayout";
+import { type ClusterInventory, hasApiServer, inventoryMembers } from "../../../model/inventory";
+import { memberUnit } from "../../../steps/host/hostUnits";
 import { refuseMissingHook } from "../../endpoints/hook/refuseMissingHook";
-import { HostKeyError, UnreachableError } from "../../adapters/ssh/remote";
+import { inventoryHost } from "../../adapters/ssh/inventoryHost";
+import { HostKeyError, OtherMachineError, UnreachableError } from "../../adapters/ssh/remote";
 import { RefusedError } from "../../base/refusedError";
 import { readMemberLog } from "../../checks/memberWords";
 import type { RecoveryPorts, Survey } from "../../cluster/recoveryPorts";
 import { lockedCommand } from "../../cluster/restore";
 import { restoreId, restoreIdsOf } from "../../cluster/restoreRevision";
+import { remediesFor } from "../../distributions/distribution";
 import { RESUME } from "../../engine/action";
 import { hostJob, type Job, type Proposal } from "../../engine/run";
 import type { SshCluster } from "../../engine/session";
-import { alarmAdvice, refuseExpired, requireMember } from "../../phases/etcd/preflight";
+import { alarmAdvice, refuseExpired, refuseProblems, requireMember } from "../../phases/etcd/preflight";
 import { hasNewData } from "../../phases/etcd/swapData";
 import { RECOVER, type RecoverContext } from "./phases";
 import { planAround, planRecovery, type RecoveryPlan, type Remnant } from "./planRecovery";
@@ -25,8 +30,8 @@ export function recoverJob(
     gone.forEach((host) => requireMember(inventory, host));
     if (inventory.etcd.topology === "stacked") refuseMissingHook(RECOVER.command, inventory);
     const command = commandOf(gone);
-    // Kubelets come back by themselves, and start their members; the units of external etcd do not.
-    let mayBeStopped = inventory.etcd.topology === "external";
+    // Kubelets come back by themselves, and start their members; units do not.
+    let mayBeStopped = inventoryMembers(inventory).some((host) => memberUnit(inventory, host) !== undefined);
     // A replacement cannot continue without quorum.
     return hostJob(cluster, { command, takesOver: /^quorate (recover|etcd replace)/ }, async (found) => {
         const { interrupted, traces } = found;
@@ -68,10 +73,7 @@ export function recoverJob(
                 ["the old etcd cluster has no quorum"],
                 `bring its hosts back first, or finish with \`${RESUME}\``,
             );
-        const plan =
-            swapping === undefined
-                ? planRecovery(await withLogs(remnants, ports), readMemberLog(inventory))
-                : planAround(swapping, remnants);
+        const plan = swapping === undefined ? await planNew(cluster, remnants) : planAround(swapping, remnants);
         const { survivor, others } = plan;
         const endpoints = [survivor, ...others];
         return {
@@ -90,9 +92,26 @@ export function recoverJob(
                 hosts: [host],
                 mode: "finish",
             })),
-            ...recoveryTexts(plan, id),
+            ...recoveryTexts(inventory, plan, id),
         };
     });
+}
+
+/** Chooses the survivor. @throws RefusedError, also if a later step could not handle a member's configuration */
+async function planNew({ inventory, recovery }: SshCluster, remnants: readonly Remnant[]): Promise<RecoveryPlan> {
+    // The replay listens on the members' addresses.
+    const named = inventory.etcd.members.filter(({ peerUrl }) => !isIPv4(new URL(peerUrl).hostname));
+    refuseProblems(SUBJECT, [
+        ...remnants.map(({ host, dataProblem }) => [host, dataProblem] as const),
+        ...named.map(({ host, peerUrl }) => [host, `its peer URL ${peerUrl} has no IPv4 address`] as const),
+    ]);
+    const plan = planRecovery(await withLogs(remnants, recovery), readMemberLog(inventory));
+    const others = remnants.filter(({ host }) => plan.others.includes(host));
+    refuseProblems(
+        SUBJECT,
+        others.map(({ host, joinProblem }) => [host, joinProblem]),
+    );
+    return plan;
 }
 
 function commandOf(gone: readonly string[]): string {
@@ -100,6 +119,7 @@ function commandOf(gone: readonly string[]): string {
 }
 
 function recoveryTexts(
+    inventory: ClusterInventory,
     { survivor, others, gone, isCorrupt }: RecoveryPlan,
     id: string,
 ): Pick<Proposal<RecoverContext>, "text" | "result"> {
@@ -119,8 +139,11 @@ function recoveryTexts(
             : []),
         ...warnings,
     ].join("\n");
-    const next = lost && `; next, reinstall ${lost} or configure other hosts instead, and run \`pulumi up\``;
-    const done = `etcd is recovered from ${survivor}, which keeps its previous data as /var/lib/etcd/before-${id}${next}`;
+    const { replaceLostControlPlanes, replaceLostMembers } = remediesFor(inventory);
+    const remedy = gone.every((host) => hasApiServer(inventory, host)) ? replaceLostControlPlanes : replaceLostMembers;
+    const next = lost && `; next, ${remedy(survivor, ...gone)}`;
+    const directory = layoutOf(inventoryHost(inventory, survivor)).etcdDataDirectory;
+    const done = `etcd is recovered from ${survivor}, which keeps its previous data as ${directory}/before-${id}${next}`;
     return { text, result: () => ({ text: [done, ...warnings].join("\n") }) };
 }
 
@@ -130,14 +153,15 @@ async function readRemnants(
     { failures }: Survey,
     gone: readonly string[],
 ): Promise<Remnant[]> {
-    // A host with another key was reinstalled.
+    // A host with another key or identity was reinstalled.
+    const signsOfLoss = [UnreachableError, HostKeyError, OtherMachineError];
     for (const [host, error] of failures)
-        if (!(error instanceof UnreachableError || error instanceof HostKeyError || gone.includes(host))) throw error;
+        if (!signsOfLoss.some((sign) => error instanceof sign) && !gone.includes(host)) throw error;
     return Promise.all(
         inventoryMembers(inventory).map(async ({ name: host }) => {
             if (failures.has(host)) return { host, isGone: true, data: undefined };
-            const { isMember, data } = await ports.recovery.remains(host);
-            return { host, isGone: !isMember, data: gone.includes(host) ? undefined : data };
+            const { isMember, data, ...problems } = await ports.recovery.remains(host);
+            return { host, isGone: !isMember, data: gone.includes(host) ? undefined : data, ...problems };
         }),
     );
 }

@@ -1,5 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
+import { SYNC_DEADLINE } from "../../../steps/members/memberScripts";
 import type { MembershipChanges, MembershipReadings } from "../../cluster/membership";
 import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
@@ -11,8 +12,6 @@ import { transferLeadershipTo, leadershipOf, memberStatuses } from "./leadership
 
 /** etcd accepts a membership change only if all voting members have been connected for 5 s (its HealthInterval). */
 const ADD_DEADLINE = Duration.seconds(30);
-/** The new member must first receive the whole database. */
-const SYNC_DEADLINE = Duration.parse("15m");
 
 /** Changes etcd's membership, through any reachable member. */
 export function openMembership(

@@ -1,5 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
+import { memberUnit } from "../../../steps/host/hostUnits";
 import {
     askMembersScript,
     keepProgramScript,
@@ -13,7 +14,6 @@ import {
 import { forgetApiServersScript } from "../../../steps/restore/restoreScripts";
 import type { Recovery } from "../../cluster/recovery";
 import { revisionBump } from "../../cluster/restoreRevision";
-import { inventoryHost } from "../ssh/inventoryHost";
 import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
 
@@ -25,44 +25,48 @@ const DATA_DEADLINE = Duration.parse("4h");
 
 /** Recovers etcd on the hosts that have its members, over SSH alone. */
 export function openRecovery(remote: Remote, inventory: ClusterInventory): Recovery {
-    const { run, change } = openHostScripts(remote, inventory, SHORT);
+    const { run, change, at } = openHostScripts(remote, inventory, SHORT);
     const { members } = inventory.etcd;
     return {
         async remains(host) {
-            const output = await run(
-                host,
-                lookForDataScript(inventory, inventoryHost(inventory, host)),
-                "checking for etcd data",
-            );
+            const output = await run(host, lookForDataScript(inventory, at(host)), "checking for etcd data");
             const [, size, free] = /^data (\d+) +(\d+)$/m.exec(output) ?? [];
             const data = size === undefined ? undefined : { size: Number(size), free: Number(free) };
-            return { isMember: output.startsWith("member\n"), data };
+            const [dataProblem, joinProblem] = [/^data-problem (.+)$/m, /^join-problem (.+)$/m].map(
+                (line) => line.exec(output)?.[1],
+            );
+            return { isMember: output.startsWith("member\n"), data, dataProblem, joinProblem };
         },
         async lastEntry(host) {
-            const script = showLastEntryScript(inventory);
+            const script = showLastEntryScript(inventory, at(host));
             const output = await run(host, script, "reading the last entry of etcd's log", LAST_ENTRY_TIMEOUT);
             const [, term, index] = /^last (\d+) (\d+)$/m.exec(output) ?? [];
             return term === undefined ? undefined : { term: Number(term), index: Number(index) };
         },
         async wake(host) {
-            // With stacked etcd, kubelet restarts by itself and starts the member.
-            if (inventory.etcd.topology === "external") await run(host, wakeMemberScript(inventory), "starting etcd");
+            // kubelet restarts by itself, and starts a static pod.
+            if (memberUnit(inventory, at(host)) !== undefined)
+                await run(host, wakeMemberScript(inventory, at(host)), "starting etcd");
         },
         async keepProgram(host, id) {
-            await run(host, keepProgramScript(inventory, id), "saving the etcd binary", LONG);
+            await run(host, keepProgramScript(inventory, id, at(host)), "saving the etcd binary", LONG);
         },
         async makeData(host, id, report, how) {
             const own = members.find((member) => member.host === host);
             if (own === undefined) throw new Error(`${host} has no etcd member in the inventory`);
             const step = {
                 unit: "quorate-recover-data",
-                script: recoverDataScript(id, {
-                    own,
-                    topology: inventory,
-                    token: `recovered-${id}`,
-                    revision: revisionBump(id, 0),
-                    mustBeIntact: how?.mustBeIntact === true,
-                }),
+                script: recoverDataScript(
+                    id,
+                    {
+                        own,
+                        topology: inventory,
+                        token: `recovered-${id}`,
+                        revision: revisionBump(id, 0),
+                        mustBeIntact: how?.mustBeIntact === true,
+                    },
+                    at(host),
+                ),
                 what: "rebuilding the data directory from its etcd member's data",
                 deadline: DATA_DEADLINE,
             };
@@ -80,8 +84,13 @@ export function openRecovery(remote: Remote, inventory: ClusterInventory): Recov
             await run(host, askMembersScript(urls), "setting its API server's --etcd-servers");
         },
         async forgetOthers(host, hosts) {
-            const addresses = hosts.map((name) => inventoryHost(inventory, name).address);
-            await run(host, forgetApiServersScript(addresses), "removing the addresses of lost API servers", LONG);
+            const addresses = hosts.map((name) => at(name).address);
+            await run(
+                host,
+                forgetApiServersScript(addresses, at(host)),
+                "removing the addresses of lost API servers",
+                LONG,
+            );
         },
     };
 }

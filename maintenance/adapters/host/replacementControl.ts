@@ -1,8 +1,11 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
+import { profileOf } from "../../../steps/hostProfile";
 import {
     beginMemberScript,
     checkRoomScript,
+    FINISH_JOIN_DEADLINE,
+    finishJoinScript,
     layAsideScript,
     showReplacementScript,
 } from "../../../steps/members/memberScripts";
@@ -18,24 +21,42 @@ const START_TIMEOUT = Duration.seconds(130);
 
 /** Replaces etcd members on their hosts, over SSH. */
 export function openReplacement(remote: Remote, inventory: ClusterInventory): Replacement {
-    const { run } = openHostScripts(remote, inventory, SHORT);
+    const { run, change, at } = openHostScripts(remote, inventory, SHORT);
     return {
         async traces(host, id) {
             const found = (
-                await run(host, showReplacementScript(inventory, id), "checking for an interrupted member replacement")
+                await run(
+                    host,
+                    showReplacementScript(inventory, id, at(host)),
+                    "checking for an interrupted member replacement",
+                )
             ).split("\n");
             return { aside: found.includes("aside"), begun: found.includes("begun") };
         },
         async checkRoom(host) {
             const others = (await memberStatuses(openEtcd(remote), inventory)).filter(({ on }) => on.name !== host);
             const size = Math.max(0, ...others.map(({ databaseBytes }) => databaseBytes));
-            await run(host, checkRoomScript(size), "checking disk space for a new etcd member");
+            await run(host, checkRoomScript(size, at(host)), "checking disk space for a new etcd member");
         },
         async layAside(host, id) {
-            await run(host, layAsideScript(inventory, id), "moving etcd's data directory aside");
+            await run(host, layAsideScript(inventory, id, at(host)), "moving etcd's data directory aside");
         },
         async begin(host, members) {
-            await run(host, beginMemberScript(inventory, members), "starting a new etcd member", START_TIMEOUT);
+            await run(
+                host,
+                beginMemberScript(inventory, members, at(host)),
+                "starting a new etcd member",
+                START_TIMEOUT,
+            );
+        },
+        async finishJoin(host) {
+            if (profileOf(at(host)).hasManagedMember) return;
+            await change(host, {
+                unit: "quorate-finish-join",
+                script: finishJoinScript(inventory, at(host)),
+                what: "waiting for the new etcd member to catch up",
+                deadline: FINISH_JOIN_DEADLINE,
+            });
         },
     };
 }

@@ -1,16 +1,18 @@
-import type { ClusterInventory } from "../../../model/inventory";
+import { type ClusterInventory, hasApiServer, hasMember } from "../../../model/inventory";
 import {
     API_SERVER_START_DEADLINE,
     START_API_SERVER_UNIT,
     STOP_API_SERVER_UNIT,
     stopApiServerScript,
 } from "../../../steps/apiServer/apiServerScripts";
+import { memberUnit } from "../../../steps/host/hostUnits";
+import { memberProcess } from "../../../steps/members/memberProcess";
 import { startControlPlaneScript, STOP_CONTROL_PLANE_UNIT } from "../../../steps/restore/otherClusterScripts";
 import {
     CONTROL_PLANE_STOP_DEADLINE,
     MEMBER_STOP_DEADLINE,
-    STOP_MEMBER,
     stopControlPlaneScript,
+    stopMemberScript,
 } from "../../../steps/restore/restoreScripts";
 import type { RestoreChanges } from "../../cluster/restore";
 import type { DetachedStep } from "../ssh/detachedStep";
@@ -24,29 +26,33 @@ export function serverChanges(
     inventory: ClusterInventory,
 ): Pick<RestoreChanges, "stop" | "start"> {
     const on = (host: string) => inventoryHost(inventory, host);
-    const isMemberAlone = (host: string) => on(host).role === "etcd";
-    const isStacked = inventory.etcd.topology !== "external";
+    const isMemberAlone = (host: string) => !hasApiServer(inventory, host);
+    const isStacked = (host: string) => hasMember(inventory, host);
+    const unitOn = (host: string) =>
+        isStacked(host) && memberUnit(inventory, on(host)) !== undefined
+            ? memberProcess(inventory, on(host))
+            : undefined;
     const stopStep = (host: string, isImmediate: boolean): DetachedStep => {
         if (isMemberAlone(host))
             return {
                 unit: "quorate-stop-etcd",
-                script: STOP_MEMBER,
+                script: stopMemberScript(inventory, on(host)),
                 what: "stopping etcd",
                 deadline: MEMBER_STOP_DEADLINE,
             };
         return {
-            unit: isStacked ? STOP_CONTROL_PLANE_UNIT : STOP_API_SERVER_UNIT,
-            script: isStacked
-                ? stopControlPlaneScript(isImmediate, on(host))
+            unit: isStacked(host) ? STOP_CONTROL_PLANE_UNIT : STOP_API_SERVER_UNIT,
+            script: isStacked(host)
+                ? stopControlPlaneScript(inventory, isImmediate, on(host))
                 : stopApiServerScript([], isImmediate, on(host)),
-            what: isStacked ? "stopping the API server and etcd" : "stopping the API server",
+            what: isStacked(host) ? "stopping the API server and etcd" : "stopping the API server",
             deadline: CONTROL_PLANE_STOP_DEADLINE,
         };
     };
     const startServers = (host: string): DetachedStep => ({
         unit: START_API_SERVER_UNIT,
-        script: startControlPlaneScript(on(host)),
-        what: isStacked ? "starting etcd and the API server" : "starting the API server",
+        script: startControlPlaneScript(on(host), unitOn(host)),
+        what: isStacked(host) ? "starting etcd and the API server" : "starting the API server",
         deadline: API_SERVER_START_DEADLINE,
     });
     return {

@@ -111,6 +111,9 @@ export class HostKeyError extends RemoteError {
     }
 }
 
+/** SSH reaches another machine than the cluster file describes, or a host of another cluster. */
+export class OtherMachineError extends RemoteError {}
+
 /** sshd has no session left on this connection, so the command has not started. */
 export class SessionRefusedError extends RemoteError {
     constructor(host: string) {

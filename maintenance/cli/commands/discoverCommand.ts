@@ -40,7 +40,7 @@ export function discoverCommand(io: Io): Command {
             ),
             listOption(
                 "--control-plane <host>",
-                "after certificates have expired: read this control plane over SSH alone, for `quorate certs renew`; repeat it for each one",
+                "while the API is down: read this control plane over SSH alone, for `quorate recover` or `quorate certs renew`; repeatable",
                 "none",
             ).conflicts("balancer"),
             timeoutOption({ meaning: "timeout for each request", value: "20s" }),

@@ -50,7 +50,7 @@ function memberCommands(io: Io): Command[] {
     });
     const remove = subcommand("remove", "remove a dead or unknown member", {
         description:
-            "Exits with 4 if the other members would have no quorum, and for a healthy member on a configured host: remove that host from `hosts` and run `pulumi up`.",
+            "Exits with 4 if the other members would have no quorum, and for a healthy member on a configured host: remove that host instead.",
         example: ["8e9e05c52164694d --stack prod --dry-run", "check that the others have quorum without it"],
         changes: [],
     });

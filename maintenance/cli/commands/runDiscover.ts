@@ -31,12 +31,12 @@ const OPTIONS = z.object({
     "--ssh-address": z.record(z.string(), givenDestination),
 });
 
-const renewalSteps = (
+const repairSteps = (
     file: string,
-): string => `this file serves only to renew expired certificates, and must list every control plane. Next:
-  1. Run \`quorate certs renew --cluster ${file}\`.
-  2. If your kubeconfig has expired too, copy /etc/kubernetes/admin.conf from a control plane.
-  3. Complete the file with \`quorate discover --save ${file}\`.`;
+): string => `this file serves only to repair etcd, and to renew expired certificates. It must list every control plane. Next:
+  1. If certificates have expired, run \`quorate certs renew --cluster ${file}\`. If your kubeconfig has expired too, copy /etc/kubernetes/admin.conf from a control plane.
+  2. If etcd has permanently lost its quorum, run \`quorate recover --cluster ${file}\`.
+  3. Once every control plane works, complete the file with \`quorate discover --save ${file}\`.`;
 
 /** The cluster file in a suggested command. */
 function fileWord({ save = "-" }: DiscoverOptions): string {
@@ -66,7 +66,7 @@ export async function runDiscover(
         const found = await read({ remote, ssh, destinations, timeout, known: previous.hosts }, remote);
         if (saved === undefined) io.stdout.write(found.text);
         else report(saved.save(found.text));
-        report(controlPlane.length === 0 ? summary(found) : renewalSteps(fileWord(options)));
+        report(controlPlane.length === 0 ? summary(found) : repairSteps(fileWord(options)));
         for (const warning of found.warnings) report(`warning: ${warning}`);
         if (controlPlane.length > 0) return;
         const gaps = await availabilityGaps(remote, found.inventory);
@@ -107,6 +107,8 @@ function throughApi(
                 : `\`quorate discover --control-plane HOST --save ${fileWord(options)}\` with every control plane`;
             if (isDown)
                 error.message += `; if the cluster's certificates have expired, run ${next}, which needs only SSH`;
+            if (isDown && !previous.hosts)
+                error.message += "; the same command prepares `quorate recover` if etcd has lost its quorum";
             if (error instanceof NoAnswerError)
                 error.message += "; if only SSH reaches the cluster, name one node with --ssh-address NODE=DESTINATION";
             throw error;

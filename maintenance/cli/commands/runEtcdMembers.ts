@@ -1,6 +1,6 @@
 import type { ClusterInventory } from "../../../model/inventory";
 import { openEtcdControl } from "../../adapters/etcd/etcdControl";
-import { openEtcd } from "../../adapters/etcd/etcdctl";
+import { openClusterEtcd } from "../../adapters/etcd/emptyCluster";
 import type { Remote } from "../../adapters/ssh/remote";
 import { systemClock } from "../../base/clock";
 import { EXIT } from "../../base/exitCodes";
@@ -24,7 +24,11 @@ export async function listMembers(
     options: Pick<ClusterOptions, "timeout" | "format" | "json">,
     io: Io,
 ): Promise<number> {
-    const etcd = await etcdFacts(inventory, openEtcdControl(openEtcd(remote), inventory, systemClock), options.timeout);
+    const etcd = await etcdFacts(
+        inventory,
+        openEtcdControl(openClusterEtcd(remote, inventory), inventory, systemClock),
+        options.timeout,
+    );
     const list = { cluster: inventory.clusterName, members: etcdRows({ inventory, facts: { etcd } }) };
     const format = dataFormat(options);
     const table = () => `${memberTable(list, paintFor(io.stdout, io.environment))}\n`;

@@ -57,6 +57,13 @@ export function refuseDrained(subject: string, hosts: readonly string[], drains:
     }
 }
 
+/** @param problems of members that another installer has set up, by host @throws RefusedError if there is one */
+export function refuseProblems(subject: string, problems: readonly (readonly [string, string | undefined])[]): void {
+    const reasons = problems.flatMap(([host, problem]) => (problem === undefined ? [] : `${host}: ${problem}`));
+    const next = "nothing was changed; correct that, or follow the operations guide at etcd.io";
+    if (reasons.length > 0) throw new RefusedError(subject, reasons, next);
+}
+
 /** Hosts on which one of these certificate files has expired. */
 export function expiredHosts(found: HostCertificates, paths: readonly string[], now: Date): string[] {
     return Object.entries(found).flatMap(([host, certificates]) => {

@@ -4,6 +4,7 @@ import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { type EtcdView, isHealthyVoter } from "../../cluster/etcd";
 import type { ReplacementTraces } from "../../cluster/replacement";
+import { distributionOf } from "../../distributions/distribution";
 import type { HostScope, RecoveryContext } from "../hostScope";
 import { corruptHosts, lackOfQuorum } from "./preflight";
 import { restartAsBefore, restartMember } from "./swapData";
@@ -36,7 +37,7 @@ export function checkReplacement({ members }: Pick<EtcdView, "members">, wish: R
     if (reasons.length === 0) return;
     const next = isNeedless
         ? "nothing was changed; if its data differs from that of the others, add --even-healthy"
-        : "bring the others back (`pulumi up` creates what is missing), or remove dead members with `quorate etcd remove`; if quorum is permanently lost, see `quorate recover`";
+        : "bring the others back, or remove dead members with `quorate etcd remove`; if quorum is permanently lost, see `quorate recover`";
     throw new RefusedError(`replacement of the etcd member of ${host}`, reasons, next);
 }
 
@@ -123,8 +124,9 @@ const addLearner: Phase<ReplaceScope> = {
     async run(scope) {
         const { host, ports } = scope;
         const own = (await ports.etcd.view()).members.find((member) => member.host === host.name);
-        if (own?.started && (await progressOf(scope)).begun) return;
-        await ports.replacement.begin(host.name, await ports.membership.expect(host.name));
+        if (!(own?.started && (await progressOf(scope)).begun))
+            await ports.replacement.begin(host.name, await ports.membership.expect(host.name));
+        await ports.replacement.finishJoin(host.name);
     },
 };
 
@@ -168,6 +170,7 @@ const restoreTraffic: Phase<ReplaceScope> = {
 /** External etcd only: adds a member back to each API server's --etcd-servers, restarting one server at a time. Idempotent. */
 export async function addEtcdEndpoint(scope: ReplaceScope): Promise<void> {
     const { host, inventory, ports, progress } = scope;
+    if (!distributionOf(inventory).writesManifests) return;
     const report = (line: string) => progress.report(line);
     const reads = inventoryHosts(inventory, "control-plane").map(async ({ name }) => ({
         name,

@@ -18,5 +18,5 @@ export async function etcdTools(): Promise<ReadonlyMap<string, string>> {
 export async function debianEtcdTools(): Promise<ReadonlyMap<string, string>> {
     await ensurePrograms(["mmdebstrap", "unshare"], new Progress());
     const root = await ensureDebianFiles("etcd-debian", ["etcd-server", "etcd-client"], new Progress());
-    return new Map(["etcd", "etcdctl"].map((name) => [name, path.join(root, "usr/bin", name)]));
+    return new Map(["etcd", "etcdctl", "etcdutl"].map((name) => [name, path.join(root, "usr/bin", name)]));
 }

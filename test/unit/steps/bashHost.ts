@@ -1,4 +1,4 @@
-import { spawnSync } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import {
     chmodSync,
     cpSync,
@@ -91,6 +91,19 @@ export class BashHost {
     /** Runs text as sshd hands it to a shell; without the tester's own .bashrc. */
     run(text: string, stdin: string | Buffer = ""): Finished {
         return this.bash(text, process.env["PATH"] ?? "", stdin);
+    }
+
+    /** The same without blocking, for scripts that wait for each other. */
+    start(text: string, stdin = ""): Promise<Finished> {
+        mkdirSync(this.at("/run"), { recursive: true });
+        const env = { PATH: `${this.at("/fakes")}:${process.env["PATH"] ?? ""}`, ...ENVIRONMENT };
+        return new Promise((resolve) => {
+            const child = execFile("/bin/bash", ["--norc", "-c", this.moved(text)], { env }, (_, stdout, stderr) =>
+                resolve({ code: child.exitCode, stdout: this.hostView(stdout), stderr: this.hostView(stderr) }),
+            );
+            // A script need not read its input.
+            child.stdin?.on("error", () => undefined).end(stdin);
+        });
     }
 
     /** The same, with no other programs than fakes and the named ones: what it must not touch is out of its reach. */

@@ -37,7 +37,12 @@ import {
     renderMember,
     renderPki,
 } from "../../../steps/controlPlane/controlPlaneScripts";
-import { DESCRIBE_MANIFESTS, describeScript, resolveScript } from "../../../steps/discover/discoverScripts";
+import {
+    DESCRIBE_MANIFESTS,
+    describeScript,
+    listMembersScript,
+    resolveScript,
+} from "../../../steps/discover/discoverScripts";
 import { connectScript, dnsScript, examineScript, runtimeQueryScript } from "../../../steps/doctor/doctorScripts";
 import { COMPARE, RECONCILE_CONTROL_PLANE, reconcileScript } from "../../../steps/drift/driftScripts";
 import { CLEAR_FAULT, faultScript, injectScript } from "../../../steps/drill/faultScripts";
@@ -300,9 +305,9 @@ export const SENT: readonly string[] = [
     packaged.verifyLeadersScript(controlPlane),
     packaged.configureClusterScript("1.36.3"),
     packageScript("install", "security", sampleInventory(), controlPlane),
-    restore.stopControlPlaneScript(true),
+    restore.stopControlPlaneScript(sampleInventory(), true),
     restore.markDrainedScript(true),
-    restore.STOP_MEMBER,
+    restore.stopMemberScript(inventoryWithExternalEtcd()),
     restore.claimScript("{}", ""),
     restore.releaseScript("{}", "0a"),
     restore.SHOW_RESTORES,
@@ -339,6 +344,17 @@ export const SENT: readonly string[] = [
         recover.keepProgramScript(inventory, "0a"),
         recover.recoverDataScript("0a", { own: sampleMember, topology: inventory, token: "x", revision: 7 }),
     ]),
+    ...[kubeadmInventory(), kubeadmInventory({ etcdUnit: "etcd" })].flatMap((inventory) => {
+        const host = inventory.hosts.find(({ role }) => role === "control-plane")!;
+        return [
+            restore.stopMemberScript(inventory, host),
+            members.beginMemberScript(inventory, "cp1=https://10.89.0.21:2380", host),
+            members.finishJoinScript(inventory, host),
+            recover.lookForDataScript(inventory, host),
+            recover.keepProgramScript(inventory, "0a", host),
+            listMembersScript(host.layout!),
+        ];
+    }),
     recover.SHOW_ASKED_MEMBERS,
     recover.askMembersScript(["https://10.89.0.15:2379"]),
     teardown.SHOW_TRACES,

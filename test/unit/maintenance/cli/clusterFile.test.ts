@@ -89,7 +89,6 @@ describe("--cluster", () => {
         const path = saved(CLUSTER_FILE.replace("kubeadm", "kubespray"));
         for (const [args, message] of [
             [["upgrade"], /^quorate: upgrade refused: kubespray created prod; .*--packages; .*upgrade-cluster\.yml\n$/],
-            [["etcd", "remove", "cp1"], /^quorate: etcd remove refused: .*remove-node\.yml/],
             [["reconcile"], /Kubespray's playbooks/],
         ] as const) {
             const { code, err } = await quorate(...args, "--cluster", path);
@@ -164,7 +163,7 @@ describe("--cluster", () => {
             });
             const advice = (of) => JSON.stringify(statusReport(observation(withoutMembers, of)).findings);
             assert.match(advice(sampleInventory()), /pulumi up/);
-            assert.doesNotMatch(advice(inventory), /pulumi|quorate etcd replace/);
+            assert.doesNotMatch(advice(inventory), /pulumi/);
             assert.match(advice(inventory), /"check":"cluster-file".*w9: this worker node is not in the file/);
         });
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { openApiCaller } from "../../../../maintenance/adapters/kubernetes/apiCaller";
 import { readKubeconfig } from "../../../../maintenance/adapters/kubernetes/kubeconfig";
+import { OtherMachineError } from "../../../../maintenance/adapters/ssh/remote";
 import { admitCommand } from "../../../../maintenance/cli/admitCommand";
 import { program } from "../../../../maintenance/cli/main";
 import { matchedRemote, REFUSES, requireMatch } from "../../../../maintenance/cli/matchClusterFile";
@@ -377,6 +378,15 @@ describe("a cluster of another installer", () => {
                     message: new RegExp(`^${name} refused: the cluster file does not match`),
                 });
             });
+
+        it("lets a recovery pass a host of another cluster, and sends nothing to that host", async () => {
+            const { saved: inventory } = await discovered();
+            cluster.machine("cp2").prints["root-ca"] = btoa(testAuthority().pem);
+            const options = { timeout, kubeconfig: "/dev/null", commandName: "recover" };
+            const remote = await matchedRemote({ inventory }, cluster, options, fakeIo().io, REFUSES.data);
+            await remote.exec(inventory.hosts[0], "change");
+            await assert.rejects(remote.exec(inventory.hosts[1], "change"), OtherMachineError);
+        });
 
         it("identifies a worker behind NAT by its boot ID", async () => {
             const { saved: inventory } = await discovered();

@@ -239,7 +239,7 @@ describe("quorate discover --save", function () {
             assert.deepEqual([results[1].code, text()], [1, CLUSTER_FILE]);
         });
 
-        it("reads stopped control planes, allows only a renewal, and completes the file afterwards", async () => {
+        it("reads stopped control planes, allows only repairs, and completes the file afterwards", async () => {
             const found = await discoverWithoutApi({ login: controlPlane() }, ["192.0.2.21"]);
             openSavedFile(path()).save(found.text);
             const { hosts, endpoint, versions, name } = parse(text());
@@ -248,17 +248,58 @@ describe("quorate discover --save", function () {
                 { name: "cp1.example.org", role: "control-plane", address: "192.0.2.21", layout },
             ]);
             assert.deepEqual([endpoint.port, versions], [8443, { kubernetes: "v1.36.3", etcd: "3.6.10" }]);
-            assert.match(found.warnings.join("\n"), /^etcd had a member at 192.0.2.22.*$/);
+            assert.match(
+                found.warnings.join("\n"),
+                /^cp1\S+ has lost its etcd data.*\netcd had a member at 192.0.2.22.*$/,
+            );
 
             // Without host keys, the built-in client refuses to connect.
             const options = ["--cluster", path(), "--ssh", "builtin"];
             for (const command of [["reboot"], ["snapshot", "create"]])
                 assert.match((await quorate(...command, ...options)).err, /has no id.*discover --save/s);
-            assert.match((await quorate("certs", "renew", ...options)).err, /needs ssh.hostKey/);
+            for (const command of [["certs", "renew"], ["recover"], ["etcd", "members"]])
+                assert.match((await quorate(...command, ...options)).err, /needs ssh.hostKey/);
 
             await save();
             const complete = parse(text());
             assert.deepEqual([complete.id, complete.name, complete.hosts.length], [CLUSTER_ID, name, 4]);
+        });
+
+        it("adds the members that etcd lists, also on hosts that are lost or reinstalled", async () => {
+            const cluster = new ExistingCluster(authority.pem);
+            const certificate = (name: string) => {
+                const request = `req -x509 -newkey ed25519 -nodes -subj /CN=system:node:${name} -keyout - -out -`;
+                return btoa(execFileSync("openssl", request.split(" "), { encoding: "utf8", stdio: "pipe" }));
+            };
+            const members = [21, 22, 23, 31].map((last, index) => ({
+                name: `etcd${index + 1}`,
+                peerURLs: [`https://192.0.2.${last}:2380`],
+            }));
+            const unstarted = { peerURLs: ["https://192.0.2.99:2380"] };
+            for (const { name, address, prints } of cluster.machines.slice(0, 2))
+                Object.assign(prints, {
+                    ...{ "api.advertise-address": address, "root-ca": btoa(authority.pem) },
+                    ...{ "kubelet-certificate": certificate(name), "etcd.unit": "etcd" },
+                });
+            cluster.machine("cp1").scripts = { "list-members": JSON.stringify([...members, unstarted]) };
+            // Its unit is down.
+            delete cluster.machine("cp2").prints["etcd"];
+            cluster.machine("cp3").reachedAt = [];
+            const login = { remote: cluster, ssh: {}, destinations: {}, timeout };
+            const { inventory, warnings } = await discoverWithoutApi({ login }, ["192.0.2.21"]);
+            assert.deepEqual(
+                inventory.hosts.map(({ name, layout }, index) => [
+                    name,
+                    layout?.etcdUnit,
+                    inventory.etcd.members[index]?.name,
+                ]),
+                ["cp1.example.org", "cp2.example.org", "etcd3", "etcd4"].map((name, index) => [
+                    name,
+                    "etcd",
+                    `etcd${index + 1}`,
+                ]),
+            );
+            assert.match(warnings.join("\n"), /^.*etcd3.*no route to host.*\n.*etcd4.*no longer a server.*$/);
         });
 
         it("guesses no node name, and replaces no complete file", async () => {

@@ -41,12 +41,11 @@ describe("users' text on an existing cluster", () => {
 
 /** Code that no existing cluster reaches, or that names such a command without advising it. */
 const MANAGED_ONLY = [
-    /^actions\/(accept|drill|leave|reconcile|recover)\//,
-    /^actions\/etcd\/members\.ts/,
+    /^actions\/(accept|drill|leave|reconcile)\//,
     /^actions\/upgrade\/(planUpgrade|upgrade|upgradeRules)\.ts/,
     /^(adapters\/pulumi|bundle|init|phases\/departure)\//,
     /^cli\/(accept|main|commands\/(\w+Command|run(Diff|Leave|Versions)|snapshot\/runSnapshotCreate))\.ts/,
-    /\/(quorate|gatherDrift|mergeKubeconfig|replaceMember|snapshotAge|pulumiActivity)\.ts/,
+    /\/(quorate|gatherDrift|mergeKubeconfig|snapshotAge|pulumiActivity)\.ts/,
 ];
 
 /** The same for single lines: each needs a stack's output, lock, load balancer or pod network. */

@@ -69,11 +69,13 @@ describe("a restore on another installer's control plane", function () {
         assert.deepEqual(etc(), before);
     });
 
-    it("is refused, with the manual procedure, where etcd is a unit", () => {
-        distributionOf(inventory).restore.require(inventory);
+    it("is refused, with the manual procedure, where a member is not on a control plane", () => {
+        const { restore } = distributionOf(inventory);
+        restore.require(kubeadmInventory({ etcdUnit: "etcd" }));
+        const members = inventory.etcd.members.map((each) => (each.host === "cp3" ? { ...each, host: "w1" } : each));
         assert.throws(
-            () => distributionOf(inventory).restore.require(kubeadmInventory({ etcdUnit: "etcd" })),
-            /the unit etcd.*etcdutl snapshot restore/,
+            () => restore.require({ ...inventory, etcd: { ...inventory.etcd, members } }),
+            /etcd on w1 is not on a control plane.*etcdutl snapshot restore/,
         );
     });
 });

@@ -96,12 +96,12 @@ describe("etcd maintenance on an existing cluster", () => {
         assert.match(out, /API requests wait .* etcd needs every member/);
     });
 
-    it("advises the installer's tools for a corrupt member and for a lost quorum", async () => {
+    it("names the commands for a corrupt member and for a lost quorum", async () => {
         const world = worldOf("cp1* cp2* cp3* w1");
         world.serving!.alarms.push({ host: "cp2", alarm: "CORRUPT" });
-        assert.match((await world.run(repairJob)).error, /cp2 with Kubespray's remove-node\.yml/);
+        assert.match((await world.run(repairJob)).error, /`quorate etcd replace cp2 --even-healthy`/);
         for (const host of ["cp1", "cp2"]) world.host(host).etcdRuns = false;
-        assert.match((await world.run(repairJob)).error, /recover-control-plane\.yml/);
+        assert.match((await world.run(repairJob)).error, /`quorate recover`/);
     });
 });
 

@@ -1,9 +1,12 @@
 import assert from "node:assert/strict";
+import { replaceJob } from "../../../../../maintenance/actions/etcd/members";
 import { hasQuorum, recoverJob } from "../../../../../maintenance/actions/recover/recover";
-import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
+import { OtherMachineError, RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
 import type { SshCluster } from "../../../../../maintenance/engine/session";
 import { fakeClock } from "../../../../fakes/fakeClock";
+import { kubeadmInventory } from "../../../../fakes/kubeadmCluster";
 import { inventoryWithExternalEtcd, sampleInventory } from "../../../../fakes/sampleCluster";
+import { fenced } from "../../../docs/manualText";
 import { EtcdWorld, failing, killAt } from "../../engine/simulation/etcdWorld";
 
 const recover = (cluster: SshCluster) => recoverJob(cluster, { gone: [] });
@@ -176,6 +179,63 @@ describe("quorate recover", () => {
         world.assertHealthy("own");
         assert.deepEqual(world.host("cp1").endpoints, ["e1", "e2", "e3"]);
     });
+});
+
+describe("etcd of another installer", () => {
+    /** The cluster, in which one host reports this about its member. */
+    const reporting = (cluster: SshCluster, name: string, found: object): SshCluster => {
+        const { recovery } = cluster.recovery;
+        const remains = async (host: string) => ({ ...(await recovery.remains(host)), ...(host === name && found) });
+        return { ...cluster, recovery: { ...cluster.recovery, recovery: { ...recovery, remains } } };
+    };
+
+    it("is recovered with the steps that the manual shows", async () => {
+        const world = new EtcdWorld(kubeadmInventory());
+        world.lose("cp2", "cp3");
+        const { err } = await world.run(recover);
+        const result = err.slice(err.indexOf("quorate: etcd is recovered")).replace(/before-\w+/, "before-ID");
+        assert.equal(result, fenced("docs/operations/disaster-recovery.md", "recovered kubeadm cluster"));
+    });
+
+    it("gives up a host that has become another machine", async () => {
+        const world = new EtcdWorld(kubeadmInventory());
+        world.lose("cp2", "cp3");
+        const { error } = await world.run((cluster) => {
+            const survey = async () => {
+                const { traces, failures } = await cluster.recovery.survey();
+                return { traces, failures: new Map([...failures, ["cp2", new OtherMachineError("cp2", "other CA")]]) };
+            };
+            return recover({ ...cluster, recovery: { ...cluster.recovery, survey } });
+        });
+        assert.equal(error, "");
+        world.assertHealthy("recovered");
+    });
+
+    for (const [name, found, isRefused] of [
+        ["cp1", { dataProblem: "odd" }, true],
+        ["cp1", { joinProblem: "odd" }, false],
+        ["cp3", { joinProblem: "odd" }, true],
+    ] as const)
+        it(`is ${isRefused ? "not " : ""}recovered from cp1 if ${name} has a ${Object.keys(found)[0]}`, async () => {
+            const world = new EtcdWorld(kubeadmInventory());
+            world.lose("cp2");
+            Object.assign(world.host("cp3"), { data: undefined, etcdRuns: false });
+            const { code, error } = await world.run((cluster) => recover(reporting(cluster, name, found)));
+            assert.deepEqual([code, world.changes.length > 0], isRefused ? [4, false] : [0, true], error);
+        });
+
+    for (const [found, message] of [
+        [{ joinProblem: "odd" }, /cp2: odd/],
+        [{ isMember: false }, /no etcd manifest or unit.*`quorate etcd remove cp2`, delete its Node/],
+    ] as const)
+        it(`stops no member that it could not replace: ${Object.keys(found)[0]}`, async () => {
+            const world = new EtcdWorld(kubeadmInventory());
+            const { error } = await world.run((cluster) =>
+                replaceJob(reporting(cluster, "cp2", found), "cp2", { evenHealthy: true }),
+            );
+            assert.match(error, message);
+            assert.deepEqual(world.changes, []);
+        });
 });
 
 describe("a cluster whose members respond to nothing through consensus", () => {

@@ -44,6 +44,8 @@ export class EtcdHost {
     apiRuns: boolean;
     /** Nothing may start its member. */
     isHeld = false;
+    /** Its new member runs from quorate's configuration, not from that of its installer. */
+    isJoining = false;
     defragmentations = 0;
     endpoints: readonly string[] = [];
     readonly made = new Map<string, Dataset>();
@@ -150,7 +152,8 @@ export class EtcdWorld {
         assert.deepEqual(this.locks, []);
         for (const host of [...this.hosts.values()].filter(({ isReachable }) => isReachable)) {
             assert.equal(host.apiRuns, host.hasApi, `API server of ${host.name}`);
-            assert.deepEqual([host.made.size, host.hasOtherKeys, host.isHeld], [0, false, false], host.name);
+            const left = [host.made.size, host.hasOtherKeys, host.isHeld, host.isJoining];
+            assert.deepEqual(left, [0, false, false, false], host.name);
             if (!this.members.includes(host.name)) continue;
             assert.ok(this.runs(host.name, this.serving), `member of ${host.name}`);
             assert.equal(this.serving.members.get(host.name)?.learner, false);
@@ -278,6 +281,7 @@ export class EtcdWorld {
             },
             ...{ takenAt: "2026-11-28T09:00:00Z", database: { revision: 7 }, databaseSha256: "0b", sha256: "0c" },
         });
+        const isExisting = this.inventory.installer !== undefined;
         const quota = 400 * 2 ** 20;
         return {
             clock: this.clock,
@@ -409,16 +413,24 @@ export class EtcdWorld {
                 begin: change("begin", (host) => {
                     const member = this.quorate().members.get(host.name)!;
                     this.forbid(!member.learner, `${host.name} starts without data under its old ID`);
-                    Object.assign(host, { data: this.serving, isHeld: false });
+                    Object.assign(host, { data: this.serving, isHeld: false, isJoining: isExisting });
                     member.started = true;
                     this.startMember(host);
+                }),
+                finishJoin: change("finishJoin", (host) => {
+                    const isVoter = this.quorate().members.get(host.name)?.learner === false;
+                    this.forbid(host.isJoining && isVoter, `${host.name} restarts as a voter`);
+                    host.isJoining = false;
                 }),
             },
             recovery: {
                 remains: read(({ data }) => ({ isMember: true, data: data && { size: 1, free: 1000 } })),
                 lastEntry: read(() => ({ term: 1, index: 9 })),
                 askedBy: read(({ endpoints }) => endpoints),
-                askOnly: change("askOnly", (host, endpoints) => (host.endpoints = endpoints)),
+                askOnly: change("askOnly", (host, endpoints) => {
+                    this.forbid(isExisting, `the installer's manifest is edited on ${host.name}`);
+                    host.endpoints = endpoints;
+                }),
                 wake: change("wake", (host) => this.startMember(host)),
                 keepProgram: change("keepProgram"),
                 forgetOthers: change("forgetOthers"),

@@ -23,6 +23,8 @@ import type { Job } from "../../../../../maintenance/engine/run";
 import type { SshCluster } from "../../../../../maintenance/engine/session";
 import type { Context } from "../../../../../maintenance/phases/hostScope";
 import { Duration } from "../../../../../model/duration";
+import type { ClusterInventory } from "../../../../../model/inventory";
+import { kubeadmInventory } from "../../../../fakes/kubeadmCluster";
 import { inventoryWithExternalEtcd, sampleInventory } from "../../../../fakes/sampleCluster";
 import { type EtcdFate, EtcdWorld, failing, KEY_FILE, killAt, SNAPSHOT } from "./etcdWorld";
 import { run } from "../../../../../maintenance/engine/run";
@@ -121,6 +123,25 @@ const SCENARIOS: readonly Scenario[] = [
 ];
 
 const TOPOLOGIES = { stacked: sampleInventory(), external: inventoryWithExternalEtcd() };
+
+/** Kubespray's default for two control planes has the third member on a worker. Here a third control plane has none. */
+function withMemberOnWorker(inventory: ClusterInventory): ClusterInventory {
+    const members = inventory.etcd.members.map((each) => (each.host === "cp3" ? { ...each, host: "w1" } : each));
+    return { ...inventory, etcd: { ...inventory.etcd, members } };
+}
+
+/** Its own clusters, and for the commands that change members or data, those of other installers. */
+function clustersOf({ action, variant }: Scenario): Record<string, ClusterInventory> {
+    if (variant !== undefined || ![RESTORE, RECOVER, REPLACE, PROMOTE, REMOVE].includes(action)) return TOPOLOGIES;
+    const kubespray = { ...kubeadmInventory({ etcdUnit: "etcd" }), installer: "kubespray" } as const;
+    return {
+        ...TOPOLOGIES,
+        "kubeadm's": kubeadmInventory(),
+        "Kubespray's": kubespray,
+        ...(action === RECOVER && { "Kubespray's scattered": withMemberOnWorker(kubespray) }),
+    };
+}
+
 const WITH_KEY = { options: { key: KEY_FILE } };
 
 function assertDone(world: EtcdWorld, { isDone }: Scenario): void {
@@ -187,7 +208,7 @@ describe("an action on the hosts that is killed at each of its changes @simulati
     this.timeout(0);
 
     for (const scenario of SCENARIOS)
-        for (const [topology, inventory] of Object.entries(TOPOLOGIES)) {
+        for (const [topology, inventory] of Object.entries(clustersOf(scenario))) {
             const name = `${scenario.action.name}${scenario.variant ?? ""}, ${topology} etcd`;
             const job = (world: EtcdWorld) => (cluster: SshCluster) => scenario.job(cluster, world.members);
 
