@@ -17,6 +17,7 @@ import { journal, newestRun, runs } from "../cluster/runFolders";
 import { bootIds } from "../cluster/traces";
 import { type ClusterLab, describeProfile, suiteCluster } from "../clusterLab";
 import { certifiedLogin, SUDO_PASSWORD } from "../existing/certifiedLogin";
+import { dataDirectory, recoveryCase, replacementCase } from "../existing/etcdRepairs";
 import { assertEtcUnchanged, closeGaps, CONTROL_PLANES, etcOfHosts, HOSTS, NODES, onEach } from "../existing/hosts";
 import { jumpHostCase } from "../existing/jumpHost";
 import { Operator } from "../existing/operator";
@@ -47,10 +48,13 @@ for (const profile of ["kubeadm", "kubespray"] as const) {
         availability(lab);
         packages(lab);
         jumpHostCase(() => operator);
+        restore(lab);
+        replacementCase(() => operator, profile);
         if (profile !== "kubeadm") return;
         data(lab);
         ssh(lab);
         drills(lab);
+        recoveryCase(() => operator);
     });
 }
 
@@ -180,7 +184,9 @@ function data(lab: ClusterLab): void {
             quorate status --cluster expired.yaml`);
         assert.equal(completed.status, 0, completed.stderr + completed.stdout);
     });
+}
 
+function restore(lab: ClusterLab): void {
     it("data: a snapshot is restored, and its encrypted Secrets are readable", async () => {
         await ensurePrograms(["age"], new Progress());
         for (const host of CONTROL_PLANES) await lab.install(host, "age", "zstd");
@@ -189,7 +195,7 @@ function data(lab: ClusterLab): void {
         operator.clusterFile += stringify({ snapshots: { recipients: [recipient] } });
         const name = `test-${Date.now()}`;
         await kubectlOk(lab, "create", "secret", "generic", name, "--from-literal=key=readable");
-        await lab.on("cp1", "grep -rqa k8s:enc:aescbc /var/lib/etcd/member");
+        await lab.on("cp1", `grep -rqaE "k8s:enc:(aescbc|secretbox)" ${dataDirectory(operator, "cp1")}/member`);
         const snapshot = (await operator.succeeds("snapshot", "create")).stdout.trim();
         await kubectlOk(lab, "delete", "secret", name);
         await kubectlOk(lab, "create", "configmap", name);
