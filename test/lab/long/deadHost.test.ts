@@ -36,7 +36,9 @@ describeProfile("default", 15 * 60_000, () => {
         for (const host of saved.inventory.hosts) host.power = hardware.power(bmcOf[host.name] ?? host.name);
         writeFileSync(outputs, JSON.stringify(saved));
     }
-    before(() => {
+    before(async () => {
+        // A running lab may have had its repair of the day.
+        await kubectlOk(lab, "-n", "kube-system", "delete", "configmap", "quorate-power", "--ignore-not-found");
         original = readFileSync(outputs, "utf8");
         setPower();
     });
@@ -51,10 +53,14 @@ describeProfile("default", 15 * 60_000, () => {
         verified.add(host);
     }
 
+    async function refuses(code: number, why: RegExp): Promise<void> {
+        assert.match(await exits(lab, code, ...TIMER), why);
+    }
+
     /** No BMC gets a command, and no node is tainted. */
-    async function takesNoAction(code: number, why: RegExp, words = TIMER): Promise<void> {
-        assert.deepEqual(await commandsDuring(async () => assert.match(await exits(lab, code, ...words), why)), []);
-        assert.doesNotMatch(await kubectlOk(lab, "get", "nodes", "-o", "jsonpath={..taints}"), TAINT);
+    async function takesNoAction(work: () => Promise<unknown>): Promise<void> {
+        assert.deepEqual(await commandsDuring(work), []);
+        assert.doesNotMatch(await kubectlOk(lab, "get", "nodes", "-o", "json"), TAINT);
     }
 
     /** One invocation of the timer repairs the host. Returns when its last process had stopped. */
@@ -102,21 +108,24 @@ describeProfile("default", 15 * 60_000, () => {
         });
 
         it("cut off: a management host without a route to it, or to any host, takes no action", async () => {
-            await hardware.withoutRoute([findHost("w1").address], () => takesNoAction(4, /CUT_OFF/));
+            const seenByOthers = () => refuses(4, /w1 is not Ready, but it responds to cp1/);
+            await takesNoAction(() => hardware.withoutRoute([findHost("w1").address], seenByOthers));
             const all = [labNetwork.virtualAddress, ...HOSTS.map((host) => findHost(host).address)];
-            await hardware.withoutRoute(all, () => takesNoAction(1, /no API server/));
+            await takesNoAction(() => hardware.withoutRoute(all, () => refuses(1, /no API server/)));
         });
 
         it("two dead: a second dead host prevents any action", async () => {
             await hardware.hang("w1");
             await hardware.partition("w3");
-            await takesNoAction(4, /w3/).finally(() => hardware.reconnect("w3"));
+            await takesNoAction(() => refuses(4, /other hosts are down .*\(w3\)/)).finally(() =>
+                hardware.reconnect("w3"),
+            );
             await kubectlOk(lab, "wait", "--for=condition=Ready", "node/w3", "--timeout=60s");
         });
 
         it("dead BMC: the node gets no taint", async () => {
             await hardware.hang("w1");
-            await hardware.withDeadBmc("w1", () => takesNoAction(4, /fence_ipmilan/, ["fence", "w1", "--yes"]));
+            await takesNoAction(() => hardware.withDeadBmc("w1", () => refuses(4, /fence_ipmilan status/)));
         });
 
         it("hung: its StatefulSet's pod runs elsewhere within 60 s of the power-off, and the host returns", async () => {
@@ -140,7 +149,7 @@ describeProfile("default", 15 * 60_000, () => {
         const reboot = exits(lab, 0, "reboot", "w2", "--no-probe");
         try {
             await Promise.race([awaitDown(lab, "w2"), reboot]);
-            await takesNoAction(4, /IN_RUN/);
+            await takesNoAction(() => refuses(75, /under maintenance/));
         } finally {
             writeFileSync(hold, "");
             await reboot;
@@ -226,6 +235,7 @@ function patchCases(lab: ClusterLab, hardware: Hardware, client: () => Client): 
         const patch = ["upgrade", "--packages", "all", "--role", "worker", ...ROUTE, ...LOAD];
         const commands = await hardware.commandsDuring(machines, async () => {
             await hardware.hang(machineOf(dead));
+            await untilPrinted("the API to recover", 60_000, () => lab.kubectl("get", "--raw", "/readyz"), /ok/);
             const advice = /`quorate (fence \S+)`/.exec(await exits(client(), 4, ...patch, "--dry-run"));
             assert.equal(advice?.[1], `fence ${dead}`);
             await exits(client(), 0, "fence", dead, "--yes");

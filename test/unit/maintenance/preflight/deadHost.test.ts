@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { drainRecordSchema } from "../../../../maintenance/cluster/drains";
 import { keepalivedInventory } from "../../../fakes/endpoint";
 import { kubeVipInventory } from "../../../fakes/kubeVip";
 import { assertNothingBroken, changeable } from "../engine/simulation/invariants";
@@ -53,7 +52,7 @@ const CASES = [
     })),
 ];
 
-describe("maintenance with a dead host", function () {
+describe("maintenance with a dead host @slow", function () {
     this.timeout(60_000);
     let operator: Operator;
     afterEach(() => operator.close());
@@ -63,7 +62,7 @@ describe("maintenance with a dead host", function () {
         operator = new Operator(shape, inventory);
         const { world } = operator;
         for (const each of Object.values(world.releases.hosts)) each.updates = ["openssl"];
-        Object.assign(world.hosts.get(name), { upAt: Infinity, readyAt: Infinity });
+        Object.assign(world.hosts.get(name), { upAt: Infinity, readyAt: Infinity, isOff: true });
         const others = (hosts) => hosts.map(({ host }) => host).find((host) => host !== name);
         world.leader = others(world.inventory.etcd.members);
         world.addressOwner = others(world.inventory.loadBalancers) ?? "cp2";
@@ -76,12 +75,7 @@ describe("maintenance with a dead host", function () {
         });
     }
 
-    async function fence(name: string): Promise<void> {
-        const entry = { by: "ann", reason: "", since: "2026-11-20T12:00:00Z", runId: "run-0", bootId: "" };
-        const fence = { stage: "off", method: "operator" };
-        const record = { ...operator.world.drains, [name]: { ...entry, unready: [], downIn: [], notes: {}, fence } };
-        operator.world.drains = drainRecordSchema.parse(record);
-    }
+    const fence = (name: string) => exits(0, `fence ${name} --is-off --yes`);
 
     async function exits(wanted: number, line: string): Promise<string> {
         const before = changeable(operator.world);
