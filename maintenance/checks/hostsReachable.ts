@@ -44,7 +44,9 @@ function advice(
 
 /** How to continue without an unreachable host. */
 export function deadHostAdvice(host: InventoryHost): string {
-    return `if it is dead, run \`${fenceCommandFor(host)}\`, and maintenance continues without it`;
+    // A hung or partitioned host looks the same as one that is off, and may still write to its volumes.
+    const first = host.power === undefined ? "turn it off by hand, then " : "";
+    return `if it is dead, ${first}run \`${fenceCommandFor(host)}\` to continue without it`;
 }
 
 /** A clause to append to the advice for a host, if its error is a timeout of quorate, ssh2 or OpenSSH. Otherwise empty. */

@@ -73,7 +73,7 @@ export function refused(lab: ClusterLab): void {
             assert.match(said, /w3: the node is not Ready \(.*\): read `journalctl -u kubelet` on the host/);
             assert.match(
                 said,
-                /lb2: .*: check its power, console and network; if it is dead, run `quorate fence lb2 --is-off`/,
+                /lb2: .*: check its power, console and network; if it is dead, turn it off by hand, then run `quorate fence lb2 --is-off`/,
             );
         } finally {
             await lab.on("w3", "systemctl start kubelet");

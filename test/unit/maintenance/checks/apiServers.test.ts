@@ -52,7 +52,7 @@ describe("the direct check of API servers", () => {
         const facts = external({ cp3: "no SSH" }, { unreachable: { cp3: "no SSH" } });
         const found = reasons(DISRUPTION, { ...facts, runId: "r", going: ["cp1"] });
         assert.deepEqual(found, [
-            "cp3: no SSH: check its power, console and network; if it is dead, run `quorate fence cp3 --is-off`, and maintenance continues without it",
+            "cp3: no SSH: check its power, console and network; if it is dead, turn it off by hand, then run `quorate fence cp3 --is-off` to continue without it",
         ]);
     });
 });
