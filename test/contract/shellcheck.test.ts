@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { ensurePrograms } from "../../lab/programs";
 import { Progress } from "../../lab/progress";
 import { maintenanceScript } from "../../steps/maintenanceScript";
-import { shellFindings } from "../lint/shellcheck";
+import { linesAddedSince, shellFindings } from "../lint/shellcheck";
 
 const GOOD = '# Uses a setting, and a variable and a function of the step library.\nchanged "$unit $pending"\n';
 const UNQUOTED = "old() { rm $1; }\n";
@@ -21,12 +22,12 @@ describe("shellcheck of new shell files", () => {
     afterEach(() => rmSync(root, { recursive: true }));
 
     /** Findings without shellcheck's own wording. */
-    async function check(files, rendered = {}, exempt = []) {
+    async function check(files, rendered = {}, exempt = [], added = undefined) {
         for (const [name, text] of Object.entries(files)) {
             mkdirSync(path.dirname(path.join(root, name)), { recursive: true });
             writeFileSync(path.join(root, name), String(text));
         }
-        const findings = await shellFindings(root, exempt, () => ({ steps: [], maintenance: [], ...rendered }));
+        const findings = await shellFindings(root, exempt, () => ({ steps: [], maintenance: [], ...rendered }), added);
         return findings.map((finding) => finding.replace(/(SC\d+) .*/, "$1"));
     }
 
@@ -81,6 +82,46 @@ describe("shellcheck of new shell files", () => {
             "node_modules/a/b.sh": UNQUOTED,
         };
         assert.deepEqual(await check(files), [".ci/new:2: SC3010"]);
+    });
+
+    describe("in an exempt file", () => {
+        const OLD = `#!/bin/bash\n${UNQUOTED}${"date\n".repeat(20)}`;
+        const git = (...args) =>
+            execFileSync("git", ["-c", "user.name=test", "-c", "user.email=test@example.org", ...args], {
+                cwd: root,
+                encoding: "utf8",
+                env: { PATH: process.env.PATH, GIT_CONFIG_NOSYSTEM: "1" },
+            }).trim();
+        let exemption;
+
+        beforeEach(() => {
+            writeFileSync(path.join(root, "old.sh"), OLD);
+            git("init", "--quiet");
+            git("add", ".");
+            git("commit", "--quiet", "--message=Exempt");
+            exemption = git("rev-parse", "HEAD");
+        });
+
+        function checkEdit(file, text) {
+            writeFileSync(path.join(root, file), text);
+            return check({}, {}, [file], linesAddedSince(root, exemption));
+        }
+
+        it("reports only the lines that were added since the exemption", async () => {
+            const edited = `${OLD.replace("\n", "\nrm $2\n")}date\nrm $3\n`;
+            assert.deepEqual(await checkEdit("old.sh", edited), ["old.sh:2: SC2086", "old.sh:25: SC2086"]);
+        });
+
+        it("does not take the lines of a moved file for new ones", async () => {
+            git("mv", "old.sh", "moved.sh");
+            assert.deepEqual(await checkEdit("moved.sh", `${OLD}rm $3\n`), ["moved.sh:23: SC2086"]);
+        });
+
+        it("cannot tell new lines in a shallow clone", () => {
+            git("commit", "--quiet", "--allow-empty", "--message=Later");
+            git("clone", "--quiet", "--depth=1", `file://${root}`, "shallow");
+            assert.equal(linesAddedSince(path.join(root, "shallow"), exemption), undefined);
+        });
     });
 
     it("reports an exempt file that does not exist", async () => {

@@ -4,12 +4,16 @@ import path from "node:path";
 import { type HostScript, renderHostScript } from "../../steps/hostScript";
 import { missingProgram } from "../runner/requirements";
 
-/** The shell files of the first release. A changed byte reruns a step on every host, so they get no lint pass. */
+/** The shell files of the first release. A changed byte reruns a step on every host, so only new lines are checked. */
 const EXEMPT = "test/lint/shellcheckExempt.txt";
+/** Their lines are exempt as of this released commit. */
+const EXEMPTION = "d3fe14fed8ad179c3ba2233a0941c39593534b77";
 const SKIPPED = /(^|\/)(\.git|node_modules)$|^(dist|test\/fixtures)$/;
 const SHEBANG = /^#!.*\b(ba|da|k)?sh\b/;
 /** Unused variable, unreachable command, unused function: a library's finding only if no script uses it. */
 const UNUSED = [2034, 2317, 2329];
+/** Exempt scripts call most functions indirectly, which shellcheck reports on every line of those functions. */
+const UNREACHABLE = [2317, 2329];
 /** shellcheck stopped parsing, and checked nothing. */
 const UNPARSED = 1072;
 
@@ -19,6 +23,9 @@ export interface Rendered {
     readonly maintenance: readonly string[];
 }
 
+/** Line numbers by file. */
+type Lines = ReadonlyMap<string, ReadonlySet<number>>;
+
 interface Comment {
     readonly line: number;
     readonly code: number;
@@ -26,27 +33,53 @@ interface Comment {
 }
 
 /**
- * Findings in the shell files under `root` that are not exempt, as `file:line: message`. A file that is part of rendered
- * scripts is checked within each of them, and any other file by itself.
+ * Findings in the shell files under `root`, as `file:line: message`. A file that is part of rendered scripts is checked
+ * within each of them, and any other file by itself.
+ * @param added the only lines of exempt files on which findings are reported
  */
 export async function shellFindings(
     root: string,
     exempt: readonly string[],
     render: () => Rendered,
+    added: Lines = new Map(),
 ): Promise<string[]> {
     const files = shellFiles(root);
     const missing = exempt
         .filter((file) => !files.includes(file))
         .map((file) => `${file}: no such shell file; remove it from ${EXEMPT}, or update its path`);
-    const checked = files.filter((file) => !exempt.includes(file));
+    const checked = files.filter((file) => !exempt.includes(file) || added.has(file));
     if (checked.length === 0) return missing;
     if (missingProgram("shellcheck") !== undefined)
         throw new Error("install shellcheck (Debian: apt-get install shellcheck; macOS: brew install shellcheck)");
     const scripts = textsOf(render());
     return [
         ...missing,
-        ...checked.flatMap((file) => findingsOf(file, readFileSync(path.join(root, file), "utf8"), scripts)),
+        ...checked.flatMap((file) => {
+            const only = exempt.includes(file) ? added.get(file) : undefined;
+            return findingsOf(file, readFileSync(path.join(root, file), "utf8"), scripts, only);
+        }),
     ];
+}
+
+/**
+ * The lines of the work tree's shell files that are new or changed since a commit, following moved files.
+ * @returns undefined if the checkout lacks that commit, as a shallow clone or a source archive does
+ */
+export function linesAddedSince(root: string, commit: string): Lines | undefined {
+    const git = (...args: string[]) => spawnSync("git", args, { cwd: root, encoding: "utf8", maxBuffer: 2 ** 26 });
+    if (git("cat-file", "-e", `${commit}^{commit}`).status !== 0) return undefined;
+    // Unlike `git diff`, this ignores the user's settings for prefixes, colours and context.
+    const { status, stdout, stderr } = git("diff-index", "--find-renames", "--unified=0", commit, "--", "*.sh", ".ci");
+    if (status !== 0) throw new Error(`git diff-index failed: ${stderr}`);
+    const added = new Map<string, Set<number>>();
+    for (const patch of stdout.split(/^diff --git /m)) {
+        const file = /^\+\+\+ b\/(.+)$/m.exec(patch)?.[1];
+        const lines = [...patch.matchAll(/^@@ \S+ \+(\d+)(?:,(\d+))? @@/gm)].flatMap(([, first, count = "1"]) =>
+            Array.from({ length: Number(count) }, (_, index) => Number(first) + index),
+        );
+        if (file !== undefined && lines.length > 0) added.set(file, new Set(lines));
+    }
+    return added;
 }
 
 function shellFiles(root: string, directory = ""): string[] {
@@ -67,7 +100,7 @@ function textsOf({ steps, maintenance }: Rendered): string[] {
     return [...new Set([...bodies, ...installed, ...maintenance])];
 }
 
-function findingsOf(file: string, source: string, scripts: readonly string[]): string[] {
+function findingsOf(file: string, source: string, scripts: readonly string[], only?: ReadonlySet<number>): string[] {
     const text = source.trimEnd();
     const lines = text.split("\n").length;
     const uses = scripts.flatMap((script) => {
@@ -84,6 +117,7 @@ function findingsOf(file: string, source: string, scripts: readonly string[]): s
     const findings = results
         .flat()
         .filter((comment) => !UNUSED.includes(comment.code) || isInAll(comment))
+        .filter(({ line, code }) => !only || code === UNPARSED || (only.has(line) && !UNREACHABLE.includes(code)))
         .map(({ line, code, message }) => `${file}:${Math.min(Math.max(line, 1), lines)}: SC${code} ${message}`);
     if (findings.length > 0 && uses.length === 0 && file.startsWith("steps/")) {
         findings.push(
@@ -116,12 +150,19 @@ function shellcheck(script: string): Comment[] {
 async function main(): Promise<readonly string[]> {
     const root = path.resolve(__dirname, "../..");
     const exempt = readFileSync(path.join(root, EXEMPT), "utf8").split(/\r?\n/).filter(Boolean);
-    return shellFindings(root, exempt, () => {
+    const added = linesAddedSince(root, EXEMPTION);
+    if (added === undefined) {
+        process.stderr.write(
+            `not checked: new lines in the files of ${EXEMPT}; this checkout lacks commit ${EXEMPTION.slice(0, 8)} (run git fetch --unshallow)\n`,
+        );
+    }
+    const render = (): Rendered => {
         const { steps, SENT } =
             // eslint-disable-next-line @typescript-eslint/no-require-imports -- slow to load, and needless without new files
             require("../unit/steps/renderedScripts") as typeof import("../unit/steps/renderedScripts");
         return { steps: steps(), maintenance: SENT };
-    });
+    };
+    return shellFindings(root, exempt, render, added);
 }
 
 if (require.main === module) {
