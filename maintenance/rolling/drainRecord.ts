@@ -12,7 +12,7 @@ import { parseWorkloads, WORKLOADS_NOTE } from "../phases/workloadRecord";
 type Entry = DrainRecord[string];
 
 const ownSettings = z.object({ drain: z.object({ by: z.string(), reason: z.string().optional() }).optional() });
-/** With who takes the host out of service, and why. */
+/** Run settings, plus who drains the host and why. */
 type DrainSettings = RunSettings & z.output<typeof ownSettings>;
 
 /** From the journal. @throws ZodError */

@@ -26,7 +26,7 @@ import type { ScheduledAction } from "./scheduler";
 import { settleAfter } from "./settle";
 import { recordDisruption, recordRemainingFaults } from "./causedFaults";
 
-/** What the operator asks of an action that drains nodes. */
+/** The options of an action that drains nodes. */
 export interface DrainRequest
     extends
         Tolerance,
@@ -71,7 +71,7 @@ function selects<T>(selection: readonly T[], value: T): boolean {
     return selection.length === 0 || selection.includes(value);
 }
 
-/** Tells the workers that `--host` and `--role` select. */
+/** Returns a predicate for the workers that `--host` and `--role` select. */
 export function isSelectedWorker({ host, role }: DrainRequest): (worker: { readonly name: string }) => boolean {
     return ({ name }) => selects(host, name) && selects(role, "worker");
 }

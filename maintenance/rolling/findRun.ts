@@ -11,7 +11,7 @@ import { type HostRecord, runState } from "../engine/journal/runState";
 
 type Begin = Extract<JournalEntry, { kind: "run" }>;
 
-/** A run that can go on. */
+/** A run that can be resumed. */
 export interface OpenRun {
     readonly runId: string;
     readonly begin: Begin;
@@ -19,9 +19,8 @@ export interface OpenRun {
 }
 
 /**
- * The newest run, or the one that is named: an older one was left behind for a newer one, and its plan is no longer what
- * anybody expects.
- * @throws ConfigError when there is none, nothing of it is left to do, or another version has begun it and must go on
+ * Finds the named run, or else the newest. Older runs are not chosen implicitly, because their plans are stale.
+ * @throws ConfigError if there is none, it is finished, or only the version that started it can resume it
  */
 export function findRun(runs: string, wanted: string | undefined, actions: readonly RollingAction[]): OpenRun {
     const resumable = runIds(runs).filter((id) => !isUpRun(id));
@@ -43,7 +42,7 @@ export function findRun(runs: string, wanted: string | undefined, actions: reado
     );
 }
 
-/** What another version has begun, this one can only finish where it knows every phase of it. */
+/** A run from another version can be resumed only if this version knows all of its phases. */
 function actionOf(
     runId: string,
     { action: name }: Begin,

@@ -12,14 +12,14 @@ export interface Hooks {
     readonly after: string | undefined;
 }
 
-/** Names of their phases. */
+/** The phase names of the hooks. */
 const BEFORE = "hook-before";
 const AFTER = "hook-after";
 export const HOOKS = [BEFORE, AFTER] as const;
 
 /**
- * The phases with the hooks among them: after the first gate, and at the very end. A resumed host runs them again. A hook
- * before a host that fails says no to it: the host is put back. One after it that fails stops the run.
+ * Adds the hooks to each sequence: one after the first gate, and one at the end. A resumed host runs them again. If the
+ * before hook fails, the host is rolled back. If the after hook fails, the run stops.
  */
 export function withHooks(sequences: Sequences, { before, after }: Hooks, run: LocalCommand): Sequences {
     const added = (sequence: Sequence): Sequence => {
@@ -28,18 +28,18 @@ export function withHooks(sequences: Sequences, { before, after }: Hooks, run: L
         const [first, ...rest] = away;
         return {
             ...sequence,
-            away: [...(first ? [first] : []), hook(BEFORE, "check", before, run, refused), ...rest],
-            back: [...back, hook(AFTER, "proof", after, insistent(run))],
+            away: [...(first ? [first] : []), hook(BEFORE, "check", before, run, asRefusal), ...rest],
+            back: [...back, hook(AFTER, "proof", after, rerunAfterInterrupt(run))],
         };
     };
     return Object.fromEntries(Object.entries(sequences).map(([role, sequence]) => [role, added(sequence)]));
 }
 
 /**
- * A Ctrl-C is for the run, and the terminal sends it to the command as well. A host that is past the point of return is finished: the
- * command is run again, and only who interrupts that, too, ends it.
+ * The terminal sends Ctrl-C to the hook as well as to quorate. A host past the point of no return must be finished, so
+ * the hook is run again; only a second Ctrl-C ends it.
  */
-function insistent(run: LocalCommand): LocalCommand {
+function rerunAfterInterrupt(run: LocalCommand): LocalCommand {
     return async (command, environment) => {
         try {
             await run(command, environment);
@@ -50,10 +50,10 @@ function insistent(run: LocalCommand): LocalCommand {
     };
 }
 
-/** What a failure of a hook means for the host. */
-type Verdict = (error: unknown, scope: HostScope) => unknown;
+/** Maps a hook's failure to the error that its phase throws. */
+type ErrorMapper = (error: unknown, scope: HostScope) => unknown;
 
-const refused: Verdict = (error, { host, action }) =>
+const asRefusal: ErrorMapper = (error, { host, action }) =>
     error instanceof InterruptedError
         ? error
         : new RefusedError(
@@ -67,7 +67,7 @@ function hook(
     purpose: Purpose,
     command: string | undefined,
     run: LocalCommand,
-    verdict: Verdict = (error) => error,
+    mapError: ErrorMapper = (error) => error,
 ): Phase<HostScope>[] {
     if (command === undefined) return [];
     return [
@@ -80,7 +80,7 @@ function hook(
                 try {
                     await run(command, { HOST: host.name, ROLE: host.role, QUORATE_RUN: runId });
                 } catch (error) {
-                    throw verdict(error, scope);
+                    throw mapError(error, scope);
                 }
             },
         },

@@ -7,7 +7,7 @@ import { drainedText, drainOf } from "../cluster/drains";
 import { queryEach } from "../facts/disruption/gatherDisruptionFacts";
 import type { MaintenanceCluster } from "../engine/session";
 
-/** What the operator says about a cluster that is not entirely healthy. */
+/** The options for a cluster that is not entirely healthy. */
 export interface Tolerance {
     /** Workers that this run skips, besides those of the stack. */
     readonly outOfService?: readonly string[] | undefined;

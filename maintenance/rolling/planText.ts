@@ -3,7 +3,7 @@ import { isSingleNode, needsEveryMember } from "../cluster/outages";
 import type { RunPlan } from "../engine/plan";
 import { hostLines, hostsText, skippedLines, stepLines } from "../engine/planLines";
 
-/** A step that needs another host to take over. */
+/** A step that hands something over to another host. */
 interface Move {
     readonly text: string;
     isPossible(inventory: ClusterInventory): boolean;
@@ -20,7 +20,7 @@ export const MOVE: Readonly<Record<"pods" | "api" | "leadership" | "vip", Move>>
     vip: { text: "move the VIP away", isPossible: ({ loadBalancers }) => loadBalancers.length !== 1 },
 };
 
-/** What the plan and the summary of a rolling action say. */
+/** The wording of a rolling action's plan and summary. */
 export interface ActionWords {
     /** Heads a plan: `Would reboot`. */
     readonly would: string;

@@ -12,16 +12,18 @@ import { LOOK_INTERVAL, SETTLE } from "../phases/gate/gate";
 import type { TurnContext } from "../engine/action";
 import { vipOf } from "../endpoints/design";
 
-/** keepalived's own check of HAProxy may succeed so much later than HAProxy serves. */
+/** How much later than HAProxy's start keepalived's check of it may succeed. */
 const CHECK_MILLISECONDS = 1000;
-/** Of advertisements that a balancer must miss until it takes the address (RFC 9568, 6.1: 3 and a skew below 1). */
+/**
+ * A load balancer claims the VIP after missing this many VRRP advertisements (RFC 9568, 6.1: 3 plus a skew below 1).
+ */
 const MISSED_ADVERTISEMENTS = 4;
 
 /**
- * Waits until the cluster is well after the last of these hosts, as the gate of a next one would: a balancer's checks, for
- * example, end after its phases. After a balancer it must stay well so long that one that hears nothing of the others would have
- * taken the address as well (TRAPS 30). What stays wrong makes no difference to hosts that are done: it is returned, in
- * words, and not thrown; empty when all is well. A request to stop ends the wait.
+ * Waits until the cluster is healthy after the last of these hosts, as the next host's gate would; a load balancer's
+ * health checks, for example, recover only after its phases. After a load balancer, the cluster must stay healthy long
+ * enough for one that receives no advertisements to claim the VIP too (TRAPS 30). A signal ends the wait.
+ * @returns the remaining problems, which are not thrown because the hosts are already done
  */
 export async function settleAfter(context: TurnContext, hosts: readonly string[]): Promise<string> {
     const { inventory, ports, stop, reporter } = context;
@@ -39,7 +41,7 @@ export async function settleAfter(context: TurnContext, hosts: readonly string[]
             deadline: SETTLE.plus(Duration.milliseconds(span)),
             interval: LOOK_INTERVAL,
             clock: ports.clock,
-            observe: async () => (last = await unwellNow(inventory, ports, context.settings.baseline)),
+            observe: async () => (last = await currentHealthProblems(inventory, ports, context.settings.baseline)),
             satisfied: (objections) => stop.reason !== undefined || isSteady(objections),
             describe: (objections) => objections.join("; "),
             report: (line) => reporter.line(`after the last host: ${line || "the cluster is healthy"}`),
@@ -56,13 +58,13 @@ function steadySpan(inventory: ClusterInventory, hosts: readonly string[]): numb
     return CHECK_MILLISECONDS + MISSED_ADVERTISEMENTS * inventory.endpoint.advertIntervalMs;
 }
 
-/** Longer than etcd takes to elect a leader, API servers to see it, and a balancer to check them twice. */
-const PASSING = Duration.seconds(15);
+/** Longer than an etcd election, the API servers' reconnection, and two health checks of a load balancer. */
+const TRANSIENT_TIMEOUT = Duration.seconds(15);
 
 /**
- * Facts for a plan, gathered again when the cluster was only briefly unhealthy: while etcd elected a leader, a node's container runtime
- * did not answer, or a server got no processor time. A host that is down is told at once.
- * @param report told what is waited for
+ * Gathers the facts for a plan, and retries while the cluster may be only briefly unhealthy: during an etcd election,
+ * or while a container runtime or a server is slow. A host that is down is reported at once.
+ * @param report receives what is being waited for
  */
 export async function settleBefore<Facts extends DisruptionFacts>(
     gather: () => Promise<Facts>,
@@ -71,12 +73,12 @@ export async function settleBefore<Facts extends DisruptionFacts>(
 ): Promise<Facts> {
     const first = await gather();
     const { inventory, unreachable } = first;
-    if (Object.keys(unreachable).length > 0 || unwellBy(first).length === 0) return first;
+    if (Object.keys(unreachable).length > 0 || healthProblems(first).length === 0) return first;
     await untilOrLast({
-        deadline: PASSING,
+        deadline: TRANSIENT_TIMEOUT,
         interval: LOOK_INTERVAL,
         clock: ports.clock,
-        observe: () => unwellNow(inventory, ports, first.baseline),
+        observe: () => currentHealthProblems(inventory, ports, first.baseline),
         satisfied: (found) => found.length === 0,
         describe: (found) => found.join("; "),
         report,
@@ -84,20 +86,20 @@ export async function settleBefore<Facts extends DisruptionFacts>(
     return gather();
 }
 
-/** What is wrong with a cluster from which nobody is about to go, in words. */
-function unwellBy(facts: SharedFacts): string[] {
+/** The problems of a cluster in which no host is about to be disrupted. */
+function healthProblems(facts: SharedFacts): string[] {
     return reasons(HEALTH, { ...facts, runId: "", going: [] });
 }
 
-/** The same, asked now; that it cannot be queried is wrong as well. */
-async function unwellNow(
+/** The same from fresh facts. A failed query counts as a problem. */
+async function currentHealthProblems(
     inventory: ClusterInventory,
     ports: ClusterPorts,
     baseline: SharedFacts["baseline"],
 ): Promise<string[]> {
     try {
         const facts = await gatherDisruptionFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: [] });
-        return unwellBy({ ...facts, baseline });
+        return healthProblems({ ...facts, baseline });
     } catch (error) {
         return [`it cannot be queried (${errorLine(error)})`];
     }

@@ -23,7 +23,7 @@ describe("etcd's members", function () {
         return { code, text: printed().out };
     }
 
-    it("are led by whom a person names, and forget one that is dead when they are told to", async () => {
+    it("move leadership to the named member, and remove a dead one on request", async () => {
         const { etcd, membership } = sshCluster(cluster().remote, cluster().inventory).recovery;
         const whole = await listed();
         assert.equal(whole.code, 0, whole.text);
@@ -38,7 +38,7 @@ describe("etcd's members", function () {
         assert.deepEqual((await etcd.view()).members.map(({ host }) => host).sort(), ["cp1", "cp2"]);
     });
 
-    it("change their leader beside a dead one, wherever that is in etcd's list", async () => {
+    it("move leadership while one is dead, wherever it is in etcd's list", async () => {
         const { etcd, membership } = sshCluster(cluster().remote, cluster().inventory).recovery;
         const [first, leader, next] = (await etcd.view()).members.map(({ host }) => host);
         assert.ok(first && leader && next);
@@ -50,7 +50,7 @@ describe("etcd's members", function () {
         assert.equal((await etcd.view()).leader, leader);
     });
 
-    it("are taken out beside a run that has stopped because of them, and it has its lock again", async () => {
+    it("can be removed while a run is stopped because of them, and that run gets its lock back", async () => {
         const stopped = `ann@${machineName()} pid 999999999 run 20261121-220000-9f3a`;
         const api = await leaseServer(stopped);
         try {

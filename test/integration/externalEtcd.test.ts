@@ -6,7 +6,7 @@ import { startedForEachTest } from "../contract/steps/startedForEachTest";
 
 const voters = (...names: readonly string[]) => names.map((name) => `${name} started false`).join("\n");
 
-describe("etcd on hosts of its own", function () {
+describe("external etcd", function () {
     this.timeout(240_000);
     const members = startedForEachTest({
         tools: etcdTools,
@@ -22,7 +22,7 @@ describe("etcd on hosts of its own", function () {
         all(members().turns(three));
     };
 
-    it("is founded by all its members, which forget how they began", () => {
+    it("is bootstrapped by all members, which then drop the bootstrap settings", () => {
         founded();
         assert.equal(members().list("e2"), voters("e1", "e2", "e3"));
         for (const name of ["etcd-beginning", "etcd-token"]) {
@@ -36,7 +36,7 @@ describe("etcd on hosts of its own", function () {
         );
     });
 
-    it("does not begin anew on a host that has lost its data", async () => {
+    it("does not bootstrap again on a host that has lost its data", async () => {
         founded();
         members().kill("e3");
         members().host("e3").run("rm -r /var/lib/etcd/member; systemctl start --no-block quorate-etcd");
@@ -50,7 +50,7 @@ describe("etcd on hosts of its own", function () {
         assert.equal(members().host("e3").exists("/var/lib/etcd/member/wal"), false);
     });
 
-    it("takes a new host in the place of one that is dead and not configured any more", () => {
+    it("replaces a dead host that is no longer configured with a new one", () => {
         founded();
         members().kill("e3");
         const changed = withEtcdHosts(1, 2, 4);

@@ -11,7 +11,7 @@ import { ageKeys, externalEtcd, snapshotHost } from "../contract/steps/snapshotH
 import { remoteTo } from "../contract/maintenance/remoteTo";
 
 const FOLDER = "/var/backups/quorate";
-/** Ends the program that called it, however deep, as a host does that needs memory. */
+/** Kills the calling program, at any depth, as the OOM killer would. */
 const KILL_CALLER = `
     for ((pid = $$; pid > 1; pid = $(ps -o ppid= -p $pid))); do ! grep -qzx inspected /proc/$pid/cmdline || caller=$pid; done
     kill -KILL $caller`;
@@ -22,7 +22,7 @@ const TOPOLOGIES: Readonly<Record<string, (input: ClusterConfigInput) => void>> 
 };
 
 for (const [where, topology] of Object.entries(TOPOLOGIES)) {
-    describe(`a snapshot that is restored aside on a control plane ${where}`, function () {
+    describe(`a snapshot that is test-restored on a control plane ${where}`, function () {
         this.timeout(10 * 60_000);
         const host = bashHost();
         const member = snapshotHost(host);
@@ -53,7 +53,7 @@ for (const [where, topology] of Object.entries(TOPOLOGIES)) {
             };
         });
 
-        /** What is left of it, but for the file by which programs take turns. */
+        /** The files that remain, except the lock file. */
         const left = () => [
             ...readdirSync(host().at(FOLDER)).filter((name) => name.startsWith(".")),
             ...readdirSync(host().at("/run/quorate-snapshot")).filter((name) => name !== "turn"),
@@ -65,19 +65,19 @@ for (const [where, topology] of Object.entries(TOPOLOGIES)) {
             assert.deepEqual([left(), members()], [[], ""]);
         });
 
-        it("leaves nothing where the disk has no room for it", async () => {
+        it("leaves nothing if the disk is too full for it", async () => {
             host().fake("df", 'echo "Avail 1B-blocks"; echo "100000 1000000"');
             await assert.rejects(look, /15 % of the disk must stay free; free up disk space/);
             assert.deepEqual([left(), members()], [[], ""]);
         });
 
-        it("leaves nothing when whoever asked has gone meanwhile", async () => {
+        it("leaves nothing if the caller disconnects meanwhile", async () => {
             isHeard = false;
             await look();
             assert.deepEqual([left(), members()], [[], ""]);
         });
 
-        it("is served by nobody any more when its program is killed, and the next look clears up", async () => {
+        it("stops being served when its program is killed, and the next verification cleans up", async () => {
             const etcdctl = member().tool("etcdctl");
             host().fake("etcdctl", `[[ $* != *"/registry/ --prefix"* ]] || { ${KILL_CALLER}; }; exec ${etcdctl} "$@"`);
             await assert.rejects(look, /exit status 137|exit status 255/);

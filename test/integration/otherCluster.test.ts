@@ -25,7 +25,7 @@ describe("etcd with the state of another cluster", function () {
             .map((key) => key.slice("/registry/".length));
     const value = (key: string) => member().etcdctl("get", `/registry/${key}`, "--print-value-only").slice(0, -1);
 
-    it("keeps the nodes, add-ons, authority and lock of the cluster that is there, and all else of the other one", () => {
+    it("keeps the existing cluster's nodes, add-ons, CA and lock, and takes everything else from the other one", () => {
         put({
             "minions/w1": NODE,
             "configmaps/kube-system/kubeadm-config": "own",

@@ -61,7 +61,7 @@ describe("Secrets that another cluster's API servers have written", function () 
         });
     }
 
-    /** Starts the API server anew, with these keys for Secrets; all have the same name, as quorate's clusters give it. */
+    /** Restarts the API server with these encryption keys, which all have the name that quorate uses. */
     async function serveWith(...secrets: readonly (string | undefined)[]): Promise<void> {
         await killAndWait(server);
         const keys = secrets.map((secret) => ({ name: "founding", secret }));
@@ -104,7 +104,7 @@ describe("Secrets that another cluster's API servers have written", function () 
         });
     }
 
-    it("are read and written anew, so that the other key may go, and lose the tokens that it has signed", async () => {
+    it("are re-encrypted so that the other key can be removed, and lose the tokens that it signed", async () => {
         await serveWith(THEN);
         kubectl("create", "namespace", "team");
         kubectl("-n", "team", "create", "secret", "generic", "kept", "--from-literal=word=of-then");

@@ -6,7 +6,7 @@ import { etcdCluster } from "../contract/steps/etcdCluster";
 import { runJob, sshCluster } from "../contract/steps/runOnHosts";
 import { DetachedHost } from "../fakes/detachedHost";
 
-describe("a cluster that has lost most of its members for ever", function () {
+describe("a cluster that has permanently lost most of its members", function () {
     this.timeout(20 * 60_000);
     const cluster = etcdCluster();
 
@@ -17,7 +17,7 @@ describe("a cluster that has lost most of its members for ever", function () {
             `[ "$4" != mount ] || { mkdir -p "$6/usr/local/bin"; cp ${cluster().tools.get("etcd")} "$6/usr/local/bin/"; }
             [ "$4" != unmount ] || rm -rf "$6/usr"`,
         );
-        // Whoever stands in for a member has its address, which is free here as well.
+        // The stand-ins take the lost members' addresses, which are free on loopback too.
         host.fake("unshare", 'exec "${@:2}"');
         host.fake("ip");
     });
@@ -37,7 +37,7 @@ describe("a cluster that has lost most of its members for ever", function () {
 
     const get = (key: string, host = "cp1") => cluster().etcdctl(host, "get", key, "--print-value-only").trim();
 
-    it("goes on with all that the last one has, also what its log alone has and nobody has told it was committed", async () => {
+    it("recovers all of the survivor's data, including log entries that it did not know were committed", async () => {
         cluster().etcdctl("cp1", "put", "old", "kept");
         await cluster().lead("cp1");
         await assert.rejects(recover(), /recovery of etcd refused: it has quorum/);
@@ -73,7 +73,7 @@ describe("a cluster that has lost most of its members for ever", function () {
         assert.ok(!cluster().host("cp1").exists(`/var/lib/etcd/.recovery-${id}`), "the work directory is left");
     });
 
-    it("goes on as it was when the lost ones come back before that", async () => {
+    it("continues unchanged if the lost members return first", async () => {
         cluster().etcdctl("cp1", "put", "old", "kept");
         const claim = { id: "0a", snapshot: "quorate recover", holder: "", since: "2026-01-01T00:00:00.000Z" };
         const { restore: control, recovery } = recovering().recovery;

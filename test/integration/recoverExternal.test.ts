@@ -12,7 +12,7 @@ import { bashHost } from "../unit/steps/bashHost";
 const SERVER = "/etc/kubernetes/manifests/kube-apiserver.yaml";
 const isMember = (host: string) => host.startsWith("e");
 
-describe("a cluster that has lost most of its hosts of etcd for ever", function () {
+describe("a cluster that has permanently lost most of its etcd hosts", function () {
     this.timeout(20 * 60_000);
     const members = foundedMembers();
     const controlPlane = bashHost();
@@ -23,7 +23,7 @@ describe("a cluster that has lost most of its hosts of etcd for ever", function 
         const urls = members().inventory.etcd.members.map(({ clientUrl }) => clientUrl);
         controlPlane().write("/etc/kubernetes/quorate/applied", "");
         controlPlane().write(SERVER, `    - --etcd-servers=${urls.join(",")}\n    - --secure-port=6443\n`);
-        // Whoever stands in for a member has its address, which is free here as well.
+        // The stand-ins take the lost members' addresses, which are free on loopback too.
         members().host("e1").fake("unshare", 'exec "${@:2}"');
         members().host("e1").fake("ip");
     });
@@ -71,13 +71,13 @@ describe("a cluster that has lost most of its hosts of etcd for ever", function 
         assert.ok(said.lastIndexOf("start e1") < said.lastIndexOf("start cp1"), said.join());
         assert.deepEqual([key("e1"), key("e3")], ["kept", "kept"]);
         assert.equal(members().list("e1"), "e1 started false\ne3 started false");
-        // What e2 had could be a cluster again beside this one.
+        // The old data of e2 could form a second cluster.
         assert.deepEqual(await recovering().recovery.recovery.askedBy("cp1"), ["e1", "e3"]);
         assert.ok(members().host("e1").exists(`/var/lib/etcd/before-${id}/snap/db`), "the previous data is not kept");
         assert.ok(!members().host("e1").exists(`/var/lib/etcd/.recovery-${id}`), "the work directory is left");
     });
 
-    it("goes on as it was when a recovery that broke off had only stopped members", async () => {
+    it("continues unchanged if an interrupted recovery had only stopped members", async () => {
         members().etcdctl("e1", "put", "key", "kept");
         const claim = { id: "0a", snapshot: "quorate recover", holder: "", since: "2026-01-01T00:00:00.000Z" };
         lost.add("e3").add("cp2");

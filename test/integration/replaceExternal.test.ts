@@ -9,22 +9,22 @@ import { MortalRemote } from "../fakes/mortalRemote";
 
 const voters = ["e1 started false", "e2 started false", "e3 started false"].join("\n");
 
-describe("a member on a host of its own", function () {
+describe("a member of external etcd", function () {
     this.timeout(20 * 60_000);
     const members = foundedMembers();
 
-    /** @param dies before the call of that number */
+    /** @param dies the number of the call before which the process is killed */
     function replace(dies = Infinity) {
         const { remote, inventory } = members();
         const mortal = new DetachedHost(new MortalRemote(withoutControlPlanes(remote), dies));
         return runJob(replaceJob(sshCluster(mortal, inventory), "e2", { evenHealthy: false }));
     }
 
-    it("has everything again after it had lost its data, wherever the replacement was killed", async () => {
+    it("gets all data back after losing it, wherever the replacement was killed", async () => {
         members().etcdctl("e1", "put", "key", "value");
         members().kill("e2");
         rmSync(members().host("e2").at("/var/lib/etcd/member"), { recursive: true });
-        // Later in each attempt: each begins with what the one before has left.
+        // Each attempt is killed later, and starts from the state that the previous one left.
         for (const dies of [22, 26, 30, 34]) {
             await replace(dies).catch(() => undefined);
             // As a boot would.

@@ -9,11 +9,11 @@ import { etcdCluster } from "../contract/steps/etcdCluster";
 import { runJob, sshCluster } from "../contract/steps/runOnHosts";
 import { MortalRemote } from "../fakes/mortalRemote";
 
-describe("a member on a host that lives", function () {
+describe("a member on a running host", function () {
     this.timeout(20 * 60_000);
     const cluster = etcdCluster();
 
-    /** @param dies before the call of that number */
+    /** @param dies the number of the call before which the process is killed */
     function replace(dies = Infinity) {
         const { remote, inventory } = cluster();
         const mortal = new MortalRemote(remote, dies);
@@ -26,7 +26,7 @@ describe("a member on a host that lives", function () {
 
     const hasLock = () => cluster().host("cp2").exists("/var/lib/quorate/restore");
 
-    /** As one that does not lead: members elect slowly here. */
+    /** Stops the member as a follower, because elections are slow here. */
     async function endMember(): Promise<void> {
         await cluster().lead("cp1");
         cluster().kill("cp2");
@@ -52,7 +52,7 @@ describe("a member on a host that lives", function () {
         assert.deepEqual(health, { cp1: true, cp2: false, cp3: true });
     });
 
-    it("has everything again after it had lost its data (F12)", async () => {
+    it("gets all data back after losing it", async () => {
         cluster().etcdctl("cp1", "put", "key", "value");
         await endMember();
         rmSync(cluster().host("cp2").at("/var/lib/etcd/member"), { recursive: true });
@@ -60,13 +60,13 @@ describe("a member on a host that lives", function () {
         await isWhole();
     });
 
-    it("has everything again after its log was cut short (F13), wherever the replacement was killed", async () => {
+    it("gets all data back after its log was truncated, wherever the replacement was killed", async () => {
         cluster().etcdctl("cp1", "put", "key", "value");
         await endMember();
         const folder = cluster().host("cp2").at("/var/lib/etcd/member/wal");
         const [log = ""] = readdirSync(folder).filter((name) => name.endsWith(".wal"));
         truncateSync(path.join(folder, log), 100);
-        // Later in each attempt: each begins with what the one before has left.
+        // Each attempt is killed later, and starts from the state that the previous one left.
         let isDone = false;
         for (const dies of [24, 32, 38, 42, 46, Infinity])
             isDone ||=

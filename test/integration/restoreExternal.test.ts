@@ -13,7 +13,7 @@ import { DetachedHost } from "../fakes/detachedHost";
 const HOSTS = ["e1", "e2", "e3"];
 const PART = 10_000;
 
-describe("a snapshot on hosts of etcd", function () {
+describe("a snapshot on external etcd", function () {
     this.timeout(20 * 60_000);
     const members = foundedMembers();
     const key = () => members().etcdctl("e2", "get", "key", "--print-value-only");
@@ -23,7 +23,7 @@ describe("a snapshot on hosts of etcd", function () {
         return stdout;
     };
 
-    /** The first of them stands in for the control plane that has opened it. */
+    /** The first etcd host stands in for the control plane that decrypted the snapshot. */
     function makeData(): void {
         const { inventory } = members();
         run("e1", "mkdir -p /var/lib/quorate/; touch /var/lib/quorate/database-0a");
@@ -43,14 +43,14 @@ describe("a snapshot on hosts of etcd", function () {
         }
     }
 
-    it("is put to use by all members together, and what they had can come back", async () => {
+    it("is restored by all members together, and their previous data can be put back", async () => {
         members().etcdctl("e1", "put", "key", "then");
         makeData();
         members().etcdctl("e1", "put", "key", "now");
         const { inventory, remote } = members();
         const options = { inventory, clock: systemClock, timeout: Duration.seconds(60) };
         const control = openRestoreControl(new DetachedHost(remote), options);
-        // One after the other here, and none serves before most have begun.
+        // Started in sequence here; none serves until a majority has started.
         const start = (host: string) => Promise.resolve(void run(host, "systemctl start --no-block quorate-etcd"));
         const cluster = sshCluster(new DetachedHost(remote), inventory, { start });
         const serve = async () => {

@@ -67,7 +67,7 @@ describe("a snapshot that is to be restored", function () {
         return (JSON.parse(status) as { revision: number }).revision;
     };
 
-    it("tells what would be lost", async () => {
+    it("reports what would be lost", async () => {
         member().etcdctl("put", "/registry/pods/default/b", "{}");
         member().etcdctl("put", "/registry/configmaps/default/b", "{}");
         const { plan, uids } = await look();
@@ -79,7 +79,7 @@ describe("a snapshot that is to be restored", function () {
         assert.deepEqual(uids, { default: UID });
     });
 
-    it("becomes data of a member that begins far above the old revisions, while the old one goes on", async () => {
+    it("becomes a data directory with much higher revisions, while the old member keeps running", async () => {
         await makeData(await look());
         await makeData(await look());
         member().etcdctl("put", "/registry/pods/default/b", "{}");
@@ -96,7 +96,7 @@ describe("a snapshot that is to be restored", function () {
         assert.ok(revisionMade(later) > revisionMade(first) + 100_000);
     });
 
-    it("can be made of what a member had before a restore, to undo that", async () => {
+    it("can be made from a member's previous data, to undo a restore", async () => {
         cpSync(host().at("/var/lib/etcd/member"), host().at("/var/lib/etcd/before-0a"), { recursive: true });
         member().etcdctl("del", "/registry/namespaces/default");
         assert.ok((await ports().formerRevision("cp1", "0a")) > 1);
@@ -105,13 +105,13 @@ describe("a snapshot that is to be restored", function () {
         assert.deepEqual((await look()).uids, { default: UID });
     });
 
-    it("is opened on a control plane for members that have hosts of their own", async () => {
+    it("is decrypted on a control plane for members of external etcd", async () => {
         const recipient = newKey("right");
         const inventory = member().install((input) => {
             externalEtcd(input);
             input.snapshots = { recipients: [recipient] };
         });
-        // One folder is both hosts.
+        // One directory stands for both hosts.
         const both: Remote = {
             ...remote(),
             exec: (host, command, ...rest) =>
@@ -166,17 +166,17 @@ describe("a snapshot that is to be restored", function () {
         },
     };
     for (const [damage, change] of Object.entries(damages)) {
-        it(`is refused when it ${damage}, and again when that happens after the look`, async () => {
+        it(`is refused when it ${damage}, also if that happens after the check`, async () => {
             const looked = await look();
             writeFileSync(file(".tar.zst.age"), change(readFileSync(file(".tar.zst.age"))));
-            // A file of another size is none of this snapshot's.
+            // A file of another size does not belong to this snapshot.
             await assert.rejects(look(), /no snapshot was found|refused: cp1 has no intact copy/);
             await assert.rejects(makeData(looked), /cannot be decrypted|has no age header/);
             assert.ok(!existsSync(host().at("/var/lib/etcd/restored-0a")));
         });
     }
 
-    it("is refused with another key than its own", async () => {
+    it("is refused with the wrong key", async () => {
         newKey("other");
         await assert.rejects(look("other"), /refused: .*no identity matched/);
     });
@@ -207,7 +207,7 @@ describe("a snapshot that is to be restored", function () {
             host().write("/etc/kubernetes/quorate/encryption.yaml", keys("of-now"));
         });
 
-        it("brings the key of its Secrets, behind the one that they are written with from now on", async () => {
+        it("adds the key of its Secrets after the key that encrypts new writes", async () => {
             const { hosts } = cluster.inventory;
             recreate({ hosts: hosts.filter((each) => each.name !== "w1") });
             const { snapshot, place, identities, plan, other } = await lookFrom("sample");
@@ -220,13 +220,13 @@ describe("a snapshot that is to be restored", function () {
             assert.equal(host().read("/var/lib/etcd/restored-0a/encryption.yaml"), keys("of-now", "of-then"));
         });
 
-        it("is refused where the network of services is another one, or the name is", async () => {
+        it("is refused if the service CIDR or the cluster name differs", async () => {
             recreate({ network: { ...cluster.inventory.network, services: "10.50.0.0/16" } });
             await assert.rejects(lookFrom("sample"), /refused: its Service CIDR was .*, here it is 10\.50/);
             await assert.rejects(lookFrom("other"), /no snapshot was found/);
         });
 
-        it("is no other cluster's when it is of this one", async () => {
+        it("is not treated as another cluster's if it is from this one", async () => {
             await assert.rejects(lookFrom("sample"), /it is a snapshot of this cluster; leave --from-cluster out/);
         });
     });
@@ -267,7 +267,7 @@ describe("a snapshot that is to be restored", function () {
         assert.match((await verify()).out, /encryption\.yaml on cp3; add that key there/);
     });
 
-    it("is refused when it says of itself what is not so", async () => {
+    it("is refused if its manifest does not match its contents", async () => {
         const manifest = readFileSync(file(".json"), "utf8");
         writeFileSync(file(".json"), manifest.replace(/"databaseSha256":"./, '"databaseSha256":"x'));
         await assert.rejects(look(), /refused: its database is not the one that was taken/);

@@ -28,7 +28,7 @@ describe("snapshots on a control plane's own disk", function () {
             maxBuffer: 1 << 30,
         });
 
-    it("are taken once an interval, whole and with a manifest", () => {
+    it("are taken once per interval, complete and with a manifest", () => {
         assert.deepEqual(member().snapshot("look"), { code: 0, stdout: "", stderr: "" });
         const [manifest = "", bundle = "", ...others] = files();
         assert.deepEqual(others, []);
@@ -61,7 +61,7 @@ describe("snapshots on a control plane's own disk", function () {
         assert.equal(files().length, 2);
     });
 
-    it("come from a member that answers where etcd has hosts of its own, with the rest of this control plane", () => {
+    it("come from a responding member of external etcd, with this control plane's files", () => {
         member().install((input) => {
             externalEtcd(input);
             input.snapshots = { recipients: keys().map(({ recipient }) => recipient) };
@@ -71,7 +71,7 @@ describe("snapshots on a control plane's own disk", function () {
         assert.ok((manifest["contents"] as string[]).includes("quorate/encryption.yaml"));
     });
 
-    it("are opened by each recipient's key, by no other, and show nothing in the clear", () => {
+    it("can be decrypted by each recipient's key and no other, and contain no plaintext", () => {
         const bundle = `${member().create()}.tar.zst.age`;
         for (const { identity } of keys()) assert.ok(open(bundle, identity).stdout.includes(SECRET));
         assert.match(open(bundle, ageKeys().identity).stderr.toString(), /no identity matched/);
@@ -82,7 +82,7 @@ describe("snapshots on a control plane's own disk", function () {
         assert.equal(clear.toString(), "");
     });
 
-    it("are missed where everybody can see it while the member is down, and the earlier ones stay", async () => {
+    it("fail visibly while the member is down, and earlier ones are kept", async () => {
         const before = member().create();
         await member().stop();
         const told = host().at("/told");
@@ -108,7 +108,7 @@ describe("snapshots on a control plane's own disk", function () {
         assert.deepEqual(files(), [`${before}.json`, `${before}.tar.zst.age`]);
     });
 
-    it("leave nothing under a final name when the disk is full (F44)", () => {
+    it("leave no file under a final name when the disk is full", () => {
         const before = member().create();
         // No file may grow beyond 8 KiB, as on a disk that is full.
         const { code, stderr } = host().run("ulimit -f 8; /usr/local/lib/quorate/snapshot create");
@@ -124,7 +124,7 @@ describe("snapshots on a control plane's own disk", function () {
         assert.match(stderr, /15 % of the disk must stay free; free up disk space/);
     });
 
-    it("are refused when the member sends a database that is not what its hash says", () => {
+    it("are refused if the member's database does not match its hash", () => {
         const etcdctl = member().tool("etcdctl");
         host().fake(
             "etcdctl",
@@ -137,7 +137,7 @@ describe("snapshots on a control plane's own disk", function () {
     });
 });
 
-/** Two pairs of keys, made when the first test asks. */
+/** Two key pairs, generated on first use. */
 function ageKeysOnce() {
     let made: ReturnType<typeof ageKeys>[] | undefined;
     return () => (made ??= [ageKeys(), ageKeys()]);

@@ -65,13 +65,13 @@ describe("quorate snapshot", function () {
         const { endpoint, accessKeyId } = s3;
         return open("cp2", [{ kind: "s3", name: "offsite", endpoint, bucket: "snapshots", accessKeyId }], recipient);
     };
-    /** What a command says, and how it ends. */
+    /** A command's output and exit code. */
     async function said(command: (io: ReturnType<typeof fakeIo>["io"]) => Promise<number>) {
         const { io, printed } = fakeIo();
         return { code: await command(io), ...printed() };
     }
 
-    it("creates, lists, verifies and fetches by way of the first control plane that answers", async () => {
+    it("creates, lists, verifies and fetches through the first reachable control plane", async () => {
         const cluster = withStore();
         const created = await said((io) => createSnapshot(cluster, OPTIONS, io));
         const name = created.out.trim();
@@ -112,7 +112,7 @@ describe("quorate snapshot", function () {
         assert.ok((await said((io) => listSnapshots(cluster, OPTIONS, io))).out.includes(`cp1  ${label}\n`));
     });
 
-    it("finds a copy that was changed in its store, and leaves none of it here", async () => {
+    it("detects a copy that was modified in its store, and keeps no local file of it", async () => {
         const cluster = withStore();
         const name = (await said((io) => createSnapshot(cluster, OPTIONS, io))).out.trim();
         const file = path.join(s3.bucket, `${name}.tar.zst.age`);
@@ -129,7 +129,7 @@ describe("quorate snapshot", function () {
         assert.deepEqual(readdirSync(folder), []);
     });
 
-    it("opens one with the right key, which stays here, and counts what a restore would bring back", async () => {
+    it("decrypts one with a key that stays local, and counts what a restore would bring back", async () => {
         const key = keys();
         const cluster = withStore(key.recipient);
         for (const name of ["a", "b"]) member().etcdctl("put", `/registry/pods/default/${name}`, "{}");
@@ -152,7 +152,7 @@ describe("quorate snapshot", function () {
         assert.match(other.out, /contents: verification failed: no identity matched any of the file's recipients/);
     });
 
-    it("tells which control planes with disks of their own were not heard", async () => {
+    it("names the control planes whose local snapshots could not be listed", async () => {
         const cluster = open("cp1");
         await said((io) => createSnapshot(cluster, { ...OPTIONS, host: "cp1" }, io));
         const { code, out } = await said((io) => listSnapshots(cluster, OPTIONS, io));
@@ -162,7 +162,7 @@ describe("quorate snapshot", function () {
         assert.match(pruned.out, /^keep sample-0f1e2d3c-\S+ in cp1: on-demand\n$/);
     });
 
-    it("says why none was taken, in the words of the host", async () => {
+    it("reports the host's error when no snapshot was taken", async () => {
         const cluster = open("cp1");
         host().fake("df", 'echo "Avail 1B-blocks"; echo "100000 1000000"');
         await assert.rejects(

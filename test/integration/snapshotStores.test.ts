@@ -27,7 +27,7 @@ describe("snapshots in stores", function () {
 
     const inFolder = (folder: string) => readdirSync(folder).sort();
     const files = {
-        // The server has a hidden folder of its own there.
+        // The server keeps a hidden directory of its own there.
         offsite: () => inFolder(s3.bucket).filter((name) => !name.startsWith(".")),
         backup1: () => inFolder(sftp.at("srv/etcd")),
     };
@@ -63,7 +63,7 @@ describe("snapshots in stores", function () {
         for (const folder of [s3.bucket, sftp.at("")]) execFileSync("find", [folder, "-type", "f", "-delete"]);
     });
 
-    it("are brought to all of them, read back, and not taken again until the next interval", () => {
+    it("are uploaded to all stores, read back, and not taken again until the next interval", () => {
         install();
         assert.deepEqual(member().snapshot("look"), { code: 0, stdout: "", stderr: "" });
         const [, name = ""] = /^newest (\S+) offsite$/m.exec(member().stateText()) ?? [];
@@ -75,7 +75,7 @@ describe("snapshots in stores", function () {
         assert.equal(clear.toString(), "");
     });
 
-    it("reach those that can be reached, and the others when they are back (F44)", async () => {
+    it("go to the reachable stores, and to the others once they are back", async () => {
         install();
         await s3.halt();
         const { code, stderr } = member().snapshot("look");
@@ -90,7 +90,7 @@ describe("snapshots in stores", function () {
         assert.deepEqual(files.backup1(), first);
     });
 
-    it("stay as many as the policy says, and those of other clusters all", () => {
+    it("are pruned by the retention policy, except those of other clusters", () => {
         install({ keep: { last: 1, hourly: 0, daily: 0, weekly: 0, onDemand: 1 } });
         const others = ["sample-00000000-20200101T000000Z-cp1.json", "notes.txt"];
         for (const file of others) execFileSync("touch", [`${s3.bucket}/${file}`]);
@@ -100,7 +100,7 @@ describe("snapshots in stores", function () {
         assert.deepEqual(files.backup1(), whole(newest));
     });
 
-    it("fail with the store's own words, and without the secret, when it refuses the key", () => {
+    it("fail with the store's own message, and without the secret, when it rejects the key", () => {
         install({}, "wrong-key");
         const { code, stderr } = member().snapshot("create");
         assert.equal(code, 1);

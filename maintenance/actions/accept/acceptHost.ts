@@ -52,7 +52,7 @@ async function awaitLogin(
             await remote.exec(host, "true");
             return;
         } catch (error) {
-            // With an exit status, the login has worked, and sudo or the shell has refused.
+            // An exit status means that the login worked, and that sudo or the shell failed.
             if (!(error instanceof RemoteError) || error.exit !== undefined || clock.monotonic() > deadline)
                 throw error;
             if (isFirst) report(`${error.message}; retrying for ${BOOT_TIMEOUT}\n`);

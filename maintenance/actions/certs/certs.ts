@@ -73,8 +73,9 @@ const downtime = rollingDowntime(({ inventory }, _, name) =>
 );
 
 /**
- * `quorate certs renew`: every certificate of control planes, kubelets and hosts of etcd is made anew. Pods stay where they are; a control
- * plane goes out of the API meanwhile, and members of etcd begin anew one at a time, behind the same gate as before a reboot.
+ * `quorate certs renew`: renews all certificates of control planes, kubelets and etcd hosts. No pod is evicted. Each
+ * control plane leaves API rotation meanwhile, and etcd members restart one at a time, after the same health gate as
+ * for a reboot.
  */
 export const CERTS = rollingAction({
     name: "certs",
@@ -117,7 +118,7 @@ export const CERTS = rollingAction({
     },
 });
 
-/** The same where no other control plane can take over: the API is away while the only one begins anew. */
+/** The variant for a single control plane: the API is down while it restarts. */
 export const CERTS_IN_PLACE: RollingAction = {
     ...CERTS,
     name: "certs-in-place",
@@ -142,7 +143,7 @@ export const CERTS_IN_PLACE: RollingAction = {
     },
 };
 
-/** What the operator asks of `quorate certs renew`. */
+/** The options of `quorate certs renew`. */
 export interface CertsRequest
     extends Tolerance, Pick<RunSettings, "acceptDowntime" | "window" | "hookBefore" | "hookAfter"> {
     readonly host: readonly string[];

@@ -15,16 +15,16 @@ import type { Planned } from "../../preflight/check";
 import { etcdWarnings, externalCaProblems, isAllUnmanaged } from "./unmanaged";
 import { certifiedHosts } from "../../facts/topology";
 
-/** What is known before certificates are renewed. */
+/** The facts that a renewal is planned from. */
 export interface CertsFacts extends DisruptionFacts {
     readonly certificates: HostCertificates;
 }
 
-/** Whose certificates are meant. */
+/** Selects the hosts whose certificates are renewed. */
 export interface CertsSelection {
     /** Empty: all. */
     readonly hosts: readonly string[];
-    /** Only hosts with a certificate that ends within this time; undefined: all. */
+    /** Only hosts with a certificate that expires within this time; undefined means all. */
     readonly within: Duration | undefined;
 }
 
@@ -35,9 +35,9 @@ export interface CertsOptions {
 }
 
 /**
- * Decides whose certificates are renewed: hosts of etcd and control planes, of each etcd's leader last (TRAPS 3), then workers, for whose
- * kubelets control planes sign, then load balancers that end TLS; one after the other. The findings include those of the health checks,
- * which tolerate what a renewal fixes. Pure.
+ * Plans a renewal, one host at a time: etcd hosts and control planes with the etcd leader last (TRAPS 3), then workers,
+ * whose kubelet certificates the control planes sign, then load balancers that terminate TLS. The findings include
+ * those of the health checks, which tolerate what a renewal fixes. Pure.
  */
 export function planCerts(facts: CertsFacts, options: CertsOptions): Planned<RunPlan> {
     const { hosts, within } = options.selection;
@@ -51,7 +51,7 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned<Run
     });
     const isDue = (host: InventoryHost) =>
         !isAllUnmanaged(host, facts.certificates) &&
-        (within === undefined || endsWithin(facts, host.name, options.now, within));
+        (within === undefined || expiresWithin(facts, host.name, options.now, within));
     const steps = ordered(meant.filter(isDue), facts);
     const only = onlyControlPlane(facts.inventory);
     const gate = renewalGate(facts, facts.certificates, options.now);
@@ -83,7 +83,7 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned<Run
         findings: [
             ...findingsOf("problem", externalCaProblems(meant, facts.certificates)),
             ...problems,
-            ...findingsOf("problem", problems.length > 0 ? endedFirst(steps, facts, options) : []),
+            ...findingsOf("problem", problems.length > 0 ? expiredFirst(steps, facts, options) : []),
             ...findingsOf("warning", [
                 ...known,
                 ...warnings,
@@ -93,8 +93,8 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned<Run
     };
 }
 
-/** What has ended on some hosts may be what speaks against the others. */
-function endedFirst(steps: readonly PlanStep[], { certificates }: CertsFacts, { now }: CertsOptions): string[] {
+/** Expired certificates on some hosts may be what fails the health checks for the others. */
+function expiredFirst(steps: readonly PlanStep[], { certificates }: CertsFacts, { now }: CertsOptions): string[] {
     const hosts = steps.flatMap((step) => step.hosts);
     const ended = hosts.filter((host) => {
         const found = certificates[host];
@@ -107,13 +107,13 @@ function endedFirst(steps: readonly PlanStep[], { certificates }: CertsFacts, { 
     ];
 }
 
-/** Its name, where a cluster has no other one to take over. */
+/** The name of the cluster's control plane, if it has only one. */
 export function onlyControlPlane(inventory: ClusterInventory): string | undefined {
     const [first, ...others] = inventoryHosts(inventory, "control-plane");
     return others.length === 0 ? first?.name : undefined;
 }
 
-function endsWithin(facts: CertsFacts, host: string, now: Date, within: Duration): boolean {
+function expiresWithin(facts: CertsFacts, host: string, now: Date, within: Duration): boolean {
     const found = facts.certificates[host];
     if (found === undefined || typeof found === "string") return true;
     return expiresBy(found, new Date(now.getTime() + within.milliseconds));

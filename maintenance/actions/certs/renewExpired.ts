@@ -24,7 +24,10 @@ import type { RecoveryContext, Scope } from "../../phases/hostScope";
 
 const SUBJECT = "renewal of expired certificates";
 
-/** While most etcd members are unreachable or have no data, no server becomes ready; the renewal then only prepares `quorate recover`. */
+/**
+ * While most etcd members are unreachable or have no data, no API server becomes ready; the renewal then only prepares
+ * `quorate recover`.
+ */
 type RenewalContext = RecoveryContext<{ readonly lacksQuorum: boolean }>;
 
 async function renewHost(scope: Scope<RenewalContext>, host: string): Promise<void> {
@@ -104,7 +107,7 @@ export async function needsExpiredRenewal(cluster: MaintenanceCluster, hosts: re
         await cluster.ports(undefined, () => undefined).lease.read();
         return false;
     } catch (error) {
-        // A refusal is a response, too.
+        // An API server that rejects the request is up.
         if (error instanceof StoredFormatError || (error instanceof ApiError && error.code < 500)) return false;
         return (await findExpired(cluster, hosts)).expired.length > 0;
     }

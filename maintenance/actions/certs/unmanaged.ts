@@ -10,7 +10,7 @@ import {
     SHOWN_BY_API,
 } from "../../cluster/certificates";
 
-/** What a renewal leaves to the operator on another installer's hosts, and how the operator does it. */
+/** The certificates that quorate does not renew on another installer's hosts, and how the operator renews them. */
 
 /** The names of the hosts that have such an unmanaged certificate, as a list; empty if there are none. */
 function having(hosts: readonly InventoryHost[], found: HostCertificates, isMeant: (path: string) => boolean): string {

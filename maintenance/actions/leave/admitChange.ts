@@ -15,51 +15,51 @@ import type { HostProgress } from "../../phases/hostScope";
 import { leavingBalancers } from "./leavingBalancers";
 import { type ServingReadings, awaitServing } from "./servingControlPlanes";
 
-/** A cluster as it is reached through its control planes. */
+/** Access to a cluster through its control planes. */
 export interface ChangedCluster {
     readonly lease: RunLease;
-    /** As the last `pulumi up` left it; undefined when none has recorded it yet. */
+    /** The inventory of the last `pulumi up`; undefined if none is recorded yet. */
     readonly recorded: ClusterInventory | undefined;
     readonly drains: Pick<DrainStore, "read">;
     virtualAddress(inventory: ClusterInventory): Pick<AddressChanges, "retire">;
 }
 
-/** What is looked at before anything is changed. */
+/** Read-only queries that precede any change. */
 export interface ChangeReadings extends ServingReadings {
-    /** What restores have left on a host with a member of etcd, or an API server. */
+    /** The files that restores have left on an etcd host or a control plane. */
     readonly restores: (host: LeavingHost) => Promise<RestoreTraces>;
     reach(serving: readonly [LeavingHost, ...LeavingHost[]]): Promise<ChangedCluster>;
 }
 
 /**
- * Comes before the steps of `pulumi up` that change balancers or control planes. Balancers that are configured no more give the virtual
- * address to one that stays first: new ones do not hear them, and would take it, too. A cluster that is not there yet, or has no API
- * server left that could say anything, is passed over: `pulumi up` may be what brings it.
- * @throws LockHeldError while a run of other maintenance is under way, or a restore, which broke off maybe
- * @throws RefusedError while a control plane or etcd host is drained, or when no load balancer could have the virtual address meanwhile
+ * Runs before the steps of `pulumi up` that change load balancers or control planes. Load balancers that are being
+ * removed first hand the VIP to one that stays: new ones do not receive their VRRP advertisements, and would claim the
+ * VIP too. Does nothing if the cluster does not exist yet or no API server responds, since `pulumi up` may be the fix.
+ * @throws LockHeldError during other maintenance or a restore, including an interrupted one
+ * @throws RefusedError while a control plane or etcd host is drained, or if no load balancer can hold the VIP meanwhile
  */
 export async function admitChange(
     request: ChangeRequest,
-    looks: ChangeReadings,
+    readings: ChangeReadings,
     { clock, stop, progress }: { readonly clock: Clock; readonly stop: StopRequest; readonly progress: HostProgress },
     io: Io,
 ): Promise<void> {
     const hosts = [...request.controlPlanes, ...request.etcdHosts];
-    const refuse = () => refuseHostLock(hosts, async (host) => (await looks.restores(host)).claim);
+    const refuse = () => refuseHostLock(hosts, async (host) => (await readings.restores(host)).claim);
     await refuse();
-    const { isNew, serving } = await awaitServing(request, looks, { clock, progress }, (seen) => !seen.isNew);
+    const { isNew, serving } = await awaitServing(request, readings, { clock, progress }, (seen) => !seen.isNew);
     const [first, ...others] = serving;
     if (isNew) return;
     if (first === undefined) {
         progress.warn("no API server can tell whether the cluster is under maintenance; `pulumi up` continues");
         return;
     }
-    const { lease, recorded, drains, virtualAddress } = await looks.reach([first, ...others]);
+    const { lease, recorded, drains, virtualAddress } = await readings.reach([first, ...others]);
     const holder = { clusterName: request.cluster.name, runId: CHANGE_RUN, isNew: true };
     const lock = new ClusterLock({ kind: "up", lease, refuseHostLock: refuse }, holder, { io, stop });
     await lock.hold(async () => {
         refuseDrainedServers(hosts, recorded, await drains.read());
-        const leaving = recorded ? await leavingBalancers(recorded, request, looks.traces) : [];
+        const leaving = recorded ? await leavingBalancers(recorded, request, readings.traces) : [];
         if (recorded === undefined || leaving.length === 0) return;
         progress.report(`moving the VIP to a load balancer that stays: ${leaving.join(", ")} will be removed`);
         await lock.guard(() => virtualAddress(recorded).retire(leaving, (line) => progress.report(line)));

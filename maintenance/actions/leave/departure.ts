@@ -19,26 +19,26 @@ import { volumesDetached } from "../../phases/pods/volumesDetached";
 import { withdrawRemovedApi } from "../../phases/traffic/withdrawApi";
 import { withdrawIngress } from "../../phases/traffic/withdrawIngress";
 
-/** What is still there of a host that leaves. */
+/** What still exists of a host that is being removed. */
 export interface Remains {
     readonly role: InventoryHost["role"];
-    /** It answers and is this cluster's. Only then anything is done on it. */
+    /** The host is reachable and belongs to this cluster. Otherwise nothing is run on it. */
     readonly onHost: boolean;
     readonly node: boolean;
-    /** Its kubelet reports: otherwise no pod there would ever end, and the cluster replaces them when the node is gone. */
+    /** Its node is Ready. Otherwise evicted pods would never terminate; they are replaced once the node is deleted. */
     readonly nodeReady: boolean;
     readonly member: boolean;
-    /** It is one of the load balancers, by itself or beside other things. */
+    /** It runs a load balancer, on a dedicated host or not. */
     readonly balances: boolean;
     /** The load balancers still have it in their backends: it is removed before they are reconfigured. */
     readonly inRotation?: boolean;
 }
 
 /**
- * `quorate leave`: a host quits a cluster that stays. A dead one goes without what only a living one can do; one whose departure broke
- * off goes on with what is left of it. So the action is made for each departure, and a run of it is never resumed: `pulumi up` begins
- * it anew.
- * @returns undefined when nothing is left to take out
+ * Builds the action of `quorate leave`, which removes one host from a running cluster. Its phases depend on what
+ * remains of the host: a dead host skips those that need SSH, and an interrupted removal skips those that are done. A
+ * run is therefore never resumed; `pulumi up` starts a new one.
+ * @returns undefined if nothing is left to remove
  */
 export function departureOf(remains: Remains): Action | undefined {
     const sequence = sequenceOf(remains);
@@ -59,14 +59,14 @@ export const LEAVE: Action = {
             : `${outcome.why}; ${outcome.left.join(", ")} is still in the cluster, as it was`,
 };
 
-const emptied: Steps = [[cordonForDrain], [surge], [evictStorage], [evictRest], [volumesDetached]];
+const DRAIN_STEPS: Steps = [[cordonForDrain], [surge], [evictStorage], [evictRest], [volumesDetached]];
 
 function sequenceOf(remains: Remains): Sequence | undefined {
-    const [change, ...back] = takenDown(remains);
+    const [change, ...back] = teardownPhases(remains);
     return change && { away: away(remains), change, back: back.map((phase) => [phase]) };
 }
 
-/** The API server ends while its member of etcd is still one: no request is cut (TRAPS 27, 66). */
+/** The API server stops before its etcd member is removed, so that no request fails (TRAPS 27, 66). */
 function away({ role, onHost, nodeReady, member, balances, inRotation = false }: Remains): Steps {
     if (role === "load-balancer") return [[handOverAddress]];
     return [
@@ -74,7 +74,7 @@ function away({ role, onHost, nodeReady, member, balances, inRotation = false }:
         ...(onHost && nodeReady ? [[gatePods]] : []),
         ...(onHost && balances ? [[handOverAddress]] : []),
         ...(onHost && inRotation ? [[withdrawIngress]] : []),
-        ...(onHost && nodeReady ? emptied : []),
+        ...(onHost && nodeReady ? DRAIN_STEPS : []),
         ...(member ? [[moveLeaderAway]] : []),
         ...(onHost && role === "control-plane"
             ? [[withdrawRemovedApi(inRotation)], [stopApiServer({ withIngress: false })]]
@@ -83,8 +83,8 @@ function away({ role, onHost, nodeReady, member, balances, inRotation = false }:
     ];
 }
 
-/** Leases not earlier than kubelet: one may have to run out, also of a host that is cut off from us only. */
-function takenDown({ role, onHost, node, member, balances }: Remains): Steps[number] {
+/** Leases move after kubelet has stopped. One may have to expire first, also if only we cannot reach the host. */
+function teardownPhases({ role, onHost, node, member, balances }: Remains): Steps[number] {
     if (role === "load-balancer") return onHost ? [reset, forgetBalancer] : [];
     const isLeft = onHost || node || member;
     return [

@@ -11,7 +11,7 @@ import type { Session } from "../../engine/session";
 import type { Context, Scope } from "../../phases/hostScope";
 import { agreedCaHash, ownership, proved, untouched } from "./ownership";
 
-/** Hosts worked on at once: SSH handshakes cost the operator's machine its processor. */
+/** Limits concurrency, because SSH handshakes are CPU-intensive on the operator's machine. */
 const PARALLEL_HOSTS = 50;
 
 interface DestroySettings {
@@ -19,9 +19,9 @@ interface DestroySettings {
     readonly cluster: RequestingCluster | undefined;
     readonly outOfService: readonly string[];
     readonly teardown: HostTeardown;
-    /** Hosts that are this cluster's, once that has been looked at. */
+    /** The hosts that belong to this cluster, filled in by the ownership check. */
     readonly ours: LeavingHost[];
-    /** Grows while hosts are reset: one that fails must not keep the others. */
+    /** Collected while hosts are reset, so that one failure does not stop the others. */
     readonly failures: string[];
 }
 
@@ -31,8 +31,8 @@ type DestroyScope = Scope<DestroyContext>;
 const balances = ({ role }: LeavingHost) => role === "load-balancer";
 const serves = (host: LeavingHost) => !balances(host);
 
-/** Hosts that are not ours stay as they are, whoever wrote them into the configuration (TRAPS 71). */
-const lookAtOwners: Phase<DestroyScope> = {
+/** Hosts that do not belong to this cluster are left unchanged, even if the configuration lists them (TRAPS 71). */
+const checkOwnership: Phase<DestroyScope> = {
     name: "look-at-owners",
     purpose: "check",
     title: () => "check which hosts belong to this cluster",
@@ -78,10 +78,10 @@ const resetLoadBalancers: Phase<DestroyScope> = {
 };
 
 /**
- * Resets every host of a cluster at once, load balancers last. Hosts that are gone, are other machines by now, or are not
- * this cluster's are told about and left alone.
- * @throws Error naming every host that answers and could not be reset
- * @throws InterruptedError when it was asked to stop before the first reset
+ * Resets all hosts of a cluster in parallel, load balancers last. Hosts that are unreachable, have been replaced by
+ * another machine, or belong to another cluster are reported and left unchanged.
+ * @throws Error naming every reachable host that could not be reset
+ * @throws InterruptedError after a signal before the first reset
  */
 export function destroy(
     { hosts, cluster, outOfService = [] }: DestroyRequest,
@@ -115,7 +115,7 @@ export const DESTROY: Action<DestroyContext> = {
     command: "pulumi destroy",
     resumeCommand: "pulumi destroy",
     sequences: {
-        "all hosts": { lockstep: true, away: [[lookAtOwners]], change: resetNodes, back: [[resetLoadBalancers]] },
+        "all hosts": { lockstep: true, away: [[checkOwnership]], change: resetNodes, back: [[resetLoadBalancers]] },
     },
 };
 

@@ -8,7 +8,7 @@ import { errorLine } from "../../base/errorLine";
 import type { HostProgress } from "../../phases/hostScope";
 
 const TIMEOUT = Duration.seconds(60);
-/** For each connection to have a moment without a request in flight. */
+/** How long to wait for each connection to have no request in flight. */
 const IDLE_SECONDS = 15;
 
 /**

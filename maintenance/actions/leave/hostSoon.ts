@@ -7,17 +7,17 @@ import { DeadlineError, until } from "../../base/until";
 import type { Traces } from "./hostState";
 import type { Waiting } from "./servingControlPlanes";
 
-/** Longer than a boot as a rule, and than it takes until a node whose kubelet is silent is said to be not ready. */
+/** Longer than a typical boot, and than Kubernetes takes to mark a node with a silent kubelet NotReady. */
 const DEADLINE = Duration.seconds(120);
-/** For a node that is not ready for a moment, as after a boot. */
+/** For a node that is briefly NotReady, as after a boot. */
 const READY_DEADLINE = Duration.seconds(30);
 
 type Nodes = Pick<NodeReadings, "node">;
 type Leaving = Pick<HostLeaveRequest, "host" | "cluster">;
 
 /**
- * Whether the host itself responds, and not a machine with another key or the marker of another host of this cluster. One that boots may
- * respond, and let nobody in yet.
+ * Whether the host itself responds, and not a machine with another host key or another host's ownership marker. A
+ * booting host may respond before it accepts logins.
  */
 export async function answers({ host, cluster }: Leaving, traces: Traces): Promise<boolean> {
     try {
@@ -29,8 +29,8 @@ export async function answers({ host, cluster }: Leaving, traces: Traces): Promi
 }
 
 /**
- * Waits while a host does not answer SSH although its kubelet reports: it boots, or is cut off from us alone.
- * @throws RefusedError when it stays alive and silent: its pods would end without a drain, and it would come back as a node
+ * Waits while a host is unreachable over SSH but its node is Ready: it is booting, or only we cannot reach it.
+ * @throws RefusedError if it stays so: its pods would stop without a drain, and its node would register again
  */
 export async function answersOrIsGone(
     request: Leaving,
@@ -60,7 +60,7 @@ export async function answersOrIsGone(
     }
 }
 
-/** Whether a node is ready, or is so soon. Pods on one whose kubelet is dead would never end. */
+/** Whether a node is Ready or becomes Ready soon. Evicted pods never terminate on a node whose kubelet is dead. */
 export async function isReadySoon(host: LeavingHost, nodes: Nodes, { clock, progress }: Waiting): Promise<boolean> {
     try {
         return await until({

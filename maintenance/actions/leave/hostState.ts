@@ -5,15 +5,17 @@ import { type HostTraces, RESET } from "../../adapters/host/hostTraces";
 import { dialAddress, HostKeyError, type RemoteHost, UnreachableError } from "../../adapters/ssh/remote";
 import { ownership, proved, provenCaHash, untouched } from "./ownership";
 
-/** `installed`: it is ours. `clean`: it answers and nothing is there. `foreign`: it is somebody else's by now, or always was. */
+/**
+ * `installed`: belongs to this cluster. `clean`: reachable, with nothing installed. `foreign`: belongs to someone else.
+ */
 export type HostState = "installed" | "clean" | "foreign" | "unreachable";
 
-/** Prints what tells whose a host is. */
+/** Reads the files that show which cluster a host belongs to. */
 export type Traces = (host: RemoteHost) => Promise<HostTraces>;
 
 /**
- * How a host that leaves is found, with a warning when nothing is done on it. What its own mark does not tell, the CA of a control
- * plane that serves does.
+ * The state of a host that is being removed, with a warning if it will be left unchanged. If its ownership marker is
+ * inconclusive, its CA is compared with that of a serving control plane.
  */
 export async function hostState(
     { host, gone, outOfService, cluster, controlPlanes }: HostLeaveRequest,
@@ -30,7 +32,7 @@ export async function hostState(
         return "unreachable";
     }
     const claim = ownership(host, own, cluster);
-    // Nobody can tell now. Nothing is done on it either, as nothing goes on without a control plane.
+    // Ownership cannot be verified now. That is safe: without a control plane, the removal does not continue.
     if (claim.kind === "unproved" && isNode(host) && serving === undefined) return "installed";
     const caHash = claim.kind === "unproved" && serving !== undefined ? provenCaHash(await traces(serving)) : "";
     const owner = proved(host, own, claim, { caHash, controlPlanes });
@@ -51,7 +53,7 @@ async function tracesOrNone(host: LeavingHost, traces: Traces): Promise<HostTrac
     }
 }
 
-/** Whether the error says that another machine has the host's address. Another key of the bastion does not. */
+/** Whether the error means that another machine has the host's address. A changed host key of the bastion does not. */
 function isOtherMachine(error: unknown, host: LeavingHost): boolean {
     return error instanceof HostKeyError && error.host === host.name;
 }

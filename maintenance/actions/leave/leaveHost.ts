@@ -16,11 +16,11 @@ import { LeavingCluster } from "./leavingCluster";
 import { prepareDeparture } from "./prepareDeparture";
 
 /**
- * Removes one host from a cluster that stays. Hosts that leave together do so one at a time. Safe to run again after any interruption.
+ * Removes one host from a running cluster. Concurrent removals run one at a time. Safe to rerun after any interruption.
  * @param timeout of the drain
  * @returns the exit status
  * @throws LockHeldError while other maintenance is in progress
- * @throws RefusedError before anything is changed, when the cluster could not do without the host
+ * @throws RefusedError before any change, if the cluster cannot afford to lose the host
  */
 export async function leaveHost(
     remote: Remote & Tunnels,
@@ -41,7 +41,7 @@ export async function leaveHost(
             return EXIT.ok;
         }
         const { inventory, ports } = departure;
-        // No host boots. A Deployment's only pod has to move, so it is surged without asking.
+        // No host boots. A Deployment's only pod has to move, so it is surged without confirmation.
         const deadlines = { sessions: timeout, drain: timeout, volumes: timeout, boot: timeout, ready: timeout };
         const settings = {
             policy: "block",

@@ -7,10 +7,11 @@ import type { Traces } from "./hostState";
 import { ownership } from "./ownership";
 
 /**
- * Names of the load balancers that are configured no more and still serve. One that does not answer, or is somebody else's by now,
- * is left to its departure.
- * @param recorded as the last `pulumi up` left the cluster
- * @throws RefusedError when no other one would stay: a new one hears none of them and would take the virtual address at once
+ * The names of the load balancers that still run but are no longer configured. Those that are unreachable or belong to
+ * someone else are left to their own removal.
+ * @param recorded the inventory of the last `pulumi up`
+ * @throws RefusedError if no current one would stay: a new one does not receive their advertisements, and would claim
+ * the VIP at once
  */
 export async function leavingBalancers(
     recorded: ClusterInventory,

@@ -1,4 +1,4 @@
-// Loaded now: at its first use, it would hold up requests that are in flight.
+// Imported eagerly: loading it at first use would delay requests in flight.
 import "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
 import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
@@ -17,7 +17,10 @@ import type { DepartureReadings, ReachedCluster } from "./prepareDeparture";
 
 const API_TIMEOUT = Duration.seconds(10);
 
-/** The cluster that a host leaves, over SSH alone: whoever runs `pulumi up` may have no kubeconfig, and no way to the API. */
+/**
+ * Access to the cluster from which a host is removed. Uses only SSH: `pulumi up` may have no kubeconfig and no route to
+ * the API.
+ */
 export class LeavingCluster implements DepartureReadings {
     private access: AccessOverSsh | undefined;
 

@@ -3,9 +3,9 @@ import type { HostLeaveRequest } from "../../../model/leaveRequest";
 import { memberOn } from "../../../steps/cluster/inventory";
 
 /**
- * The inventory that the last `pulumi up` has left in the cluster, with the host that leaves in it again: by then it is no longer in
- * the configuration, and balancers send it nothing unless it is removed for a successor.
- * A balancer is set up as all others are, and they all run on hosts of one role. Other workers that are out of service are left out.
+ * The inventory that the last `pulumi up` stored in the cluster, plus the host that is being removed. That host is no
+ * longer configured, so load balancers send it no traffic unless it is being replaced. All load balancers have the same
+ * settings and run on hosts of one role. Other workers that are out of service are left out.
  */
 export function leavingInventory(
     stored: ClusterInventory,
@@ -19,7 +19,7 @@ export function leavingInventory(
     return {
         ...recorded,
         ...(recorded.outOfService && { outOfService: recorded.outOfService.filter((name) => name !== host.name) }),
-        // As the request knows it: the marks of hosts of an earlier version have none.
+        // Taken from the request: the ownership markers of earlier versions have no founding ID.
         foundingId: cluster?.foundingId,
         hosts: [...recorded.hosts.filter(({ name }) => name !== host.name), { ...host, ingress }],
         loadBalancers: [

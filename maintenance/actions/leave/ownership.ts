@@ -2,23 +2,23 @@ import type { HostTraces } from "../../adapters/host/hostTraces";
 import type { LeavingHost, RequestingCluster } from "../../../model/leaveRequest";
 
 /**
- * Whose a host is. `ours`: it carries the mark of this cluster. `clean`: nobody's, and nothing is on it. `unproved`: only its
- * CA or its servers can tell, because the request is of a time without marks.
+ * Who owns a host. `ours`: it has this cluster's ownership marker. `clean`: nothing is installed. `unproved`: the
+ * request predates markers, so only the host's CA or load balancer backends can tell.
  */
 export type Ownership =
     | { readonly kind: "ours" }
     | { readonly kind: "clean" }
     | { readonly kind: "foreign" | "unproved"; /** What was found, for people. */ readonly what: string };
 
-/** What proves a host to be the cluster's beside its mark. */
+/** Evidence of ownership other than the marker. */
 export interface Proof {
-    /** Hash of the cluster's CA; empty when nobody could tell it. */
+    /** Hash of the cluster's CA; empty if unknown. */
     readonly caHash: string;
-    /** The cluster's control planes, to which its balancers send. */
+    /** The cluster's control planes, which are the backends of its load balancers. */
     readonly controlPlanes: readonly LeavingHost[];
 }
 
-/** @param cluster undefined in requests that an earlier version wrote, which knew no marks */
+/** @param cluster undefined in requests from versions without ownership markers */
 export function ownership(
     host: Pick<LeavingHost, "name">,
     traces: HostTraces,
@@ -36,19 +36,19 @@ export function ownership(
     if (mark.host !== host.name || (cluster !== undefined && mark.cluster !== cluster.name))
         return { kind: "foreign", what };
     if (cluster === undefined) return { kind: "unproved", what };
-    // Another id is another cluster, however alike the rest is: two clusters may well have one name (TRAPS 71).
+    // A different founding ID means another cluster, since two clusters may have the same name (TRAPS 71).
     if (mark.founding !== "" && mark.founding === cluster.foundingId) return { kind: "ours" };
     return { kind: "foreign", what: `${what}, founded as ${mark.founding || "(no id)"} and not as this one` };
 }
 
-/** Why a marked host stays, and how a stack that an earlier version made comes to know marks. */
+/** Explains why a host with a marker is left unchanged, and how to update a stack from an earlier version. */
 const TOO_OLD = "which the stack does not know before a pulumi up that ends";
 
-/** The same when only the proof can tell. */
+/** Decides ownership from the CA or the backends, where the marker cannot. */
 export function proved(host: LeavingHost, traces: HostTraces, claim: Ownership, proof: Proof): Ownership {
     if (claim.kind !== "unproved") return claim;
     if (host.role === "load-balancer") {
-        // A mark that the request does not know may be a later cluster's, which has its servers at the same addresses.
+        // An unknown marker may belong to a later cluster whose servers have the same addresses.
         if (traces.mark !== undefined && proof.caHash === "")
             return { kind: "foreign", what: `${claim.what}, ${TOO_OLD}` };
         const addresses = proof.controlPlanes.map(({ address }) => address);
@@ -65,14 +65,15 @@ function whyNot({ role }: LeavingHost, traces: HostTraces, { caHash }: Proof): s
     return traces.caHash === caHash ? `quorate has not made it a ${role}` : "its CA is not this cluster's";
 }
 
-/** The CA of a control plane, for requests without identity; empty unless quorate has founded or joined it. */
+/** The CA hash of a control plane, for requests without a cluster identity; empty unless quorate set the host up. */
 export function provenCaHash({ joinedAs, caHash }: HostTraces): string {
     return joinedAs.includes("control-plane") ? caHash : "";
 }
 
 /**
- * The CA that more than half of the control planes have, for requests without identity. A single one of several that answers
- * proves nothing: it may be somebody else's, offered by mistake. Nor do those with a mark: a later cluster may have taken them all.
+ * The CA hash of a majority of the control planes, for requests without a cluster identity. One host of several is not
+ * enough: it may be someone else's, configured by mistake. Hosts with a marker do not count: a later cluster may have
+ * taken over all of them.
  */
 export function agreedCaHash(controlPlanes: readonly (HostTraces | undefined)[]): string {
     const unmarked = controlPlanes.filter((traces) => traces?.mark === undefined);
@@ -81,7 +82,7 @@ export function agreedCaHash(controlPlanes: readonly (HostTraces | undefined)[])
     return hashes.find((hash) => count(hash) * 2 > controlPlanes.length) ?? "";
 }
 
-/** For a warning. */
+/** The warning for a host that is left unchanged. */
 export function untouched(host: LeavingHost, what: string): string {
     return `${host.name} (${host.address}) is not this cluster's: ${what}; nothing was done on it`;
 }

@@ -12,33 +12,33 @@ import { hostState } from "./hostState";
 import { answers, answersOrIsGone, isReadySoon } from "./hostSoon";
 import { API_DEADLINE, clusterIsGone, type ServingReadings, awaitServing, type Waiting } from "./servingControlPlanes";
 
-/** A cluster as it is reached through its control planes. */
+/** Access to a cluster through its control planes. */
 export interface ReachedCluster {
-    /** The host that leaves is in it. */
+    /** Includes the host that is being removed. */
     readonly inventory: ClusterInventory;
     readonly ports: ClusterPorts;
 }
 
-/** What a departure looks at before anything is changed. */
+/** Read-only queries that precede a removal. */
 export interface DepartureReadings extends ServingReadings {
-    /** @param isOurs whether anything may be asked of the host that leaves, or done on it */
+    /** @param isOurs whether commands may be run on the host that is being removed */
     reach(serving: readonly [LeavingHost, ...LeavingHost[]], isOurs: boolean): Promise<ReachedCluster>;
 }
 
-/** A departure that can begin. */
+/** A removal that is ready to start. */
 export interface Departure extends ReachedCluster {
     /**
-     * What there is to do, as seen now: others may have had their turn since the first look. Undefined when nothing is left.
-     * @throws RefusedError when etcd does not list its members
+     * The remaining work, read again because other removals may have run since; undefined if there is none.
+     * @throws RefusedError if etcd cannot list its members
      */
     action(): Promise<Action | undefined>;
 }
 
 /**
- * Finds out what of a host is still there and through whom it can be taken out. Changes nothing. What does not serve right now, an API
- * server, etcd or the host itself, is waited for.
- * @returns undefined when nothing is left to do: the host, or the whole cluster, is gone already
- * @throws RefusedError when the cluster cannot be asked although the host is still part of it, or the host lives and cannot be asked
+ * Finds what remains of a host, and the control planes through which it can be removed. Changes nothing. Waits for an
+ * API server, etcd or the host itself if it is briefly unavailable.
+ * @returns undefined if the host or the whole cluster is already gone
+ * @throws RefusedError if the host is still part of a cluster that cannot be queried, or is running but unreachable
  */
 export async function prepareDeparture(
     request: HostLeaveRequest,
@@ -77,7 +77,10 @@ export async function prepareDeparture(
     };
 }
 
-/** Without the node of the same name that the host's successor has registered. @throws RefusedError for a third machine's */
+/**
+ * Omits a node of the same name that the host's successor has registered. @throws RefusedError if a third machine
+ * registered it
+ */
 function ownNodes({ host, successor }: HostLeaveRequest, { nodes }: ClusterPorts): Pick<NodeReadings, "node"> {
     return {
         async node(name) {
@@ -123,7 +126,7 @@ async function hasMember(
             describe: (seen) => String(seen),
             report: (line) => progress.report(line),
         });
-        // `host` goes by the address, at which a member of another name may run by now.
+        // `host` is matched by address, and a member with another name may have that address by now.
         return (
             typeof members !== "string" && members.some((each) => each.host === name && (each.name ?? name) === name)
         );

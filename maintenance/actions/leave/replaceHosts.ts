@@ -6,7 +6,7 @@ import { answers } from "./hostSoon";
 import type { Traces } from "./hostState";
 import { ownership } from "./ownership";
 
-/** What a machine has only after it has started to serve as a node, an etcd member or a load balancer. */
+/** Files that exist only once a machine has joined as a node, an etcd member or a load balancer. */
 const JOINED = ["/etc/kubernetes/kubelet.conf", "/var/lib/etcd/member", "/etc/haproxy/quorate/haproxy.cfg"];
 
 /**

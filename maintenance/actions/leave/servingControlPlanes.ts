@@ -8,17 +8,17 @@ import { DeadlineError, until } from "../../base/until";
 import { ownership, untouched } from "./ownership";
 import type { HostState, Traces } from "./hostState";
 
-/** Control planes through which a host can be taken out, and what is the matter with the others. */
+/** The control planes through which a host can be removed, and why the others cannot be used. */
 export interface Serving {
     readonly serving: readonly LeavingHost[];
     readonly seen: readonly string[];
-    /** All of them answer, and none belongs to a cluster that was brought up: there is none yet. */
+    /** All are reachable and none belongs to a cluster, so the cluster does not exist yet. */
     readonly isNew: boolean;
-    /** One of them is in this cluster, answers, and does not serve right now: it may in a moment. */
+    /** A reachable control plane of this cluster is not ready, but may be soon. */
     readonly mayServe: boolean;
 }
 
-/** Who is asked for control planes that serve. */
+/** The part of a request that names the cluster and its control planes. */
 type Request = Pick<HostLeaveRequest, "cluster" | "controlPlanes"> & { readonly host?: LeavingHost };
 
 export interface ServingReadings {
@@ -27,24 +27,24 @@ export interface ServingReadings {
     readonly whyUnready: (host: LeavingHost) => Promise<string>;
 }
 
-/** Who is told while something is waited for, and how time passes. */
+/** The clock and the progress output of a wait. */
 export interface Waiting {
     readonly clock: Clock;
     readonly progress: HostProgress;
 }
 
-/** Longer than a control plane's reboot keeps its API server away, where it is the only one, or an election of etcd's all of them. */
+/** Longer than the API is down during the reboot of a single control plane, or during an etcd election. */
 export const API_DEADLINE = Duration.seconds(60);
 
 /**
- * Asks again for up to a minute while none serves. When the time is over, that is told and what was seen last returned.
- * @param isWorthIt whether one may serve soon, as seen now
+ * Polls for up to a minute until a control plane serves. At the timeout, reports it and returns the last result.
+ * @param shouldWait whether the current result gives a reason to keep waiting
  */
 export async function awaitServing(
     request: Request,
-    looks: ServingReadings,
+    readings: ServingReadings,
     { clock, progress }: Waiting,
-    isWorthIt: (seen: Serving) => boolean,
+    shouldWait: (seen: Serving) => boolean,
 ): Promise<Serving> {
     let last: Serving | undefined;
     try {
@@ -52,8 +52,8 @@ export async function awaitServing(
             what: "an API server of the cluster",
             deadline: API_DEADLINE,
             clock,
-            observe: async () => (last = await servingControlPlanes(request, looks)),
-            satisfied: (seen) => seen.serving.length > 0 || !isWorthIt(seen),
+            observe: async () => (last = await servingControlPlanes(request, readings)),
+            satisfied: (seen) => seen.serving.length > 0 || !shouldWait(seen),
             describe: ({ seen }) => seen.join("; "),
             report: (line) => progress.report(line),
         });
@@ -65,15 +65,15 @@ export async function awaitServing(
 }
 
 /**
- * The control planes, beside a host that leaves, that are this cluster's and whose own API servers are ready, in the order of the
- * request. One that was refused stands in the request too: its API serves, but somebody else's cluster.
+ * This cluster's control planes with a ready API server, in request order, without the host that is being removed. The
+ * request may also list a host that failed its preflight checks and serves another cluster's API.
  */
 async function servingControlPlanes(
     { host: leaving, cluster, controlPlanes }: Request,
     { traces, whyUnready }: ServingReadings,
 ): Promise<Serving> {
     const asked = controlPlanes.filter(({ name }) => name !== leaving?.name);
-    const looks = await Promise.all(
+    const readings = await Promise.all(
         asked.map(async (host) => {
             let isNew = false;
             let mayServe = false;
@@ -92,16 +92,16 @@ async function servingControlPlanes(
         }),
     );
     return {
-        serving: looks.filter(({ why }) => why === "").map(({ host }) => host),
-        seen: looks.map(({ why }) => why).filter((why) => why !== ""),
-        isNew: looks.every(({ isNew }) => isNew),
-        mayServe: looks.some(({ mayServe }) => mayServe),
+        serving: readings.filter(({ why }) => why === "").map(({ host }) => host),
+        seen: readings.map(({ why }) => why).filter((why) => why !== ""),
+        isNew: readings.every(({ isNew }) => isNew),
+        mayServe: readings.some(({ mayServe }) => mayServe),
     };
 }
 
 /**
- * True when control planes answer and none has anything of the cluster: it was destroyed before. One that others have marked
- * has nothing of it either; but while the host itself is ours, it is more likely a wrong address.
+ * Whether the cluster is already destroyed: control planes respond, and none has anything of it. One with another
+ * cluster's marker counts too, unless the host itself is still ours, which suggests a wrong address.
  */
 export async function clusterIsGone(
     { host, cluster, controlPlanes }: HostLeaveRequest,

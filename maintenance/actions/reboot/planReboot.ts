@@ -15,12 +15,12 @@ import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import type { DrainPolicy } from "../../phases/hostScope";
 import type { Planned } from "../../preflight/check";
 
-/** Who is meant. Empty lists mean all. */
+/** Selects the hosts to reboot. An empty list means all. */
 export interface RebootSelection {
     readonly hosts: readonly string[];
     readonly roles: readonly InventoryHost["role"][];
     readonly onlyRequired: boolean;
-    /** Selected hosts that are left out all the same. */
+    /** Selected hosts that are skipped anyway. */
     readonly skipped?: RunPlan["skipped"];
 }
 
@@ -29,14 +29,14 @@ export interface PlanOptions {
     /** At least 1; budgets and capacity may allow fewer. */
     readonly maxParallelWorkers: number;
     readonly policy: DrainPolicy;
-    /** Whether the only pod of a Deployment is moved by making the new one first. */
+    /** Whether a Deployment's only pod gets its replacement before it is evicted. */
     readonly surge: boolean;
     readonly runId: string;
 }
 
 /**
- * Decides who is rebooted in which order: workers, control planes, hosts of etcd, load balancers; each zone by zone, with the
- * etcd leader, the VIP's owner and the nodes of database primaries last (TRAPS 3). Pure.
+ * Plans a reboot: workers, control planes, etcd hosts, then load balancers. Each role goes zone by zone, with the etcd
+ * leader, the VIP's owner and the nodes of database primaries last (TRAPS 3). Pure.
  */
 export function planReboot(asked: DisruptionFacts, options: PlanOptions): Planned<RunPlan> {
     const { surge } = options;
@@ -74,7 +74,7 @@ function selected(facts: DisruptionFacts, { selection, policy, runId }: PlanOpti
     };
 }
 
-/** Of one that could not be asked, or cannot tell, nobody knows, so it is a reason to refuse. */
+/** A host that cannot be queried or cannot tell stays in the plan, so that the health checks refuse it. */
 function mayNeedReboot({ rebootRequired, rebootUnknown, unreachable }: DisruptionFacts, host: string): boolean {
     return rebootRequired.includes(host) || rebootUnknown.includes(host) || host in unreachable;
 }

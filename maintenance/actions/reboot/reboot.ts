@@ -30,7 +30,7 @@ import { restoreApi } from "../../phases/traffic/restoreApi";
 import { restoreIngress } from "../../phases/traffic/restoreIngress";
 import { planReboot } from "./planReboot";
 
-/** What the operator asks of `quorate reboot`. */
+/** The options of `quorate reboot`. */
 export interface RebootRequest extends DrainRequest {
     readonly onlyRequired: boolean;
     readonly verifyPower?: boolean;

@@ -17,7 +17,7 @@ import { withdrawApi } from "../../phases/traffic/withdrawApi";
 import { isDown, type Problem, problemsOf } from "./problems";
 import { checkPlan, COMMAND, plannedDrift, repair, requireRepaired, restartsApiServer } from "./repair";
 
-/** What the phases of `quorate reconcile` work with. */
+/** The context of the phases of `quorate reconcile`. */
 export interface ReconcileContext {
     readonly inventory: ClusterInventory;
     readonly ports: ClusterPorts & Pick<RecoveryPorts, "drift" | "restore">;

@@ -16,7 +16,7 @@ import { RECONCILE, type ReconcileContext } from "./phases";
 import { isDown, problemsOf } from "./problems";
 import { COMMAND, repairSteps } from "./repair";
 
-/** What the operator asks of `quorate reconcile`. */
+/** The options of `quorate reconcile`. */
 export interface ReconcileRequest extends Tolerance {
     /** Empty means all hosts, and the cluster's objects. */
     readonly host: readonly string[];
