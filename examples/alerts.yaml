@@ -61,6 +61,12 @@ groups:
             labels: { severity: warning }
             annotations:
                 summary: "{{ $labels.host }} of {{ $labels.cluster }} has been drained for a day. After its repair, run quorate undrain {{ $labels.host }}."
+          # A repair that succeeds takes less time.
+          - alert: QuorateHostFenced
+            expr: quorate_host_fenced == 1 and time() - quorate_host_drained_timestamp_seconds > 1800
+            labels: { severity: warning }
+            annotations:
+                summary: "{{ $labels.host }} of {{ $labels.cluster }} has died, and is not back after 30 minutes. Fix it and run quorate undrain {{ $labels.host }}, or replace it."
           - alert: QuorateScheduleBlocked
             expr: quorate_unattended_fault == 1 or on (cluster) time() - quorate_schedule_blocked_timestamp_seconds > 86400
             labels: { severity: warning }

@@ -34,5 +34,11 @@ export function gateKind(entry: Partial<Record<keyof GateSource, unknown>>): key
 /** Alerts that always fire, or that only a run can resolve. */
 export const NEVER_BLOCKING: readonly string[] = [
     ...["Watchdog", "InfoInhibitor"],
-    ...["QuorateHostDrained", "QuorateRebootOverdue", "QuorateScheduleBlocked", "QuorateTimerStopped"],
+    ...[
+        "QuorateHostDrained",
+        "QuorateHostFenced",
+        "QuorateRebootOverdue",
+        "QuorateScheduleBlocked",
+        "QuorateTimerStopped",
+    ],
 ];

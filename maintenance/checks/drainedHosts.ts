@@ -13,6 +13,13 @@ export const drainedHosts: Check<{ readonly unfiltered?: SharedFacts }> = {
             const { host } = drained;
             const uses = usesOf(host, facts);
             const undrain = `after the repair, run \`quorate undrain ${host}\``;
+            if (drained.fence === "declared")
+                return warning({
+                    subject: host,
+                    found: `it was ${drainedText(drained)}, but is not confirmed to be off, so its pods are not released`,
+                    expected: "off",
+                    next: `run \`quorate fence ${host}\` again, or with --is-off once you have turned it off; ${undrain}`,
+                });
             return warning({
                 subject: host,
                 found: `it was ${drainedText(drained)}${uses.length === 0 ? "" : `, but ${joinWithAnd(uses)}`}`,

@@ -1,14 +1,18 @@
 import type { V1Pod } from "@kubernetes/client-node";
+import { OUT_OF_SERVICE_TAINT } from "../cluster/nodes";
 import type { Cause } from "./diagnosis";
 import type { Examination } from "./examination";
 
-const TAINT = "node.kubernetes.io/out-of-service";
+const TAINT = OUT_OF_SERVICE_TAINT.key;
 
 /**
- * A terminating pod that keeps its name or its volumes from its replacement, on a host that shows no sign of life. Only the
- * operator can tell a power loss from a network partition, in which the taint would start a second writer. Pure.
+ * A terminating pod that keeps its name or its volumes from its replacement, on a host that shows no sign of life. That may
+ * also be a network partition, in which the taint would start a second writer. Pure.
  */
-export function nodeShutdownCause({ metadata, spec }: V1Pod, { nodes, hosts }: Examination): Cause | undefined {
+export function nodeShutdownCause(
+    { metadata, spec }: V1Pod,
+    { inventory, nodes, hosts }: Examination,
+): Cause | undefined {
     const name = spec?.nodeName ?? "";
     if (metadata?.deletionTimestamp === undefined || typeof hosts[name] === "object") return undefined;
     const isStateful =
@@ -18,12 +22,13 @@ export function nodeShutdownCause({ metadata, spec }: V1Pod, { nodes, hosts }: E
     const ready = node?.status?.conditions?.find(({ type }) => type === "Ready");
     if (!isStateful || ready?.status !== "Unknown" || node?.spec?.taints?.some(({ key }) => key === TAINT))
         return undefined;
+    const host = inventory.hosts.find((each) => each.name === name);
     return {
         rule: "node-shutdown",
         cause: `it stays Terminating and can block its replacement, because ${name} cannot confirm that it has stopped`,
         evidence: [`${name} has Ready=Unknown, and no ${TAINT} taint`],
-        next:
-            `only if ${name} is powered off, run \`kubectl taint node ${name} ${TAINT}=nodeshutdown:NoExecute\`, ` +
-            "and remove the taint when the host is back; on a running host it can corrupt data",
+        next: host?.power
+            ? `run \`quorate fence ${name}\`, which turns the host off and releases its pods, or \`quorate repair ${name}\`, which also returns it`
+            : `turn ${name} off, then run \`quorate fence ${name} --is-off\`; on a running host that can corrupt data`,
     };
 }

@@ -1,10 +1,14 @@
 import { STATUS } from "../checks/checks";
+import type { PowerRecord } from "../cluster/power";
 import type { StatusReport } from "./statusShape";
 
 type Series = readonly [labels: Readonly<Record<string, string>>, value: number | boolean | null];
 
 /** `rebootRequired` lacks the hosts that cannot tell. */
-type MetricsInput = StatusReport & { readonly rebootRequired?: Readonly<Record<string, boolean>> };
+type MetricsInput = StatusReport & {
+    readonly rebootRequired?: Readonly<Record<string, boolean>>;
+    readonly power?: PowerRecord;
+};
 
 const epoch = (time: string | null) => (time === null ? 0 : Date.parse(time) / 1000);
 
@@ -59,6 +63,19 @@ const GAUGES: readonly (readonly [string, string, (report: MetricsInput) => read
         "host_drained_timestamp_seconds",
         "Since when a host has been drained.",
         ({ drained }) => drained.map(({ host, since }) => [{ host }, epoch(since)]),
+    ],
+    [
+        "host_fenced",
+        "Whether a host that is out of service was declared dead.",
+        ({ drained }) => drained.map(({ host, fence }) => [{ host }, fence !== undefined]),
+    ],
+    [
+        "host_repair_timestamp_seconds",
+        "When the last unattended repair of a host started.",
+        ({ power = {} }) =>
+            Object.entries(power).flatMap(([host, { repairedAt }]): Series[] =>
+                repairedAt ? [[{ host }, epoch(repairedAt)]] : [],
+            ),
     ],
     [
         "unattended_paused",

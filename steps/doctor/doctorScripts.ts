@@ -7,6 +7,7 @@ import { ACTIVE_FAULT } from "../drill/faultScripts";
 import { loadScript } from "../hostScript";
 import { maintenanceScript, RETRY } from "../maintenanceScript";
 import { dnsAddress } from "../network/coredns";
+import { PREVIOUS_BOOT, PREVIOUS_BOOT_SETTINGS } from "../power/powerScripts";
 
 const DNS = [loadScript(path.join(__dirname, "../cluster"), "dnsAnswers.sh"), loadScript(__dirname, "resolves.sh")];
 
@@ -48,10 +49,11 @@ export function examineScript(
     const paths = { runtime_query: runtimeQuery(layout), etcd_data: layout.etcdDataDirectory };
     return maintenanceScript(
         "examine",
-        { ...settings, ...paths },
+        { ...settings, ...paths, ...PREVIOUS_BOOT_SETTINGS },
         RETRY,
         ...DNS,
         activeFault,
+        PREVIOUS_BOOT,
         loadScript(__dirname, "examine.sh"),
     );
 }

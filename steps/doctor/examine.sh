@@ -1,4 +1,4 @@
-# Prints what `quorate doctor` reads from a host, as lines of a key, a tab and a value. Changes nothing. Needs retry.sh, resolves.sh and active_fault.
+# Prints what `quorate doctor` reads from a host, as lines of a key, a tab and a value. Changes nothing. Needs retry.sh, resolves.sh, previousBoot.sh and active_fault.
 say() { sed -n "s|^.|$1\t&|p" | cut -c1-600; }
 
 # A stat on a mount whose server is gone may not even end on SIGKILL, so nothing waits for it.
@@ -49,6 +49,11 @@ for unit in "${units[@]}"; do
     timeout 5 journalctl --unit "$unit" --since -15min --lines 200 --output cat --no-pager --quiet | say "journal $unit"
 done
 timeout 5 journalctl --dmesg --since -15min --lines 200 --output cat --no-pager --quiet | say kernel
+booted=$(awk '$1 == "btime" { print $2 }' /proc/stat)
+if (($(date +%s) - booted < 7 * 86400)) && ended_abruptly; then
+    date --utc --date "@$booted" +%FT%TZ | say abrupt-boot
+    previous_kernel_log | say previous-kernel
+fi
 for path in / /var/lib/{kubelet,containerd,containers} "$etcd_data"; do
     [ ! -d "$path" ] || echo "$path $(timeout 5 df --output=pcent,ipcent "$path" | tail -n 1)" | say disk
 done

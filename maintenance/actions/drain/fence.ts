@@ -75,7 +75,10 @@ export function fenceJob(
         return outcome.kind === "refused" ? outcome.why : `${outcome.why}; run \`${command} ${name}\` again`;
     };
     const action = { ...FENCE_HOST, noun: verb, command, summary };
-    const job = deadHostJob<FenceContext>(cluster, command, name, request, io, async (found) => {
+    // A worker that is declared out of service may still hold pods.
+    const outOfService = cluster.inventory.outOfService?.filter((host) => host !== name || verb === "repair");
+    const withHost = { ...cluster, inventory: { ...cluster.inventory, outOfService } };
+    const job = deadHostJob<FenceContext>(withHost, command, name, request, io, async (found) => {
         const { serving, drains, stoppedRun, warn, report } = found;
         // Its own load balancer cannot be told anything.
         const loadBalancers = serving.inventory.loadBalancers.filter(({ host }) => host !== name);

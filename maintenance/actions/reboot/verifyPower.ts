@@ -136,7 +136,7 @@ export const VERIFY_POWER = rollingAction({
     sequences: Object.fromEntries(Object.entries(REBOOT_SEQUENCES).map(([role, each]) => [role, verifying(each)])),
     words: {
         ...REBOOT.words,
-        would: "Would verify the power settings of",
+        would: "Would verify power settings",
         sequences: Object.fromEntries(
             Object.entries(REBOOT.words.sequences).map(([role, steps]) => [role, steps.map(withPowerCycle)]),
         ),

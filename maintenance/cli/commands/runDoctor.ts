@@ -20,6 +20,7 @@ import { refuseUnwritable } from "../../base/replaceFile";
 import { diagnose, type Focus } from "../../doctor/diagnose";
 import { doctorText, warningsText } from "../../doctor/doctorText";
 import { examine, openProbes, type Examination } from "../../doctor/examination";
+import { previousBootWarnings } from "../../doctor/previousBoot";
 import { type RebootImpact, rebootImpact, rebootImpactText } from "../../doctor/rebootImpact";
 import { supportFiles, writeSupportBundle } from "../../doctor/supportBundle";
 import { dataText } from "../../report/dataText";
@@ -57,8 +58,11 @@ export async function runDoctor(
                       ...(await etcdWarnings(cluster, remote, options.timeout)),
                       ...cpuRequestWarnings(cluster.pods),
                       ...automaticRebootWarnings(status.findings),
+                      ...previousBootWarnings(cluster),
                   ]
-                : [];
+                : previousBootWarnings(cluster).filter(
+                      ({ subject }) => focus.kind === "node" && subject === `host ${focus.name}`,
+                  );
         const impact: RebootImpact =
             focus === undefined && cluster.apiError === "" ? await rebootImpact(inventory, api) : {};
         const data = {

@@ -30,7 +30,7 @@ const DIAL_SHARE = 0.7;
 
 /** Observes the cluster, prints the report and returns the exit status. @throws ConfigError */
 export function runStatus(outputs: StackOutputs, options: StatusOptions, io: Io): Promise<number> {
-    return withStatus(outputs, options, io, async (report, _remote, _access, { hosts }) => {
+    return withStatus(outputs, options, io, async (report, _remote, _access, { hosts, power }) => {
         const { format, json } = options;
         if (format === "prometheus") {
             const reachable = outputs.inventory.hosts.filter(({ name }) =>
@@ -41,7 +41,9 @@ export function runStatus(outputs: StackOutputs, options: StatusOptions, io: Io)
                 hosts,
                 options.timeout,
             );
-            io.stdout.write(statusMetrics({ ...report, rebootRequired }));
+            const hasPower = outputs.inventory.hosts.some((host) => host.power);
+            const repairs = hasPower ? await power.read().catch(() => ({})) : {};
+            io.stdout.write(statusMetrics({ ...report, rebootRequired, power: repairs }));
             // A collector must keep the metrics of an unhealthy cluster.
             return EXIT.ok;
         }

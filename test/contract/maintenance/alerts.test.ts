@@ -44,6 +44,10 @@ const CASES = {
         ["QuorateRebootOverdue"],
     ],
     "a host that was just drained": [{ ...healthy, drained: [{ host: "w1", since: hoursAgo(0) }] }, []],
+    "a dead host that is not back": [
+        { ...healthy, drained: [{ host: "w1", since: hoursAgo(1), fence: "starting" }] },
+        ["QuorateHostFenced"],
+    ],
     "a forgotten drain": [{ ...healthy, drained: [{ host: "w1", since: hoursAgo(24) }] }, ["QuorateHostDrained"]],
     "a schedule that was just refused": [withSchedule({ blockedSince: hoursAgo(0) }), []],
     "a schedule that has been refused for a day": [

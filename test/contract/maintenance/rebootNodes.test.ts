@@ -90,6 +90,22 @@ describe("nodes over the Kubernetes API", () => {
         assert.equal(others.node.spec.unschedulable, true);
     });
 
+    it("sets and removes the out-of-service taint of a node that is not Ready, and no other taint", async () => {
+        const unreachable = { key: "node.kubernetes.io/unreachable", effect: "NoExecute" };
+        const cluster = new SingleNodeApi(node({ taints: [unreachable] }));
+        const since = "2026-11-21T12:00:00Z";
+        cluster.node.status = { conditions: [{ type: "Ready", status: "Unknown", lastTransitionTime: since }] };
+        const nodes = await open(cluster);
+        await nodes.setOutOfService("w1", true);
+        await nodes.setOutOfService("w1", true);
+        const taint = { key: "node.kubernetes.io/out-of-service", value: "nodeshutdown", effect: "NoExecute" };
+        assert.deepEqual(cluster.node.spec.taints, [unreachable, taint]);
+        const { outOfService, notReadySince } = (await nodes.node("w1"))!;
+        assert.deepEqual([outOfService, notReadySince], [true, new Date(since)]);
+        await nodes.setOutOfService("w1", false);
+        assert.deepEqual(cluster.node.spec.taints, [unreachable]);
+    });
+
     describe("the exclusion from remediation", () => {
         const LABEL = "remediation.medik8s.io/exclude-from-remediation";
         const patches = () => server!.asked.filter(({ method }) => method === "PATCH").length;

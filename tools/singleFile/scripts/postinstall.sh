@@ -13,6 +13,7 @@ if [ "$(getent passwd quorate | cut -d: -f6)" = "$home" ] && [ ! -e "$home" ]; t
 fi
 [ -e /etc/quorate.env ] || install -m 600 /usr/share/quorate/quorate.env /etc/quorate.env
 [ ! -d /run/systemd/system ] || systemctl daemon-reload || true
-for file in /usr/local/bin/quorate /etc/systemd/system/quorate-patch.service /etc/systemd/system/quorate-snapshot.service; do
+for file in /usr/local/bin/quorate /etc/systemd/system/quorate-patch.service /etc/systemd/system/quorate-snapshot.service \
+    /etc/systemd/system/quorate-repair.service; do
     [ ! -f "$file" ] || echo "warning: $file overrides this package's file; remove it" >&2
 done

@@ -3,6 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { openFenceAgent, settingsHash } from "../../../../maintenance/adapters/power/fenceAgent";
+import { openPowerControl } from "../../../../maintenance/adapters/power/powerControl";
+import { fenced } from "../../../../maintenance/base/fence";
 import { Duration } from "../../../../model/duration";
 
 const PASSWORD = "hunter2-correct-horse";
@@ -76,6 +78,16 @@ describe("a fence agent", () => {
             assert.match(await failure(openFenceAgent(power()).off()), expected);
             assert.deepEqual(actions(), []);
         });
+
+    it("is not told to turn a host off once the cluster lock is lost", async () => {
+        const power = openPowerControl({}, { hosts: [{ name: "w1", power: settings() }] }, {});
+        const lost = () => Promise.reject(new Error("the lock is lost"));
+        await assert.rejects(
+            fenced(lost, () => power.off("w1")),
+            /the lock is lost/,
+        );
+        assert.deepEqual(actions(), ["status"]);
+    });
 
     it("has a hash of its settings that changes with every option but the password", () => {
         const hash = (file, more = {}) => settingsHash({ ...settings(WORKS, file), ...more });

@@ -58,6 +58,20 @@ describe("--version after a command", () => {
     });
 });
 
+describe("the host of a repair", () => {
+    it("is named, unless a timer finds it", async () => {
+        for (const [args, message] of [
+            [["repair"], /host: is missing; name the dead host/],
+            [["repair", "w1", "--unattended"], /--unattended: finds the host itself/],
+            [["reboot", "--verify-power", "--max-parallel-workers", "2"], /cannot be used with/],
+        ] as const) {
+            const { code, err } = await quorate(...args, "--stack", "prod");
+            assert.equal(code, EXIT.usage);
+            assert.match(err, message);
+        }
+    });
+});
+
 describe("an option whose value is missing, as with an unset variable", () => {
     it("does not take the next option for its value", async () => {
         for (const [args, message] of [

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { diagnose } from "../../../../maintenance/doctor/diagnose";
+import { previousBootWarnings } from "../../../../maintenance/doctor/previousBoot";
 import { doctorText } from "../../../../maintenance/doctor/doctorText";
 import { examine } from "../../../../maintenance/doctor/examination";
 import { noColours } from "../../../../maintenance/report/paint";
@@ -234,10 +235,22 @@ describe("quorate doctor, with a worker that has lost power", () => {
         const [host, stuck] = await diagnose(powerLoss([DATABASE, WEB]), [], probes);
         assert.deepEqual([host.rule, host.affects], ["host-unreachable", ["pod shop/web-a"]]);
         assert.deepEqual([stuck.subject, stuck.rule], ["pod shop/db-0", "node-shutdown"]);
-        assert.match(
-            doctorText([stuck], noColours),
-            /only if w1 is powered off.*`kubectl taint node w1 node.kubernetes.io\/out-of-service=nodeshutdown:NoExecute`.*remove the taint/,
-        );
+        assert.match(doctorText([stuck], noColours), /turn w1 off, then run `quorate fence w1 --is-off`/);
+    });
+
+    it("advises the fence agent of a host that has one", async () => {
+        const examined = powerLoss([DATABASE]);
+        const hosts = examined.inventory.hosts.map((host) => ({ ...host, power: { agent: "/a", options: {} } }));
+        const [, stuck] = await diagnose({ ...examined, inventory: { ...examined.inventory, hosts } }, [], probes);
+        assert.match(stuck.next, /^run `quorate fence w1`, .* `quorate repair w1`/);
+    });
+
+    it("shows why it died once it is back", () => {
+        const log = ["Kernel panic - not syncing: Fatal exception"];
+        const lines = { "abrupt-boot": ["2026-11-21T12:00:00Z"], "previous-kernel": log };
+        const warnings = previousBootWarnings({ hosts: { w1: { lines }, w2: { lines: {} }, w3: "no route" } });
+        assert.match(doctorText(warnings, noColours), /^1\. host w1: .* with a kernel panic\n.*\n +Log: +Kernel panic/);
+        assert.equal(warnings.length, 1);
     });
 
     it("advises it for any pod that holds a PersistentVolumeClaim", async () => {

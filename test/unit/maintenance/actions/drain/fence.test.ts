@@ -69,6 +69,14 @@ describe("a dead host @slow", function () {
             await exits(0, "undrain w1");
         });
 
+        it("releases its pods even if the configuration declares it out of service", async () => {
+            dies("w1");
+            world.inventory.outOfService = ["w1"];
+            await changesNothing(2, "repair w1 --yes", /first remove its `outOfService` key/);
+            await exits(0, "fence w1 --yes");
+            assert.deepEqual(tainted(), ["w1"]);
+        });
+
         it("is not taken to be off while its verified BMC reports power", async () => {
             dies("w1");
             await changesNothing(4, "fence w1 --is-off --yes", /the fence agent reports that w1 is on/);
