@@ -41,7 +41,7 @@ function memberCommands(io: Io): Command[] {
     const promote = subcommand("promote", "promote a learner to a voting member", {
         description:
             "Waits until the learner has caught up. A join does this by itself; use this command after an interrupted join.",
-        example: ["cp3 --stack prod", "promote the learner on cp3"],
+        example: ["cp3 --cluster cluster.yaml", "promote the learner on cp3"],
         changes: [],
     });
     addHostArgument(promote, "host whose member is a learner").action(async (named: string, options: ChangeOptions) => {
@@ -51,7 +51,7 @@ function memberCommands(io: Io): Command[] {
     const remove = subcommand("remove", "remove a dead or unknown member", {
         description:
             "Exits with 4 if the other members would have no quorum, and for a healthy member on a configured host: remove that host instead.",
-        example: ["8e9e05c52164694d --stack prod --dry-run", "check that the others have quorum without it"],
+        example: ["8e9e05c52164694d --cluster cluster.yaml --dry-run", "check that the others have quorum without it"],
         changes: [],
     });
     addHostArgument(remove, "the member's host, or its ID as `quorate etcd members` prints it", "member").action(
@@ -63,7 +63,7 @@ function memberCommands(io: Io): Command[] {
     const replace = subcommand("replace", "replace a member whose data is lost or corrupt", {
         description:
             "Stops the member and the API server on its host, sets its data aside, removes it, and adds a new member that gets its data from the others. The others must be healthy.",
-        example: ["cp2 --stack prod", "the etcd disk of cp2 was replaced, and is empty"],
+        example: ["cp2 --cluster cluster.yaml", "the etcd disk of cp2 was replaced, and is empty"],
         changes: [
             new Option("--even-healthy", "replace a member that still responds, such as a corrupt one").default(false),
         ],

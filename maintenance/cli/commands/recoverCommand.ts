@@ -14,7 +14,10 @@ export function recoverCommand(io: Io): Command {
         );
     addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
     addChangeOptions(command, [listOption("--gone <host...>", "reachable hosts whose data is lost", "none")]);
-    command.addHelpText("after", examples(command, [["--stack prod --dry-run", "show which member would be used"]]));
+    command.addHelpText(
+        "after",
+        examples(command, [["--cluster cluster.yaml --dry-run", "show which member would be used"]]),
+    );
     return command.action((options: ChangeOptions & { gone: readonly string[] }) => {
         const { runOnHosts } = require("../session") as typeof import("../session");
         return runOnHosts(options, io, (cluster, jobs) => jobs.recoverJob(cluster, options));
