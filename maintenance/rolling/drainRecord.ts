@@ -110,11 +110,14 @@ export function forgetDrain(scope: HostScope): Promise<void> {
 }
 
 function update(scope: HostScope, change: (entry: Entry | undefined) => Promise<Entry | undefined>): Promise<void> {
-    const { host, ports, settings } = scope;
+    const { host, inventory, ports, settings } = scope;
+    const known = [...inventory.hosts.map(({ name }) => name), ...(inventory.outOfService ?? [])];
     const wait = { what: "the record of drained hosts to be written", deadline: settings.deadlines.ready };
     return retryUntilAccepted(scope, wait, async () => {
         const { [host.name]: before, ...others } = await ports.drains.read();
         const after = await change(before);
-        await ports.drains.write({ ...others, ...(after && { [host.name]: after }) });
+        // The entry of a fenced host that was removed would keep older versions from reading the record.
+        const kept = Object.entries(others).filter(([name, { fence }]) => fence === undefined || known.includes(name));
+        await ports.drains.write({ ...Object.fromEntries(kept), ...(after && { [host.name]: after }) });
     });
 }

@@ -10,12 +10,14 @@ export const OPTION_NAME = /^[A-Za-z][\w-]*$/;
 
 /** Whether an option holds a credential. `password_script` and `identity_file` only name one. */
 export function isSecretOption(name: string): boolean {
-    return /pass|secret|token|community|key$/i.test(name) && !/(script|file|path)$/i.test(name);
+    return /pass|secret|token|community|key$|kg$/i.test(name) && !/(script|file|path)$/i.test(name);
 }
 
-/** Whether an option selects what the agent does, or names its default. Only quorate sets these. */
-export function isActionOption(name: string): boolean {
-    return /^(action|option)$/i.test(name);
+/** Why an option must not be set; undefined if it may. `option` is an old name of `action`. */
+export function whyForbidden(name: string): string | undefined {
+    if (/^(action|option)$/i.test(name)) return "is set by quorate; remove it";
+    if (/^missing.as.off$/i.test(name)) return "reports a renamed or migrated machine as off; remove it";
+    return undefined;
 }
 
 // These messages do not quote the value, which may be a credential.
@@ -32,8 +34,9 @@ const options = z
         const refuse = (message: string, ...path: string[]) => context.addIssue({ code: "custom", path, message });
         if (Object.keys(given).length === 0) refuse("is empty; add the options that select this host, such as ip");
         for (const [name, value] of Object.entries(given)) {
+            const forbidden = whyForbidden(name);
             if (!OPTION_NAME.test(name)) refuse("has a key that is not an option's name; write NAME: VALUE");
-            else if (isActionOption(name)) refuse("is set by quorate; remove it", name);
+            else if (forbidden) refuse(forbidden, name);
             else if (isSecretOption(name)) refuse("would be stored unencrypted; move it to the optionsFile", name);
             else if (!/^[^\p{C}\p{Zl}\p{Zp}]+$/u.test(String(value))) refuse("must be one line, and not empty", name);
         }

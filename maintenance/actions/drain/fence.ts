@@ -88,11 +88,12 @@ export function fenceJob(
         const context = { inventory, ports, settings: found.settings, host };
         const alive = await settledLiveness(context, report);
         refuseProblems(verb, healthFindings(host, alive, drains, request));
-        const { findings, isVerified } = await (request.isOff ? checkOperator : checkAgent)(context);
+        const facts = { alive, drains, isBalancer: loadBalancers.length < serving.inventory.loadBalancers.length };
+        const { findings, isVerified } = await (request.isOff ? checkOperator(context) : checkAgent(context, facts));
         const pods = alive.node ? await ports.nodes.strandedPods(name) : NO_PODS;
         const slowBoot = `run ${stoppedRun} has stopped at ${name}; check on its console that it is not booting or updating its firmware`;
         refuseProblems(verb, [
-            ...(request.unattended ? await unattendedFindings(context, { alive, drains, isVerified }) : []),
+            ...(request.unattended ? await unattendedFindings(context, { ...facts, isVerified }) : []),
             ...findings.filter(({ severity }) => severity === "problem" || !request.unattended),
             ...findingsOf("warning", stoppedRun === undefined || request.isOff ? [] : [slowBoot]),
             ...(alive.node ? await stayingPodWarnings(context, pods.tolerating) : []),

@@ -2,11 +2,12 @@ import { Duration } from "../../../model/duration";
 import { isNode } from "../../../model/hosts";
 import { hasMember, type InventoryHost, inventoryHosts } from "../../../model/inventory";
 import { errorLine } from "../../base/errorLine";
+import { isOwnMachine } from "../../base/machineName";
 import { shortList } from "../../base/shortList";
 import { blocker, type Finding, findingsOf } from "../../checks/check";
 import { drainedText, type DrainRecord } from "../../cluster/drains";
 import type { NodeView } from "../../cluster/nodes";
-import { isVerified, PowerError } from "../../cluster/power";
+import { isVerified, PowerError, type PowerState } from "../../cluster/power";
 import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
 import type { HostContext } from "../../phases/hostScope";
 
@@ -22,6 +23,8 @@ export interface Liveness {
     readonly responses: readonly string[];
     /** The other hosts that have probed it. */
     readonly witnesses: readonly string[];
+    /** Undefined unless it responds over SSH. */
+    readonly bootId: string | undefined;
 }
 
 /** Probes a host from this machine, and from other hosts. @throws if the API cannot be read */
@@ -41,7 +44,7 @@ export async function liveness({ host, inventory, ports }: HostContext): Promise
         ...(host.name in own.answers ? ["it responds over SSH"] : []),
         ...(reaching.length > 0 ? [`it responds to ${reaching.join(", ")}`] : []),
     ];
-    return { node, responses, witnesses };
+    return { node, responses, witnesses, bootId: own.answers[host.name] };
 }
 
 /** Why the host is certainly not off. */
@@ -73,17 +76,41 @@ export interface PowerCheck {
     readonly isVerified: boolean;
 }
 
+/** What is known of a host before its power settings are checked. */
+export interface HostFacts {
+    readonly alive: Liveness;
+    readonly drains: DrainRecord;
+    /** The context has only the other load balancers. */
+    readonly isBalancer: boolean;
+}
+
 /** Whether the fence agent may turn the host off. */
-export async function checkAgent(context: HostContext): Promise<PowerCheck> {
+export async function checkAgent(context: HostContext, facts: HostFacts): Promise<PowerCheck> {
     const { host, ports } = context;
+    const { node, bootId, responses } = facts.alive;
     const refusal = (found: string, next: string) => ({ findings: [blocker(found, next)], isVerified: false });
     if (host.power === undefined) return refusal(`${host.name} has no power settings`, byHandAdvice(host));
+    if (isOwnMachine(bootId)) return refusal(`quorate runs on ${host.name}`, "run this command from another machine");
+    // The probes and the power settings would be those of a previous machine.
+    if (host.role === "worker" && node?.address !== undefined && node.address !== host.address) {
+        const found = `node ${host.name} has the address ${node.address}, but the host has ${host.address}`;
+        return refusal(found, `correct its address and power settings, or ${byHandAdvice(host)}`);
+    }
     try {
         const verified = await isVerified(ports.power, await ports.power.read(), host.name);
-        const isOn = (await ports.power.status(host.name)) === "on";
+        const state = await ports.power.status(host.name);
         const findings = [
-            ...(verified ? [] : await unverifiedFindings(context)),
-            ...(isOn ? (await lastInstances(context)).map((found) => blocker(found, byHandAdvice(host))) : []),
+            ...(verified ? [] : await unverifiedFindings(context, facts, state)),
+            ...(state === "on"
+                ? (await lastInstances(context)).map((found) => blocker(found, byHandAdvice(host)))
+                : []),
+            ...(state === "on" && facts.isBalancer ? await lastBalancerFindings(context, facts) : []),
+            ...findingsOf(
+                "warning",
+                responses
+                    .slice(0, 1)
+                    .map((how) => `${host.name} loses power although ${how}; see \`quorate doctor node ${host.name}\``),
+            ),
         ];
         return { findings, isVerified: verified };
     } catch (error) {
@@ -92,15 +119,29 @@ export async function checkAgent(context: HostContext): Promise<PowerCheck> {
     }
 }
 
-/** Unverified settings may control another host. That shows only as long as every other host responds. */
-async function unverifiedFindings(context: HostContext): Promise<Finding[]> {
-    const { host } = context;
+/** Unverified settings may control another machine. That shows only if it has power, and is a host that responds. */
+async function unverifiedFindings(context: HostContext, { drains }: HostFacts, state: PowerState): Promise<Finding[]> {
+    const { host, inventory } = context;
     const unverified = `the power settings of ${host.name} are not verified`;
-    const down = await unreachableOthers(context);
-    if (down.length > 0)
-        return [blocker(`${unverified}, and may control the unreachable ${shortList(down)}`, byHandAdvice(host))];
+    const unwatched = [...(await unreachableOthers(context)), ...(inventory.outOfService ?? [])];
+    if (unwatched.length > 0) {
+        const found = `${unverified}, and may control ${shortList(unwatched)} (unreachable or out of service)`;
+        return [blocker(found, byHandAdvice(host))];
+    }
+    if (state === "off" && drains[host.name]?.fence?.method !== "agent")
+        return [blocker(`${unverified}, so their report that it is off is inconclusive`, byHandAdvice(host))];
     const risk = "if they are wrong, another machine loses power, and two pods may write to one volume";
     return findingsOf("warning", [`${unverified}: ${risk}; check them before you continue`]);
+}
+
+/** The last load balancer may serve although SSH fails. If it hangs, its repair is all the more urgent. */
+async function lastBalancerFindings({ host, inventory, ports }: HostContext, { alive }: HostFacts): Promise<Finding[]> {
+    const others = inventory.loadBalancers.map((each) => each.host);
+    const { answers } = await queryEach(others, (name) => ports.hosts.bootId(name));
+    if (Object.keys(answers).length > 0) return [];
+    const found = `no load balancer but ${host.name} can serve`;
+    if (alive.responses.length > 0) return [blocker(found, byHandAdvice(host))];
+    return findingsOf("warning", [`${found}; if it still does, all its requests fail from now on`]);
 }
 
 /** What would stop with the host, if it still does its work although it seems dead. */
@@ -131,15 +172,11 @@ export async function checkOperator({ host, ports }: HostContext): Promise<Power
     return { findings: isContradicted ? [found] : [], isVerified: false };
 }
 
-/** What an unattended repair evaluates. */
-export interface UnattendedFacts {
-    readonly alive: Liveness;
-    readonly drains: DrainRecord;
-    readonly isVerified: boolean;
-}
-
 /** Why a timer must leave the host to an operator. */
-export async function unattendedFindings(context: HostContext, facts: UnattendedFacts): Promise<Finding[]> {
+export async function unattendedFindings(
+    context: HostContext,
+    facts: HostFacts & Pick<PowerCheck, "isVerified">,
+): Promise<Finding[]> {
     const { host, ports } = context;
     const { node, responses, witnesses } = facts.alive;
     const [down, { [host.name]: record }] = await Promise.all([
@@ -171,7 +208,7 @@ async function otherDownHosts(context: HostContext, drains: DrainRecord): Promis
         ports.nodes.list({ withRequests: false }),
     ]);
     const unready = nodes.filter(({ name, ready }) => !ready && !inventory.outOfService?.includes(name));
-    const unrepaired = Object.keys(drains).filter((name) => drains[name]?.fence?.unattended);
+    const unrepaired = (inventory.outOfService ?? []).filter((name) => drains[name]?.fence?.unattended);
     const down = new Set([...unreachable, ...unready.map(({ name }) => name), ...unrepaired]);
     return [...down].filter((name) => name !== host.name);
 }

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { basename } from "node:path";
-import { type HostPower, isActionOption, isSecretOption, OPTION_NAME } from "../../../model/cluster/power";
+import { type HostPower, isSecretOption, OPTION_NAME, whyForbidden } from "../../../model/cluster/power";
 import { ConfigError } from "../../../model/configError";
 import { Duration } from "../../../model/duration";
 import { errorLine } from "../../base/errorLine";
@@ -94,7 +94,8 @@ function readOptions(path: string): Options {
         const refuse = (why: string) => new PowerError(`line ${index + 1} of ${path} ${why}`);
         const [, name = "", value = ""] = /^([^=]*)=(.*)$/.exec(line) ?? [];
         if (!OPTION_NAME.test(name)) throw refuse("is not NAME=VALUE, without spaces around the equals sign");
-        if (isActionOption(name)) throw refuse("sets the action, which only quorate may set; remove it");
+        const forbidden = whyForbidden(name);
+        if (forbidden) throw new PowerError(`line ${index + 1} of ${path}: ${name} ${forbidden}`);
         return [[name, value] as const];
     });
 }

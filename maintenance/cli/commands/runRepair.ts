@@ -62,6 +62,8 @@ export async function repairHost(
     if (isCycled) {
         const code = await run(fenceJob(cluster, "repair", host, options, io), session);
         if (code !== EXIT.ok || options.dryRun) return code;
+        const signal = session.stop.reason;
+        if (signal) throw new InterruptedError(`${signal}; ${host} stays off; run \`quorate repair ${host}\` again`);
     }
     const code = await run(returnJob(cluster, host, options, io), { ...session, yes: session.yes || isCycled });
     if (options.dryRun || code === EXIT.interrupted) return code;

@@ -33,6 +33,8 @@ describe("power settings", () => {
     for (const [options, expected] of [
         [{ password: "hunter2" }, /move it to the optionsFile/],
         [{ ip: "a\naction=hunter2" }, /must be one line/],
+        [{ hexadecimal_kg: "hunter2" }, /move it to the optionsFile/],
+        [{ missing_as_off: 1 }, /as off/],
         [{ action: "reboot" }, /is set by quorate/],
         [{ "password=hunter2": "" }, /not an option's name/],
         [{}, /is empty/],

@@ -72,7 +72,7 @@ describe("a fence agent", () => {
         ["it is missing", () => ({ ...settings(), agent: "/missing" }), /is missing on this machine; install/],
         ["its file is missing", () => ({ ...settings(), optionsFile: "/missing" }), /\/missing cannot be read/],
         ["its file has a bare word", () => settings(WORKS, `a=b\n${PASSWORD}`), /line 2 of .* is not NAME=VALUE/],
-        ["its file has an action", () => settings(WORKS, "action=reboot"), /line 1 of .* sets the action/],
+        ["its file has an action", () => settings(WORKS, "action=reboot"), /line 1 of .*: action is set by quorate/],
     ])
         it(`is not called if ${what}`, async () => {
             assert.match(await failure(openFenceAgent(power()).off()), expected);

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { PowerError } from "../../../../../maintenance/cluster/power";
 import { changeable } from "../../engine/simulation/invariants";
 import { boot, hang, turnOff, withPower } from "../../engine/simulation/simPower";
@@ -115,7 +116,42 @@ describe("a dead host @slow", function () {
             dies("w1");
             swap("w1", "w2");
             turnOff(world, host("w2"));
-            await changesNothing(4, "fence w1 --yes", /not verified, and may control the unreachable w2/);
+            await changesNothing(4, "fence w1 --yes", /not verified, and may control w2/);
+        });
+
+        it("is refused with unverified settings that may control a host that is out of service", async () => {
+            await exits(0, "drain w2");
+            dies("w1");
+            swap("w1", "w2");
+            await changesNothing(4, "fence w1 --yes", /not verified, and may control w2/);
+        });
+
+        it("is refused with unverified settings that already report a machine as off", async () => {
+            dies("w1");
+            world.power = {};
+            operator.inject(({ power }) => (power.status = async () => "off"));
+            await changesNothing(4, "fence w1 --yes", /not verified, so their report that it is off is inconclusive/);
+        });
+
+        it("keeps its power if it runs quorate, and the plan says that it responds", async () => {
+            host("w1").readyAt = Infinity;
+            await changesNothing(0, "fence w1 --dry-run", /warning: w1 loses power although it responds over SSH/);
+            host("w1").boots = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
+            await changesNothing(4, "fence w1 --yes", /quorate runs on w1/);
+        });
+
+        it("is refused if its node has moved to another address", async () => {
+            dies("w1");
+            operator.inject(({ nodes }) => {
+                const { node } = nodes;
+                nodes.node = async (name) => ({ ...(await node(name)), address: "192.0.2.99" });
+            });
+            await changesNothing(4, "fence w1 --yes", /node w1 has the address 192.0.2.99/);
+        });
+
+        it("is named in the plan if it is the last load balancer", async () => {
+            dies("lb1", "lb2");
+            await changesNothing(0, "fence lb2 --dry-run", /warning: no load balancer but lb2 can serve/);
         });
 
         it("keeps its power while etcd needs its member", async () => {
@@ -142,6 +178,15 @@ describe("a dead host @slow", function () {
                 assert.ok(!text.includes("\u001b"));
                 assert.deepEqual([tainted(), world.drains, host(name).boots], [[], {}, 1]);
             });
+
+        it("stays off after a signal, with advice to run the command again", async () => {
+            dies("w1");
+            operator.inject(({ power }) => {
+                const { off } = power;
+                power.off = (name) => (operator.interrupt(), off(name));
+            });
+            await exits(130, "repair w1 --yes", /w1 stays off; run `quorate repair w1` again/);
+        });
 
         it("stays out of service if it does not come back, with advice on its replacement", async () => {
             dies("w1");
@@ -238,6 +283,14 @@ describe("a dead host @slow", function () {
             dies("w2");
             await exits(0, TIMER, /w2 is back in service/);
             assert.equal(host("w1").isOff, true);
+        });
+
+        it("is repaired after a host whose repair had failed was removed", async () => {
+            const entry = { by: "", reason: "", since: "", runId: "", bootId: "", unready: [], downIn: [], notes: {} };
+            world.drains = { w9: { ...entry, fence: { stage: "starting", method: "agent", unattended: true } } };
+            dies("w1");
+            await exits(0, TIMER, /w1 is back in service/);
+            assert.deepEqual(world.drains, {});
         });
 
         it("stops all repairs if it does not come back, until an operator takes over", async () => {
