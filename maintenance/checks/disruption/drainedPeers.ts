@@ -1,4 +1,9 @@
-import type { ClusterInventory, DrainedHost } from "../../../model/inventory";
+import {
+    balancerUnits,
+    type ClusterInventory,
+    type DrainedHost,
+    type InventoryLoadBalancer,
+} from "../../../model/inventory";
 import { drainedText, drainOf, dutiesOf } from "../../cluster/drains";
 import type { SharedFacts } from "../../facts/sharedFacts";
 import { blocker, type Check } from "../check";
@@ -12,7 +17,7 @@ export const drainedPeers: Check<Pick<SharedFacts, "inventory">> = {
         (inventory.drained ?? []).flatMap((drained) => {
             const [found] = drained.duties
                 .filter((duty) => going.some((host) => dutiesOf(inventory, host).includes(duty)))
-                .flatMap((duty) => shortage(duty, inventory));
+                .flatMap((duty) => shortage(duty, inventory, going));
             if (found === undefined) return [];
             return blocker(
                 `${found}, because ${drained.host} was ${drainedText(drained)}`,
@@ -22,8 +27,25 @@ export const drainedPeers: Check<Pick<SharedFacts, "inventory">> = {
 };
 
 /** Why no other host with a drained host's duty can be taken down; empty if one can. */
-function shortage(duty: DrainedHost["duties"][number], inventory: ClusterInventory): string[] {
+function shortage(
+    duty: DrainedHost["duties"][number],
+    inventory: ClusterInventory,
+    going: readonly string[],
+): string[] {
     if (duty !== "load balancer") return [`no second ${duty} can be taken out of service`];
-    const [last, ...others] = inventory.loadBalancers.filter(({ host }) => !drainOf(inventory, host));
-    return last === undefined || others.length > 0 ? [] : [`${last.host} is the last load balancer in service`];
+    const serving = inventory.loadBalancers.filter(({ host }) => !drainOf(inventory, host));
+    return serving
+        .filter((own) => going.includes(own.host) && !serving.some((other) => canReplace(other, own)))
+        .map(
+            ({ host }) => `${host} is the last load balancer in service${serving.length > 1 ? " with its setup" : ""}`,
+        );
+}
+
+/** A cluster file may have several setups, such as one for the API and one for ingress. */
+function canReplace(other: InventoryLoadBalancer, own: InventoryLoadBalancer): boolean {
+    return (
+        other !== own &&
+        own.backends.every(({ name }) => other.backends.some((backend) => backend.name === name)) &&
+        balancerUnits(own).every((unit) => balancerUnits(other).includes(unit))
+    );
 }

@@ -140,6 +140,18 @@ describe("maintenance with a dead host @slow", function () {
             assert.match(await exits(4, line), /lb3 is the last load balancer in service/);
     });
 
+    for (const [lacking, change] of Object.entries({
+        "its backends": ({ backends }) => ({ backends: backends.filter(({ purpose }) => purpose === "ingress") }),
+        keepalived: () => ({ kind: "hand-written" }),
+    }))
+        it(`does not count on a third load balancer that lacks ${lacking}`, async () => {
+            kill("lb1", "lb1 lb2 lb3 cp1* cp2* cp3* w1+ w2+");
+            const third = operator.world.inventory.loadBalancers[2];
+            Object.assign(third, change(third));
+            await fence("lb1");
+            assert.match(await exits(4, "reboot --host lb2"), /lb2 is the last load balancer in service/);
+        });
+
     describe("in another zone", () => {
         beforeEach(async () => {
             kill("w1", "lb1 lb2 cp1*+ cp2*+ cp3*+ w1 w2 w3 w4", {
