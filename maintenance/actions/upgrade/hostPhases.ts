@@ -16,6 +16,7 @@ import { releaseAddress } from "../../phases/address/releaseAddress";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { verify } from "../../phases/verify";
 import { ensureNotLeader, moveLeaderAway, runsMember } from "../../phases/etcd/moveLeaderAway";
+import { requireQuorumWithout } from "../../phases/gate/lastChecks";
 import { rebootHost } from "../../phases/host/rebootHost";
 import type { StopOptions } from "../../cluster/hosts";
 import type { HostContext, HostScope } from "../../phases/hostScope";
@@ -279,12 +280,17 @@ export const restartHost: Phase<Scope> = {
         if (restartOf(scope) === "services restarted") return;
         const restarts = servicesToRestart(scope);
         await scope.confirmOut();
-        if (restarts.includes("etcd") || mayRestartMember(scope)) await ensureNotLeader(scope);
-        const restart = (): Promise<void> =>
-            ports.releases.restart(host.name, restarts, reportTo(scope)).catch(rethrowAsReleaseFailure(scope));
         // A control plane's pods have left their Services before its API server stopped.
-        if (host.role === "worker" && recreatesStaticPods(scope)) await withoutStaticEndpoints(scope, restart);
-        else if (restarts.length > 0) await restart();
+        const withdrawsPods = host.role === "worker" && recreatesStaticPods(scope);
+        const restart = async (): Promise<void> => {
+            if (restarts.includes("etcd") || mayRestartMember(scope)) {
+                await ensureNotLeader(scope);
+                if (withdrawsPods) await requireQuorumWithout(scope);
+            }
+            if (restarts.length === 0) return;
+            await ports.releases.restart(host.name, restarts, reportTo(scope)).catch(rethrowAsReleaseFailure(scope));
+        };
+        await (withdrawsPods ? withoutStaticEndpoints(scope, restart) : restart());
         // No boot starts the daemon again. One whose VIP needs the API server starts only after the verification.
         const needsApi = vipOf(scope.inventory)?.movesBefore.includes("api-stop");
         if (distributionOf(scope.inventory).stopsVipDaemon && !needsApi && releaseAddress.shouldRun?.(scope))

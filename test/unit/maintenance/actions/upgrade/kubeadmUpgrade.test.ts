@@ -101,6 +101,34 @@ describe("the upgrade of a kubeadm cluster", () => {
             assert.deepEqual([markedAt !== undefined, disconnectedUntil], [withdrawn, undefined]);
         });
 
+    describe("of a worker with an etcd member, while its static pods leave their Services", () => {
+        async function upgradeWith(event) {
+            const { world } = cluster({ shape: "lb1 lb2 cp1* cp2* w1*+ w2+" });
+            Object.assign(world, { hasDaemonSet: true, areStatic: true });
+            const worker = world.hosts.get("w1");
+            const set = (value) => {
+                Object.defineProperty(worker, "disconnectedUntil", { value, writable: true });
+                event(world);
+            };
+            Object.defineProperty(worker, "disconnectedUntil", { set, configurable: true });
+            const outcome = await (await upgradeOf(world)).run().catch((error) => error);
+            assert.deepEqual(
+                world.violations.filter((text) => text.includes("restarted etcd")),
+                [],
+            );
+            return outcome;
+        }
+
+        it("moves a leadership that has returned", async () => {
+            assert.equal((await upgradeWith((world) => (world.leader = "w1"))).kind, "finished");
+        });
+
+        it("stops if another member fails", async () => {
+            const { message } = await upgradeWith((world) => (world.hosts.get("cp2").upAt = Infinity));
+            assert.match(message, /etcd would lose quorum.*cp2/);
+        });
+    });
+
     it("finishes an upgrade that was started by hand", async () => {
         const { world, hosts } = cluster();
         runs(hosts.cp1, NEW);
