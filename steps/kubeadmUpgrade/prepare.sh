@@ -36,7 +36,7 @@ migrate_flags() {
     mount --bind "$1" /var/lib/kubelet/kubeadm-flags.env && mount --bind "$2" /var/lib/kubelet/config.yaml &&
         run_kubeadm upgrade node phase kubelet-config && run_kubeadm upgrade node phase post-upgrade
 }
-unshare --mount bash -c "$(declare -p kubeadm; declare -f run_kubeadm migrate_flags); migrate_flags \"\$@\"" - "$backup/migrated" "$backup/discarded" >/dev/null
+unshare --mount --propagation slave bash -c "$(declare -p kubeadm; declare -f run_kubeadm migrate_flags); migrate_flags \"\$@\"" - "$backup/migrated" "$backup/discarded" >/dev/null
 removed=()
 for flag in "${words[@]%%=*}"; do grep -qF -e "$flag=" "$backup/migrated" || removed+=("$flag"); done
 for flag in "${removed[@]}"; do remove_flag "$flags" "$flag"; done

@@ -8,13 +8,16 @@ flags=/var/lib/kubelet/kubeadm-flags.env
 cp $flags "$work/flags" || exit
 
 # kubelet has no test mode. It validates its settings and queries the container runtime before it needs its root directory, without
-# which it cannot touch a pod. It gets no network, no way to rewrite its kubeconfig, and not the lock of the running kubelet.
+# which it cannot touch a pod. It gets no network, no way to rewrite its kubeconfig, and not the lock of the running kubelet. With
+# private mounts, it would keep a volume mounted that the node is about to detach.
 try_kubelet() (
+    [[ $(property ExecStart) =~ path=[^\ ]*/kubelet\  ]] || { echo "its unit starts it through another program"; exit 125; }
     properties=${properties/"EnvironmentFiles=$flags "/"EnvironmentFiles=$work/flags "}
     load_unit || exit
     overrides=("--cert-dir=$work/pki" "--root-dir=/dev/null/$stop_word")
     [[ ${arguments[*]} != *--lock-file* ]] || overrides+=("--lock-file=$work/lock")
-    timeout --kill-after=5 90 unshare --net --mount sh -c 'mount --rbind -o ro /etc/kubernetes /etc/kubernetes && exec "$@"' - \
+    timeout --kill-after=5 90 unshare --net --mount --propagation slave \
+        sh -c 'mount --rbind -o ro /etc/kubernetes /etc/kubernetes && exec "$@"' - \
         "$kubelet" "${arguments[@]}" "${overrides[@]}" 2>&1 </dev/null
 )
 

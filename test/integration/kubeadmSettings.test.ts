@@ -11,6 +11,7 @@ import { ensurePrograms } from "../../lab/programs";
 import { Progress } from "../../lab/progress";
 import { KUBELET_CONFIG, manifestPath } from "../../maintenance/adapters/kubeadm/edits";
 import { openKubeadmControl } from "../../maintenance/adapters/kubeadm/kubeadmControl";
+import { checkSettings } from "../../maintenance/adapters/kubeadm/settingsCheck";
 import { clusterFileInventory, parseClusterFile } from "../../model/clusterFile";
 import { unpackedKubeadm, unpackedKubelet } from "../../steps/packages/kubernetesScripts";
 import { CLUSTER_FILE } from "../fakes/existingCluster";
@@ -49,6 +50,52 @@ const addFlags = (manifest: string, ...flags: string[]) =>
 const startRuntime = (name: string, settings = "") => `printf '%s\\n' 'version = 2' '${settings}' >~/${name}.toml
     containerd --config ~/${name}.toml --address /run/${name}.sock --root /var/${name} --state /run/${name} >~/${name}.log 2>&1 </dev/null &
     retry 120 0.5 grep -q 'successfully booted' ~/${name}.log`;
+
+describe("the trial of a new kubelet", () => {
+    let host: KubeadmHost, binaries: string;
+    const kubelet = unpackedKubelet(`v${TO}`);
+    const check = () => {
+        const run = async (script: string) => (await host.exec(undefined, script)).stdout;
+        return checkSettings({ run, manifests: async () => [] }, TARGET);
+    };
+
+    before(async function () {
+        if (missingForLab() !== undefined) this.skip();
+        this.timeout(30 * 60_000);
+        const artifact = clusterArtifacts.find(({ name }) => name === "kubernetes");
+        binaries = await ensureArtifact(artifact, new Progress());
+    });
+    beforeEach(async () => {
+        host = await KubeadmHost.start([binaries]);
+        await host.install(binaries, "kubelet", kubelet);
+        await host.sh("mkdir -p /var/lib/kubelet; touch /var/lib/kubelet/kubeadm-flags.env");
+    });
+    afterEach(() => host?.close());
+
+    for (const [title, edit, why] of [
+        [
+            "starts it through another program",
+            "s|/usr/bin/kubelet|/usr/bin/nice|g; s|=/usr/bin/nice \\$|=/usr/bin/nice -n 5 /usr/bin/kubelet $|",
+            /another program/,
+        ],
+        // systemd shows the quoted argument without its quotes.
+        ["has an argument with a space", "s|EXTRA_ARGS ;|EXTRA_ARGS --provider-id=rack 7 ;|", /has a space/],
+    ])
+        it(`only warns if the unit ${title}`, async () => {
+            await host.sh(`sed -i '${edit}' ~/kubelet.service`);
+            const { problems, warnings } = await check();
+            assert.deepEqual(problems, []);
+            assert.match(warnings.join(), why);
+        });
+
+    it("does not keep a volume mounted that the node unmounts meanwhile", async () => {
+        await host.sh(`mount --make-rshared /; mkdir /var/volume; mount -t tmpfs none /var/volume; mkfifo /var/started /var/unmounted
+            rm ${kubelet}; printf '#!/bin/sh\\necho >/var/started; cat /var/unmounted; cat /proc/mounts >/var/seen' >${kubelet}; chmod +x ${kubelet}`);
+        await Promise.all([check(), host.sh("cat /var/started; umount /var/volume; echo >/var/unmounted")]);
+        assert.doesNotMatch(await host.sh("cat /var/seen"), /var.volume/);
+        assert.equal(await host.sh("grep -c ' /etc/kubernetes ' /proc/mounts"), "1\n");
+    });
+});
 
 describe("the settings of a kubeadm node, as the new version's binaries see them", function () {
     this.timeout(3 * 60_000);

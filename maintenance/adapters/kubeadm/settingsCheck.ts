@@ -45,6 +45,9 @@ async function checkKubelet({ run }: NodeFiles, version: string): Promise<Settin
     const [trial = NO_TRIAL] = trialsIn(shown);
     const name = `kubelet ${version}`;
     if (errorOf(trial).includes(STOP_WORD)) return { problems: [], warnings: [] };
+    // systemd shows a quoted argument as several. The error quotes one of them, which may be secret.
+    if (errorOf(trial).startsWith("unknown command"))
+        return { problems: [], warnings: [uncheckedText(name, "one of its arguments has a space")] };
     const { rejected, unchecked = "it has exited without an error" } = verdictOf(trial);
     if (rejected === undefined) return { problems: [], warnings: [uncheckedText(name, unchecked)] };
     const files = linesOf(shown, "source").flatMap((line) => {
