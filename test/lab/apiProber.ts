@@ -3,11 +3,9 @@ import { apiRequests, type Outcome } from "./apiRequests";
 import { PROBED_OBJECT } from "./probedObject";
 
 /**
- * Reads and writes through the endpoint, run as a process in the lab's network: a request every 100 ms whatever became of
- * the ones before (an open loop, with jitter), each on a connection of its own. Prints one line of JSON for each:
- * `{ start, end, kind, ok, detail }`, times in ms since 1970. Ends after the given number of seconds.
- *
- * Usage: apiProber KUBECONFIG SECONDS
+ * A process in the lab's network that reads and writes through the API endpoint. It sends a request every 100 ms (open
+ * loop, with jitter), each on a new connection, and prints one JSON line for each: `{ start, end, kind, ok, detail }`,
+ * with times in ms since 1970. Usage: `apiProber KUBECONFIG SECONDS`
  */
 const INTERVAL_MS = 100;
 const TIMEOUT_MS = 5_000;

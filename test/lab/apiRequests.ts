@@ -7,17 +7,17 @@ interface Kubeconfig {
     users: { user: { "client-certificate-data": string; "client-key-data": string } }[];
 }
 
-/** How a request has ended. */
+/** The result of a request. */
 export interface Outcome {
     readonly ok: boolean;
-    /** Its status, or why it has none. */
+    /** The HTTP status, or the error if there was no response. */
     readonly detail: string;
 }
 
-/** Sends one request, and never again. @param body an object, or for PATCH what changes of it */
+/** Sends one request, without retries. @param body an object, or the patch for PATCH */
 export type Ask = (method: "GET" | "POST" | "PATCH", path: string, body?: object) => Promise<Outcome>;
 
-/** Requests to the endpoint of a kubeconfig, with nothing of quorate between. */
+/** Sends requests directly to the endpoint of a kubeconfig, without quorate's API client. */
 export function apiRequests(kubeconfigFile: string, options: Pick<https.RequestOptions, "agent" | "timeout">): Ask {
     const { clusters, users } = parse(readFileSync(kubeconfigFile, "utf8")) as Kubeconfig;
     const decode = (text = "") => Buffer.from(text, "base64");

@@ -4,15 +4,14 @@ import { setTimeout as pause } from "node:timers/promises";
 import { apiRequests } from "./apiRequests";
 
 /**
- * Writes through the endpoint, run as a process in the lab's network: twenty writers, each to a ConfigMap of its own over a kept
- * connection, a hundred writes a second together at most, so that they leave the machine to what is tested. Makes FILE.begun when
- * all write, and ends when FILE is not there. Prints how often each answer came, as JSON.
- *
- * Usage: apiWriter KUBECONFIG NAMESPACE FILE
+ * A process in the lab's network that writes through the API endpoint. Twenty writers each update one ConfigMap over a
+ * keep-alive connection, at most 100 writes a second in total, to leave CPU for the cluster. It creates FILE.begun once
+ * all are writing, exits when FILE is deleted, and prints the count of each response as JSON. Usage: `apiWriter
+ * KUBECONFIG NAMESPACE FILE`
  */
 const WRITERS = 20;
 const MEAN_PAUSE_MS = 200;
-/** Of each writer: a quarter of an hour. */
+/** The limit for each writer: 15 minutes' worth. */
 const MOST_WRITES = 4_500;
 
 const [, , kubeconfigFile = "", namespace = "", going = ""] = process.argv;

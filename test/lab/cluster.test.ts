@@ -10,7 +10,7 @@ import { upgraded } from "./cluster/upgraded";
 import { COLD_BUILD_MS, ClusterLab, orSkip } from "./clusterLab";
 import { RATE } from "./probing";
 
-/** One cluster for all of it, in this order: each part leaves it healthy for the next. */
+/** The groups share one cluster and run in this order. Each leaves it healthy. */
 describe("a cluster on the lab", function () {
     this.timeout(20 * 60_000);
     const lab = new ClusterLab();
@@ -21,7 +21,7 @@ describe("a cluster on the lab", function () {
     });
     after(async () => lab.stop());
 
-    it("is made and healthy when npm run lab ends", async function () {
+    it("is created and healthy when npm run lab exits", async function () {
         this.timeout(COLD_BUILD_MS);
         const { status, stdout, stderr } = await lab.up();
         assert.equal(status, 0, stderr + stdout);

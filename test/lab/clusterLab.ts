@@ -13,18 +13,18 @@ import type { ClusterConfigInput } from "../../model/clusterConfig";
 import type { WorkloadsConfigInput } from "../../model/workloadsConfig";
 import { HostsLab, LAB } from "./hostsLab";
 
-/** A whole lab with its cluster, worked with as a person does: `npm run lab`, `pulumi`, `kubectl`, `quorate`. */
+/** A lab with its cluster, operated as a user would: with `npm run lab`, `pulumi`, `kubectl` and `quorate`. */
 export class ClusterLab extends HostsLab {
     private environment: Record<string, string> = {};
 
-    /** Makes the cluster, or finds it there. */
+    /** Creates the cluster, unless it exists. */
     async up(...options: readonly string[]): Promise<Finished> {
         const result = await this.lab("up", ...options);
         await this.readEnvironment();
         return result;
     }
 
-    /** The variables that `npm run lab -- env` prints; asked again after each `up`. */
+    /** The variables that `npm run lab -- env` prints; read again after each `up`. */
     async readEnvironment(): Promise<void> {
         const shown = await this.inNamespace(["sh", "-c", 'eval "$("$@" env)"; env -0', "sh", ...LAB]);
         const pairs = shown.stdout.split("\0").filter((line) => /^(PATH|PULUMI_\w+|KUBECONFIG)=/.test(line));
@@ -33,14 +33,14 @@ export class ClusterLab extends HostsLab {
         );
     }
 
-    /** The same as `npm run lab -- ssh`, without starting it anew for each of many commands. */
+    /** Like `npm run lab -- ssh`, without its start-up time for each command. */
     override async on(host: string, command: string): Promise<string> {
         const result = await this.login("root", host, command);
         if (result.status !== 0) throw new Error(`${command} on ${host}: status ${result.status}: ${result.stderr}`);
         return result.stdout.trim();
     }
 
-    /** Runs a program of the machine as in a shell after `eval "$(npm run lab -- env)"`. */
+    /** Runs a local program, as in a shell after `eval "$(npm run lab -- env)"`. */
     program(...words: readonly string[]): Promise<Finished> {
         return this.inNamespace(["env", ...this.assignments(), ...words]);
     }
@@ -49,7 +49,7 @@ export class ClusterLab extends HostsLab {
         return this.program(...pulumiWords(this.stack, words));
     }
 
-    /** `pulumi` for the stack of what stands on the cluster. */
+    /** Runs `pulumi` on the workloads stack. */
     pulumiWorkloads(...words: readonly string[]): Promise<Finished> {
         return this.program(...pulumiWords(workloadsStackName(this.state), words));
     }
@@ -62,17 +62,17 @@ export class ClusterLab extends HostsLab {
         return this.program(...this.quorateWords(words));
     }
 
-    /** Starts `quorate`, to go on beside other work. */
+    /** Starts `quorate` in the background. */
     startQuorate(...words: readonly string[]): ChildProcess {
         return this.startProgram(...this.quorateWords(words));
     }
 
-    /** Starts a program as `program` does, to go on beside other work. */
+    /** Like `program`, but in the background. */
     startProgram(...words: readonly string[]): ChildProcess {
         return this.startInNamespace(["env", ...this.assignments(), ...words]);
     }
 
-    /** Keeps the outputs of the last `up` where `quorate`, and the credentials where `kubectl` reads them. */
+    /** Saves the stack outputs for `quorate`, and the kubeconfig for `kubectl`. */
     async saveOutputs(): Promise<void> {
         const { stdout } = await this.pulumi("stack", "output", "--json", "--show-secrets");
         writeFileSync(this.outputs, stdout, { mode: 0o600 });
@@ -91,17 +91,17 @@ export class ClusterLab extends HostsLab {
         return pulumiWords(this.stack, ["up", "--yes", "--skip-preview"]);
     }
 
-    /** Starts `pulumi up`, to be interrupted. */
+    /** Starts `pulumi up` in the background, so that a test can interrupt it. */
     startUp(): ChildProcess {
         return this.startProgram(...this.upWords);
     }
 
-    /** Edits the cluster's configuration in the stack's file, as its owner would. */
+    /** Edits the cluster's configuration in the stack file. */
     configure(edit: (cluster: ClusterConfigInput) => ClusterConfigInput): void {
         editStackFile(this.stackFile(this.stack), "quorate:cluster", edit);
     }
 
-    /** The same for what stands on the cluster. */
+    /** Edits the configuration of the workloads stack. */
     configureWorkloads(edit: (workloads: WorkloadsConfigInput) => WorkloadsConfigInput): void {
         editStackFile(this.stackFile(workloadsStackName(this.state)), "quorate:workloads", edit);
     }
@@ -146,10 +146,12 @@ function pulumiWords(stack: string, words: readonly string[]): string[] {
     return ["pulumi", ...words, "--stack", stack, "--non-interactive"];
 }
 
-/** The first use of a lab builds all that its hosts run. */
+/** The first use of a lab builds all binaries and images for its hosts. */
 export const COLD_BUILD_MS = 80 * 60_000;
 
-/** For a `before` that starts a lab: gives it time for a first build, and skips its tests where no lab can run. */
+/**
+ * Call this in a `before` that starts a lab. It allows time for a first build, and skips the tests if no lab can run.
+ */
 export async function orSkip(context: Context): Promise<void> {
     context.timeout(COLD_BUILD_MS);
     const refusal = machineFindings(await machineFacts()).find(({ kind }) => kind === "refused");
@@ -158,13 +160,16 @@ export async function orSkip(context: Context): Promise<void> {
     context.skip();
 }
 
-/** Has `npm run lab` make its cluster. */
+/** Creates the cluster with `npm run lab`. */
 export async function madeCluster(lab: ClusterLab, ...options: readonly string[]): Promise<void> {
     const { status, stdout, stderr } = await lab.up(...options);
     assert.equal(status, 0, stderr + stdout);
 }
 
-/** For a suite: the lab's own cluster, made before its tests and gone after them. With `QUORATE_TEST_LAB=existing`, the machine's running lab. */
+/**
+ * Creates the lab's cluster before a suite's tests, and removes it afterwards. With `QUORATE_TEST_LAB=existing`, uses
+ * the running lab.
+ */
 export function suiteCluster(...options: readonly string[]): ClusterLab {
     const lab = new ClusterLab(process.env["QUORATE_TEST_LAB"] === "existing");
     before(async function () {
@@ -177,7 +182,7 @@ export function suiteCluster(...options: readonly string[]): ClusterLab {
     return lab;
 }
 
-/** A suite for one of a test's several profiles. With `QUORATE_TEST_LAB=existing`, only that of the running lab is defined. */
+/** Defines the suite for one profile. With `QUORATE_TEST_LAB=existing`, only the running lab's profile gets a suite. */
 export function describeProfile(profile: string, timeoutMs: number, cases: () => void): void {
     const running = existsSync(statePath("profile")) ? readFileSync(statePath("profile"), "utf8") : "default";
     if (process.env["QUORATE_TEST_LAB"] === "existing" && running !== profile) return;

@@ -6,7 +6,9 @@ import { machineFacts } from "../../lab/machine";
 import { prepareLab } from "../../lab/prepare";
 import { Progress } from "../../lab/progress";
 
-/** Writes the stack of a cluster of some of the lab's hosts, run as a process in the lab's network: HOST,HOST,... */
+/**
+ * A process in the lab's network that writes the stack file for a cluster of the given hosts. Argument: HOST,HOST,...
+ */
 async function main([names = ""]: readonly string[]): Promise<void> {
     const progress = new Progress();
     const { bundle } = await prepareLab(progress);

@@ -5,20 +5,20 @@ import type { SshProxy } from "../../maintenance/adapters/ssh/pooledRemote";
 import { openSsh } from "../../maintenance/adapters/ssh/ssh";
 import { Duration } from "../../model/duration";
 
-/** What came of a step, and when, in milliseconds since 1970: a line of JSON on standard output. */
+/** A step's result and its time in milliseconds since 1970, printed as one JSON line. */
 export interface StepOutcome {
     readonly stdout?: string;
     readonly error?: string;
     readonly at: number;
 }
 
-/** What is to be run where; JSON as the only argument. */
+/** The script and its host, passed as JSON in the only argument. */
 export interface StepOrder {
     readonly keyFile: string;
     readonly host: RemoteHost;
     readonly proxy?: SshProxy;
     readonly script: string;
-    /** Within one session instead of detached from it. */
+    /** Runs the script inside the SSH session instead of detached. */
     readonly attached?: true;
 }
 

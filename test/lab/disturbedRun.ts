@@ -9,26 +9,29 @@ import { ClusterLab } from "./clusterLab";
 
 const LOOK_MS = 20;
 
-/** How a driver is disturbed. */
+/** A fault to inject into the quorate process. */
 export interface Disturbance {
-    /** Phases that are still to be met, each as `phaseKey` names it; what was met is taken out. */
+    /** The phases still to be disturbed, by `phaseKey`. A phase is removed once it has been disturbed. */
     readonly pending: Set<string>;
-    /** Whether one driver is disturbed once only. */
+    /** Whether each quorate process is disturbed at most once. */
     readonly once: boolean;
-    /** What names a phase: each of every role, or each name once. */
+    /** Whether a phase counts once for each role, or once by name. */
     readonly phaseKey: (role: string, phase: string) => string;
     disturb(driver: Beside): Promise<void>;
 }
 
-/** How a driver ended. */
+/** How a quorate process exited. */
 export interface Driven {
     readonly code: number | null;
     readonly said: string;
-    /** Phases in whose middle it was disturbed. */
+    /** The phases that were disturbed. */
     readonly met: readonly string[];
 }
 
-/** Runs `quorate reboot` or `resume` to its end and disturbs it whenever its journal says that a pending phase has begun. */
+/**
+ * Runs `quorate reboot` or `resume` until it exits, and injects the fault whenever the journal shows that a pending
+ * phase has started.
+ */
 export async function disturbed(lab: ClusterLab, words: readonly string[], how: Disturbance): Promise<Driven> {
     const isNew = words[0] === "reboot";
     const runsBefore = runs(lab).length;
@@ -44,7 +47,7 @@ export async function disturbed(lab: ClusterLab, words: readonly string[], how: 
         const begun = all.slice(read).flatMap((entry) => phaseBegun(entry, how));
         read = all.length;
         if (how.once && met.length > 0) continue;
-        // Phases that go side by side are met together.
+        // Concurrent phases are disturbed by the same fault.
         const now = begun.filter((key) => how.pending.delete(key));
         if (now.length > 0) await how.disturb(driver);
         met.push(...now);
@@ -52,16 +55,19 @@ export async function disturbed(lab: ClusterLab, words: readonly string[], how: 
     return { code: await driver.ended, said: driver.said, met };
 }
 
-/** What the lab's own hosts are, by what their names begin with. */
+/** The role of a lab host, by the prefix of its name. */
 const ROLES = { lb: "load-balancer", cp: "control-plane", w: "worker" } as const;
 
-/** What they do not have: ingress proxies are on the control planes, balancers on hosts of their own. */
+/**
+ * Phases that do not run on the default lab, which has its ingress controller on the control planes, and separate load
+ * balancer hosts.
+ */
 const ABSENT: Readonly<Record<string, readonly string[]>> = {
     worker: ["withdraw-ingress", "ingress-proof", "restore-ingress", "move-leader", "move-service-addresses"],
     "control-plane": ["hand-over-address", "move-vip", "move-service-addresses", "balancer-back", "take-address-back"],
 };
 
-/** Phases of the lab's own hosts, as the disturbance names them. */
+/** The keys of the phases that run on the default lab. */
 export function phases({ phaseKey }: Pick<Disturbance, "phaseKey">): string[] {
     const keys = Object.values(ROLES).flatMap((role) =>
         allPhases(REBOOT_SEQUENCES[role])
@@ -71,7 +77,7 @@ export function phases({ phaseKey }: Pick<Disturbance, "phaseKey">): string[] {
     return [...new Set(keys)];
 }
 
-/** Most workers have nothing to surge: that phase counts where it has. */
+/** Most workers have no pod to surge, so that phase counts only on a worker that has one. */
 function phaseBegun(entry: JournalEntry, { phaseKey }: Disturbance): string[] {
     if (entry.kind === "note" && entry.key === SURGED_NOTE) return [phaseKey(roleOf(entry.host), surge.name)];
     if (entry.kind !== "phase" || entry.state !== "started") return [];

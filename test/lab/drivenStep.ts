@@ -8,7 +8,7 @@ import { TYPESCRIPT } from "../runner/typescript";
 
 const DRIVER = [...TYPESCRIPT, path.join(__dirname, "detachedStepDriver.ts")];
 
-/** How a step is run: by whom, and where needed through the bastion and within one session. */
+/** How to run a step: the SSH user, an optional bastion, and whether it stays inside the SSH session. */
 export interface Way {
     readonly user: string;
     readonly bastion?: true;

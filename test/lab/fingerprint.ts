@@ -7,10 +7,10 @@ import { until } from "../../lab/wait";
 import type { HostsLab } from "./hostsLab";
 import { difference } from "./likeness/canonical";
 
-/** Everything that a host holds and runs, a line for each file and process. */
+/** A host's state: one line for each file and process. */
 export type Fingerprint = readonly string[];
 
-/** What changes by itself or by a mere login. What lies in /proc, /sys, /run and /tmp is no file of the host's. */
+/** Files that change by themselves or through a login, and the temporary file systems /proc, /sys, /run and /tmp. */
 const CHANGING = [
     "/var/log/journal", // every login and every command of sudo is noted
     ...["/var/log/wtmp", "/var/log/btmp", "/var/log/lastlog", "/var/lib/wtmpdb"], // who logged in
@@ -20,9 +20,9 @@ const CHANGING = [
 const SETTLED_MS = 15_000;
 
 /**
- * Kind, mode, owner, size, time of change, and contents of every file, and every process with the time of its start. Seen
- * from the machine, for looking from inside would change something. Of the file system only what differs from the image
- * is looked at: the image below is read-only. Files that are shared with other hosts' are known by size and time.
+ * Lists each file's type, mode, owner, size, change time and content, and each process with its start time. It reads
+ * from outside the host, because a login would change files. The image is read-only, so only the layer above it is
+ * listed. Files shared with other hosts are compared by size and time.
  */
 export async function fingerprint(lab: HostsLab, host: string): Promise<Fingerprint> {
     const directory = path.join(lab.state, "hosts", host);
@@ -36,7 +36,7 @@ export async function fingerprint(lab: HostsLab, host: string): Promise<Fingerpr
     return [...files.flat(), ...processesOf(lab, host)].sort();
 }
 
-/** Asserts that a host holds and runs what it did; what is on its way out may end first. */
+/** Asserts that a host's files and processes are unchanged. Waits for processes that are exiting. */
 export async function assertSame(lab: HostsLab, host: string, before: Fingerprint): Promise<void> {
     const differences = await until({
         what: `${host} to be as before`,
@@ -49,7 +49,7 @@ export async function assertSame(lab: HostsLab, host: string, before: Fingerprin
     assert.deepEqual(differences, []);
 }
 
-/** A line for each file below a folder of the machine, which is at `place` on the host. */
+/** One line for each file below a local directory, which the host sees at `place`. */
 async function filesOf(folder: string, place: string): Promise<string[]> {
     const [listed, hashed] = await Promise.all([
         find(folder, ["-printf", "%p\\t%y %m %U:%G %s %T@ %l\\0"]),

@@ -17,7 +17,7 @@ import { saveFailedReports } from "./failedReports";
 /** `npm run lab` without npm. */
 export const LAB: readonly string[] = ["node", ...TYPESCRIPT, "lab/main.ts"];
 
-/** A lab of its own in a network namespace of its own: it disturbs no lab that runs on this machine. */
+/** A lab in a separate network namespace, so that it cannot disturb another lab on this machine. */
 export class HostsLab {
     private readonly namespace = labNamespace(process.pid);
     private isStarted = false;
@@ -35,7 +35,7 @@ export class HostsLab {
     }
 
     async start(): Promise<void> {
-        // What the lab still needs comes from outside, and the namespace has no way there.
+        // Downloads and builds first, because the namespace has no route to the outside.
         if (!this.isExisting) await prepareLab(new Progress());
         this.releaseCpuShare = takeCpuShare(this.state);
         if (this.isExisting) return;
@@ -67,17 +67,17 @@ export class HostsLab {
         rmSync(path.dirname(this.state), { recursive: true, force: true });
     }
 
-    /** Runs `npm run lab -- ARGUMENTS` to its end. */
+    /** Runs `npm run lab -- ARGUMENTS` until it exits. */
     lab(...args: readonly string[]): Promise<Finished> {
         return this.inNamespace([...LAB, ...args]);
     }
 
-    /** Starts `npm run lab -- ARGUMENTS` with another environment, to be interrupted. */
+    /** Starts `npm run lab -- ARGUMENTS` in the background, with another environment. */
     startLab(args: readonly string[], environment: NodeJS.ProcessEnv = {}): ChildProcess {
         return this.startInNamespace([...LAB, ...args], environment);
     }
 
-    /** Runs a command on a host and returns what it printed, without the last line end. @throws Error when it fails */
+    /** Runs a command on a host and returns its output, without the final newline. @throws Error when it fails */
     async on(host: string, command: string): Promise<string> {
         const result = await this.lab("ssh", host, command);
         if (result.status !== 0) throw new Error(`${command} on ${host}: status ${result.status}: ${result.stderr}`);
@@ -92,7 +92,7 @@ export class HostsLab {
         );
     }
 
-    /** Runs a command over SSH as some user, where needed through another host on which that user has the same name. */
+    /** Runs a command over SSH as the given user, optionally through a jump host with the same user name. */
     login(user: string, host: string, command: string, through?: string): Promise<Finished> {
         const place = (name: string) => `${user}@${sshAddress(findHost(name), this.state)}`;
         const ssh = ["ssh", ...this.sshOptions()];
@@ -100,7 +100,7 @@ export class HostsLab {
         return this.inNamespace([...ssh, ...(through === undefined ? [] : ["-o", hop]), place(host), command]);
     }
 
-    /** Copies a file of the machine onto a host. */
+    /** Copies a local file to a host. */
     copy(file: string, host: string, target: string): Promise<Finished> {
         return this.inNamespace([
             "scp",
@@ -110,7 +110,7 @@ export class HostsLab {
         ]);
     }
 
-    /** Imports an image archive of the machine into a node's containerd. */
+    /** Imports a local image archive into a node's containerd. */
     async importImage(host: string, archive: string): Promise<void> {
         const address = sshAddress(findHost(host), this.state);
         await importImage({ address }, archive, ["nsenter", this.network, "ssh", ...this.sshOptions()]);
@@ -122,7 +122,7 @@ export class HostsLab {
         return [...files, "-o", `UserKnownHostsFile=${path.join(keys, "known_hosts")}`, "-o", "BatchMode=yes"];
     }
 
-    /** Runs a command of the machine in the lab's network. */
+    /** Runs a local command in the lab's network. */
     inNamespace(words: readonly string[], options: RunOptions = {}): Promise<Finished> {
         const environment = { QUORATE_LAB_STATE: this.state };
         return finish("nsenter", [this.network, ...words], {
@@ -143,7 +143,9 @@ export class HostsLab {
     }
 }
 
-/** What becomes of one TCP connection: `open` once the server greeted, `closed` when its end is told to us. */
+/**
+ * The state of one TCP connection: `open` after the server's banner, `closed` once the server has closed or reset it.
+ */
 export class WatchedConnection {
     seen = "";
 

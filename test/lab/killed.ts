@@ -4,18 +4,18 @@ import { readFileSync, readdirSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { kill } from "../../lab/processes";
 
-/** How long a program that was asked to stop may finish what it has begun. */
+/** How long a program may take to exit after the signal. */
 const STOP_MS = 120_000;
 
-/** Ends a program and everything that it has started, at once, as when the machine crashes. */
+/** Kills a program and all its descendants at once, as a crash of the machine would. */
 export async function crash(child: ChildProcess): Promise<void> {
     const ended = child.exitCode === null && child.signalCode === null ? once(child, "exit") : undefined;
-    // Listed before the first one ends: an orphan's parent is another.
+    // List them before the first kill, because orphans get another parent.
     treeOf(child.pid ?? -1).forEach(kill);
     await ended;
 }
 
-/** Asks a program to stop, as a person does at a terminal; what does not end is ended. */
+/** Signals a program to stop, as a user at a terminal would, and kills it if it does not exit in time. */
 export async function interrupt(child: ChildProcess): Promise<void> {
     if (child.exitCode !== null || child.signalCode !== null) return;
     const ended = once(child, "exit");
@@ -24,7 +24,7 @@ export async function interrupt(child: ChildProcess): Promise<void> {
     await crash(child);
 }
 
-/** A process and all below it, parents first. */
+/** A process and its descendants, parents first. */
 function treeOf(root: number): number[] {
     const parents = new Map(
         readdirSync("/proc")

@@ -4,7 +4,7 @@ import path from "node:path";
 import { labCgroup, machineCgroups } from "../../lab/hosts/cgroups";
 import type { HostsLab } from "./hostsLab";
 
-/** Command lines of processes that work on files of that state folder, this test run excepted. */
+/** The command lines of processes that use files in this state directory, except this test run. */
 export function labProcesses(state: string): string[] {
     return readdirSync("/proc")
         .filter((entry) => /^\d+$/.test(entry))

@@ -7,12 +7,12 @@ import { TYPESCRIPT } from "../runner/typescript";
 
 const DRIVER = [...TYPESCRIPT, path.join(__dirname, "clusterStackDriver.ts")];
 
-/** Hosts by their names, with the traits of each as a list with commas. */
+/** Each host's traits as a comma-separated list, by host name. */
 export type HostTraits = Readonly<Record<string, string>>;
 
 /**
- * For a `before`: the lab with new hosts, and the stack of a cluster of those of them that `members` names; nothing is made
- * on them yet. Nothing stands before its ingress. Skips the tests where no lab can run. Stop the lab after them.
+ * Call this in a `before`, and stop the lab after the tests. Starts new hosts and writes the stack for a cluster of
+ * `members`, without ingress forwarding. It does not run `pulumi up`. Skips the tests if no lab can run.
  */
 export async function preparedCluster(
     context: Context,
@@ -26,7 +26,7 @@ export async function preparedCluster(
     await writeStack(lab, members);
 }
 
-/** New hosts; those with the same traits start together. */
+/** Starts new hosts. Hosts with the same traits start in parallel. */
 export async function startHosts(lab: ClusterLab, hosts: HostTraits): Promise<void> {
     for (const traits of new Set(Object.values(hosts))) {
         const alike = Object.keys(hosts).filter((name) => hosts[name] === traits);
@@ -35,7 +35,7 @@ export async function startHosts(lab: ClusterLab, hosts: HostTraits): Promise<vo
     }
 }
 
-/** The stack of a cluster of these hosts, with nothing before its ingress. */
+/** Writes the stack for a cluster of these hosts, without ingress forwarding. */
 export async function writeStack(lab: ClusterLab, members: readonly string[]): Promise<void> {
     const names = members.filter((name) => findHost(name).role !== "bastion");
     const { status, stderr } = await lab.inNamespace(["node", ...DRIVER, names.join(",")]);
@@ -44,7 +44,10 @@ export async function writeStack(lab: ClusterLab, members: readonly string[]): P
     await lab.readEnvironment();
 }
 
-/** `pulumi up` that ends well. Afterwards `quorate` and `kubectl` know the cluster as it is then. @param variables as NAME=VALUE */
+/**
+ * Runs `pulumi up`, which must succeed, and saves its outputs for `quorate` and `kubectl`.
+ * @param variables as NAME=VALUE
+ */
 export async function applied(
     lab: ClusterLab,
     ...variables: readonly string[]

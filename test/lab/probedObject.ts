@@ -1,2 +1,2 @@
-/** Name of the ConfigMap that the API prober reads and writes; made before anything is taken down. */
+/** The name of the ConfigMap that the API prober reads and writes. Create it before any disruption. */
 export const PROBED_OBJECT = "probe";

@@ -10,17 +10,17 @@ import { newestRun } from "./cluster/runFolders";
 import type { ClusterLab } from "./clusterLab";
 
 /**
- * Two processors carry the whole cluster and its users: what is sent late is still sent, and counted, and an answer that
- * takes long is still one. How fast the machine is, is no matter of these tests.
+ * The cluster and its clients share two cores, so late requests and slow responses still count. These tests do not
+ * measure the machine's speed.
  */
 const PATIENCE = { stall: "4s", answer: "15s" };
-/** The same for `quorate probe` and for the prober beside a run. */
+/** The same limits, as options of `quorate probe` and of a run's prober. */
 export const PATIENT: readonly string[] = ["--max-stall", PATIENCE.stall, "--timeout", PATIENCE.answer];
 export const PATIENT_RUN: readonly string[] = ["--max-stall", PATIENCE.stall, "--probe-timeout", PATIENCE.answer];
 
 /**
- * Requests a second to the application beside a run. With `full` the lab needs all of two good processors, and slower ones fail
- * requests by themselves: that is for long tests.
+ * Requests a second to the application during a run. Use `full` only in long tests: it needs two fast cores, and a
+ * slower machine fails requests by itself.
  */
 export const RATE = { light: 20, full: 100 } as const;
 
@@ -32,32 +32,32 @@ export function underLoad(rate: number, host = applicationHost, scheme?: Scheme)
     return [...probeOptions(rate, host, scheme), ...GETS_AND_POSTS, ...PATIENT_RUN];
 }
 
-/** 50 requests a second to the application, on new and kept connections, and the API. */
+/** 50 requests a second to the application, on new and keep-alive connections, and probes of the API. */
 export const APPLICATION: readonly string[] = [
     ...["--ingress-url", `http://${labNetwork.virtualAddress}/hostname`],
     ...["--ingress-host-header", applicationHost, "--rate", "50"],
 ];
-/** 20 reads and writes of the API a second, and a watch: five control planes on two processors answer some 25. */
+/** 20 API reads and writes a second, and a watch. Five control planes on two cores can serve about 25. */
 export const API: readonly string[] = ["--api-rate", "20"];
 
-/** What the prober beside the newest run counted. */
+/** The counts of the newest run's prober. */
 export function countedInRun(lab: Pick<ClusterLab, "runs">): Counted {
     const text = readFileSync(path.join(newestRun(lab), "availability/report.json"), "utf8");
     return counted(probeReportSchema.parse(JSON.parse(text)));
 }
 
-/** The same in words. */
+/** The counts as text. */
 export function countedText(lab: Pick<ClusterLab, "runs">): string {
     const { sent, failed, seconds, stalled } = countedInRun(lab);
     return `${failed} of ${sent} requests failed in ${Math.round(seconds)} s; the prober stalled for ${Math.round(stalled)} ms at most`;
 }
 
-/** Requests that count against the budget. */
+/** Requests that count against the error budget. */
 export interface Counted {
     readonly sent: number;
     readonly failed: number;
     readonly seconds: number;
-    /** The prober's longest standstill, in ms. */
+    /** The prober's longest stall, in ms. */
     readonly stalled: number;
 }
 
@@ -72,17 +72,13 @@ function counted({ targets, start, end, stalls }: ProbeReport): Counted {
     };
 }
 
-/** What the prober found beside some work, and what it said. */
+/** The prober's report and output. */
 export interface Beside {
     readonly report: ProbeReport;
     readonly said: string;
 }
 
-/**
- * Runs `quorate probe` beside some work, whatever comes of it.
- *
- * @param options what it asks, and how often
- */
+/** Runs `quorate probe` during some work, without asserting its result. @param options its targets and rates */
 export async function probeBeside(
     lab: Pick<ClusterLab, "state" | "startQuorate">,
     name: string,
@@ -112,10 +108,8 @@ export async function probeBeside(
 }
 
 /**
- * Runs `quorate probe` beside some work. The run must be valid and at most as many requests may fail as the prober's own
- * budget allows: none.
- *
- * @param load what it asks, and how often
+ * Runs `quorate probe` during some work, and asserts a valid measurement without a failed request.
+ * @param load its targets and rates
  */
 export async function whileProbing(
     lab: Pick<ClusterLab, "state" | "startQuorate">,

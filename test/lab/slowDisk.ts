@@ -3,7 +3,7 @@ import path from "node:path";
 import { hostProcesses, machineCgroups } from "../../lab/hosts/cgroups";
 import type { ClusterLab } from "./clusterLab";
 
-/** How a control group is told how often it may write to a disk, by the version of control groups. */
+/** The setting that limits a cgroup's disk writes, by cgroup version. */
 const LIMITS = {
     1: {
         below: "/sys/fs/cgroup/blkio",
@@ -20,8 +20,8 @@ const LIMITS = {
 } as const;
 
 /**
- * Lets the etcd member of a host write to its disk only so many times a second; a write that must be on the disk takes several.
- * @returns ends it
+ * Limits the disk writes a second of a host's etcd member. One fsync takes several writes.
+ * @returns a function that removes the limit
  */
 export function slowDisk(lab: ClusterLab, host: string, writesPerSecond: number): () => void {
     const layout = machineCgroups();

@@ -13,7 +13,7 @@ const STORE = { kind: "s3", name: "offsite", bucket: "snapshots", accessKeyId: "
 const SECRET_KEY = "lab-secret";
 const ADDRESS = `${labNetwork.gateway}:7070`;
 
-/** An S3 server on the machine, for the snapshots of a lab's cluster. What it has outlives the hosts. */
+/** A local S3 server for the snapshots of a lab's cluster. Its data outlives the hosts. */
 export class SnapshotStore {
     private server: ChildProcess | undefined;
 
@@ -34,7 +34,7 @@ export class SnapshotStore {
         this.server?.kill("SIGKILL");
     }
 
-    /** Has the cluster bring snapshots here from the next `pulumi up` on. */
+    /** Configures the cluster to upload snapshots here, from the next `pulumi up` on. */
     async configure(): Promise<void> {
         await ensurePrograms(["age"], new Progress());
         const { identity, recipient } = ageKeys();
@@ -45,12 +45,12 @@ export class SnapshotStore {
         assert.equal((await this.lab.pulumi("config", "set", ...secret)).status, 0);
     }
 
-    /** With the secret key that opens what is here. */
+    /** Includes the secret key that decrypts the snapshots. */
     get keyFile(): string {
         return path.join(this.lab.state, "snapshots.key");
     }
 
-    /** Where its files lie on the machine. */
+    /** The local directory of its files. */
     get folder(): string {
         return path.join(this.lab.state, "s3", STORE.bucket);
     }

@@ -3,7 +3,9 @@ import type { Context } from "mocha";
 import { orSkip } from "./clusterLab";
 import { HostsLab } from "./hostsLab";
 
-/** A lab with one host that has booted, for a `before`; skips its tests where no lab can run. Stop the lab after them. */
+/**
+ * Starts a lab with one host. Call this in a `before`, and stop the lab after the tests. Skips them if no lab can run.
+ */
 export async function startedHost(context: Context, host: string, traits = ""): Promise<HostsLab> {
     await orSkip(context);
     const hosts = new HostsLab();

@@ -25,7 +25,7 @@ export function describeUpdates(releases: typeof RELEASED_COMMITS): void {
     }
 }
 
-/** One cluster for all of it, in this order. It follows docs/guide/install.md. */
+/** The tests share one cluster and run in this order, which follows docs/guide/install.md. */
 function updatesFrom(suite: Suite, commit: string, version: string): void {
     suite.timeout(30 * 60_000);
     suite.bail(true);

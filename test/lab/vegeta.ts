@@ -12,7 +12,7 @@ import { labNetwork } from "../../lab/topology";
 import { Beside } from "./cluster/beside";
 import type { ClusterLab } from "./clusterLab";
 
-/** A load generator that shares nothing with ours: another language, HTTP client, clock and way to keep its rate. */
+/** vegeta is an independent load generator: it shares no language, HTTP client, clock or scheduling with our prober. */
 const vegeta: Artifact = {
     name: "vegeta",
     version: "12.12.0",
@@ -20,23 +20,23 @@ const vegeta: Artifact = {
     build: { module: "vegeta", packages: ["github.com/tsenart/vegeta/v12"] },
 };
 
-/** The program, built when it is not in the cache. */
+/** The vegeta binary. Builds it if the cache lacks it. */
 export async function ensureVegeta(): Promise<string> {
     return path.join(await ensureArtifact(vegeta, new Progress()), "vegeta");
 }
 
-/** Requests to the application: how many a second, over which connections, for how long. */
+/** The load on the application: its rate, kind of connection and duration. */
 export interface Attack {
     readonly rate: number;
     readonly connection: "new" | "reused";
     readonly seconds: number;
 }
 
-/** What it has seen. */
+/** vegeta's results. */
 export interface Seen {
     readonly sent: number;
     readonly failed: number;
-    /** Furthest that a request was sent from its place in an even beat, in seconds. */
+    /** The largest deviation of a request from its scheduled time, in seconds. */
     readonly lag: number;
 }
 
@@ -46,7 +46,7 @@ interface Line {
     readonly error: string;
 }
 
-/** Sends requests at an even beat, whatever becomes of them, with the prober's own time-out. */
+/** Sends requests at a constant rate (open loop), with the prober's timeout. */
 export async function attack(lab: ClusterLab, program: string, { rate, connection, seconds }: Attack): Promise<Seen> {
     const words = [
         ...["attack", `-rate=${rate}/s`, `-duration=${seconds}s`, "-timeout=5s", "-redirects=-1", "-max-body=0"],

@@ -14,7 +14,7 @@ const VERSION = "1.18.3";
 const PLUGIN_VERSION = "1.14.3";
 const MODULE = "github.com/vmware-tanzu/velero";
 
-/** Only tests need them, so the lab's own artifacts are without: they take long to build. */
+/** These images take long to build and only tests need them, so they are not among the lab's artifacts. */
 export const veleroArtifacts: readonly Artifact[] = [
     {
         name: "velero",
@@ -58,13 +58,13 @@ export const veleroImages: readonly ImageRecipe[] = [
 
 /** What a test needs of Velero. */
 export interface BuiltVelero {
-    /** Its program, for commands. */
+    /** The Velero CLI. */
     readonly program: string;
-    /** A folder with an archive of each image. */
+    /** A directory with an archive of each image. */
     readonly archives: string;
 }
 
-/** Builds Velero where the cache has none. */
+/** Builds Velero if the cache lacks it. */
 export async function ensureVelero(): Promise<BuiltVelero> {
     const progress = new Progress();
     const locate = await ensureArtifacts(veleroArtifacts, progress);
@@ -81,7 +81,7 @@ export async function ensureVelero(): Promise<BuiltVelero> {
     return { program: locate("velero/velero"), archives };
 }
 
-/** Brings its images onto hosts, which reach no registry. */
+/** Imports Velero's images on hosts, which cannot reach a registry. */
 export async function bringVelero(lab: HostsLab, { archives }: BuiltVelero, hosts: readonly string[]): Promise<void> {
     for (const archive of readdirSync(archives)) {
         for (const host of hosts) await lab.importImage(host, path.join(archives, archive));

@@ -10,7 +10,7 @@ export const labNamespace = (pid: number): string => `quorate-test-${pid}`;
 /** Creates a directory for a lab of this process. The lab's state belongs in its subdirectory `state`. */
 export const newLabDirectory = (): string => mkdtempSync(path.join(os.tmpdir(), `quorate-hosts-${process.pid}-`));
 
-/** Of these entries of the temporary directory, the labs whose test process has exited. */
+/** The entries of the temporary directory that are labs whose test process has exited. */
 export function abandonedLabs(
     entries: readonly string[],
     isRunning: (pid: number) => boolean,

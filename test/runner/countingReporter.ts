@@ -6,7 +6,7 @@ import { SuiteTimes } from "./suiteTimes";
 const { EVENT_RUN_END, EVENT_SUITE_BEGIN, EVENT_SUITE_END, EVENT_TEST_FAIL, EVENT_TEST_PENDING } =
     Mocha.Runner.constants;
 
-/** Of a failure's message, which may be all that a program has said. */
+/** The limit for a failure's message, which may contain a program's whole output. */
 const LAST_LINES = 30;
 
 /**
@@ -22,7 +22,7 @@ function locationOf({ stack, message }: Error): string[] {
     return places.filter((place) => !place.includes("node_modules")).slice(0, 1);
 }
 
-/** Mocha's ordinary output for people and what each suite took; the counts go to the runner over the process channel. */
+/** Prints Mocha's usual output and each suite's duration, and sends the counts to the runner over IPC. */
 class CountingReporter extends Mocha.reporters.Spec {
     constructor(runner: Mocha.Runner, options: Mocha.MochaOptions) {
         super(runner, options);
@@ -37,7 +37,7 @@ class CountingReporter extends Mocha.reporters.Spec {
             const lines = [...String(error.message).split("\n").slice(-LAST_LINES), ...locationOf(error)];
             const why = lines.join("\n").replace(/^/gm, "        ");
             reasons.push(`${test.fullTitle()}:\n${why}`);
-            // Mocha tells why only at its end, which a run that is cut off never reaches.
+            // Mocha prints the reasons only at the end, which an interrupted run never reaches.
             console.log(why);
         });
         runner.on(EVENT_TEST_PENDING, (test) => skipped.push(test.fullTitle()));
@@ -46,7 +46,7 @@ class CountingReporter extends Mocha.reporters.Spec {
             const counts: Counts = { passed: this.stats.passes, failed, skipped, reasons };
             process.send?.(counts);
         });
-        // The first signal lets a test take down what it made, as mocha itself does not; the second one ends at once.
+        // The first signal lets the tests clean up, which Mocha does not do by itself. The second exits at once.
         for (const signal of ["SIGINT", "SIGTERM"] as const) {
             process.once(signal, () => {
                 failed.push(`interrupted by ${signal}`);

@@ -1,13 +1,13 @@
-/** What one step has to say in the end; failures and skipped tests by their names. */
+/** The results of one step, with the names of failed and skipped tests. */
 export interface Counts {
     readonly passed: number;
     readonly failed: readonly string[];
     readonly skipped: readonly string[];
-    /** Of each test that has failed, its name, the end of its message, and its location. */
+    /** For each failed test: its name, the end of its message, and its location. */
     readonly reasons?: readonly string[];
 }
 
-/** The counts of several steps as of one. */
+/** Adds up the counts of several steps. */
 export function sum(results: readonly Counts[]): Counts {
     return {
         passed: results.reduce((total, { passed }) => total + passed, 0),
@@ -17,13 +17,13 @@ export function sum(results: readonly Counts[]): Counts {
     };
 }
 
-/** A cause that many tests share shows in the first of them. */
+/** The first few failures are enough to show a shared cause. */
 const REASONS = 5;
 
 /**
- * Prints why tests have failed, for of a long log often only the end is kept; then what was skipped and what failed, and the counts
- * as the last line.
- * @returns the exit status: 1 when something failed
+ * Prints why tests have failed, because often only the end of a long log is kept. Then lists the skipped and failed
+ * tests, with the counts as the last line.
+ * @returns the exit status: 1 if anything failed
  */
 export function conclude(results: readonly Counts[]): number {
     const { passed, failed, skipped, reasons = [] } = sum(results);

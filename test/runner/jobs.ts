@@ -5,7 +5,7 @@ import pLimit from "p-limit";
 import { type Counts, sum } from "./counts";
 import { type Output, wasInterrupted } from "./programs";
 
-/** Tests or a check that run in a process of their own. */
+/** Tests, or a check, that run in a separate process. */
 export interface Job {
     readonly title: string;
     /** It spends most of its time waiting for other processes, so it needs no core to itself. */

@@ -5,7 +5,7 @@ export type DigestOf = (name: string) => string;
 export interface Run {
     /** Abbreviated, and followed by `+` if there were uncommitted changes. */
     readonly commit: string;
-    /** Of the test's inputs. Undefined if they changed while the test ran. */
+    /** The digest of the test's inputs. Undefined if they changed while the test ran. */
     readonly digest: string | undefined;
     readonly passed: number;
     readonly failed: number;

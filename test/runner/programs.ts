@@ -4,10 +4,10 @@ import path from "node:path";
 import type { Counts } from "./counts";
 import { TYPESCRIPT } from "./typescript";
 
-/** Where a program writes: to our own output, or to an open file. */
+/** Where a program's output goes: to this process's output, or to an open file. */
 export type Output = "inherit" | number;
 
-/** A test process that still runs so long after its last test keeps something open that nobody will close. */
+/** A test process that still runs this long after its last test has leaked a handle. */
 const GRACE_MS = 60_000;
 /** With Node.js's default of at most 16 MB, the simulations spend a tenth of their time collecting garbage. */
 const YOUNG_GENERATION = ["--min-semi-space-size=32", "--max-semi-space-size=64"];
@@ -17,26 +17,26 @@ const LONG = "test/lab/long/";
 export const checkout = path.resolve(__dirname, "../..");
 const mochaProgram = path.join(checkout, "node_modules/mocha/bin/mocha.js");
 const running = new Set<ChildProcess>();
-/** Tests that were interrupted still take down what they made; nothing new starts then. */
+/** After an interruption, running tests still clean up, but nothing new starts. */
 let interrupted = false;
 
-/** Passes signals on to what runs; from then on {@link wasInterrupted}. */
+/** Forwards signals to the running programs, and sets {@link wasInterrupted}. */
 export function handleInterrupts(): void {
     for (const signal of ["SIGINT", "SIGTERM"] as const) {
         process.on(signal, () => {
             interrupted = true;
-            // A terminal has told them SIGINT already.
+            // A terminal has already sent them SIGINT.
             for (const child of running) child.kill("SIGTERM");
         });
     }
 }
 
-/** Whether a signal came. */
+/** Whether this process has received a signal. */
 export function wasInterrupted(): boolean {
     return interrupted;
 }
 
-/** A script of package.json as one test. */
+/** Runs a script of package.json, and counts it as one test. */
 export async function runScript(name: string, title: string, output: Output = "inherit"): Promise<Counts> {
     const failure = await start("npm", ["run", "--silent", name], output).ended;
     return failure === undefined
@@ -44,7 +44,7 @@ export async function runScript(name: string, title: string, output: Output = "i
         : { passed: 0, failed: [`${title}: npm run ${name} ${failure}`], skipped: [] };
 }
 
-/** A TypeScript program that prepares tests: it counts only when it fails. */
+/** Runs a TypeScript program that prepares tests. It is counted only if it fails. */
 export async function runProgram(title: string, file: string): Promise<Counts> {
     const failure = await start(process.execPath, [...TYPESCRIPT, file]).ended;
     return { passed: 0, failed: failure === undefined ? [] : [`${title}: ${file} ${failure}`], skipped: [] };
@@ -58,9 +58,9 @@ export function testFiles(directory: string): string[] {
         .sort();
 }
 
-/** Tests in one process; a process that ends without counts has failed as a whole, under the name given. */
+/** Runs tests in one process. If the process exits without counts, that is one failure with the given name. */
 export async function mocha(name: string, words: readonly string[], output: Output = "inherit"): Promise<Counts> {
-    // Whatever the environment says: a log is read as text.
+    // Overrides the environment, because logs are read as plain text.
     const colors = process.stdout.isTTY === true ? [] : ["--no-color"];
     const reporter = ["--reporter", "test/runner/countingReporter.ts", ...colors];
     const { child, ended } = start(
@@ -84,7 +84,7 @@ export async function mocha(name: string, words: readonly string[], output: Outp
     };
 }
 
-/** Starts a program whose output is ours or goes to a file; `ended` tells how it failed, if it did. */
+/** Starts a program that writes to this process's output or to a file. `ended` resolves to its failure, if any. */
 function start(
     program: string,
     args: readonly string[],

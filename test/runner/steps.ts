@@ -1,12 +1,12 @@
 import type { Counts } from "./counts";
 import { wasInterrupted } from "./programs";
 
-/** One part of a run of tests. */
+/** One part of a test run. */
 export interface Step {
     readonly title: string;
     /** Why the step cannot run here; undefined when it can. */
     readonly missing?: () => string | undefined;
-    /** The step fails if it is skipped, or any of its tests. */
+    /** The step fails if it, or any of its tests, is skipped. */
     readonly isRequired?: boolean;
     readonly run: (title: string) => Promise<Counts>;
 }
@@ -17,7 +17,7 @@ export function missingForLab(): string | undefined {
     return process.getuid?.() === 0 ? undefined : "the lab's hosts need root; run the tests as root";
 }
 
-/** Runs the steps one after the other and says how long each took. Ends this process with 130 when interrupted. */
+/** Runs the steps one at a time, and prints each duration. Exits with 130 when interrupted. */
 export async function performAll(steps: readonly Step[]): Promise<Counts[]> {
     const results: Counts[] = [];
     for (const step of steps) {

@@ -1,4 +1,4 @@
-/** Suites below this are not worth a line, in milliseconds, by how deep they are: a file's own, and parts of it. */
+/** Faster suites are not listed. In milliseconds, by nesting depth: top-level suites, then nested ones. */
 const WORTH_MS = [1_000, 10_000];
 
 interface SuiteTime {

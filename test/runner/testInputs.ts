@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 
-/** A file elsewhere, such as the product and the lab, is an input of every test. */
+/** Every file outside these paths, such as the product and the lab, is an input of every test. */
 const TEST_CODE = /^(test\/(?!fixtures\/)|bench\/|\.github\/)/;
 
 /**

@@ -4,7 +4,7 @@ import { type ClusterLab, untilPrinted } from "../clusterLab";
 const ADDRESS = labNetwork.virtualAddress;
 const RECORD = "/run/address-changes";
 
-/** Makes a balancer the address's owner, by stopping keepalived on the other for a moment. */
+/** Moves the VIP to a load balancer, by briefly stopping keepalived on the other. */
 export async function moveAddressTo(lab: ClusterLab, owner: string): Promise<void> {
     const other = owner === "lb1" ? "lb2" : "lb1";
     await lab.on(other, "systemctl stop keepalived");
@@ -14,8 +14,8 @@ export async function moveAddressTo(lab: ClusterLab, owner: string): Promise<voi
 }
 
 /**
- * Where the virtual address was before some work and after each change, such as `["lb1/host0", "lb2/lo"]`. The kernel tells of each
- * change, so no gap is too short to be seen; hosts of a lab have one clock.
+ * Where the VIP was before some work and after each change, such as `["lb1/host0", "lb2/lo"]`. The kernel reports every
+ * change, so no gap is missed. Lab hosts share one clock, so the times are comparable.
  */
 export async function placesOfAddress(
     lab: ClusterLab,

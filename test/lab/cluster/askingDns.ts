@@ -10,8 +10,8 @@ const SCRIPT = `/run/${UNIT}.sh`;
 const ANSWERS = `/run/${UNIT}.answers`;
 
 /**
- * Asks cluster DNS for the API's name some four times a second, each time from another port, as pods do. Lines that do not
- * begin with 5152 and end with code 0 are no answers: no reply within 4 s, or an error.
+ * Queries cluster DNS for the API's name about four times a second, each time from a new port, as pods do. A good line
+ * starts with 5152 and ends with code 0. Any other is an error, or a timeout after 4 s.
  */
 const ASK = `
 while :; do
@@ -21,7 +21,7 @@ while :; do
     sleep 0.2
 done`;
 
-/** Runs some work while a host asks cluster DNS all the time; no question may go without an answer. */
+/** Runs some work while a host keeps querying cluster DNS. Every query must succeed. */
 export async function whileAskingDns(lab: ClusterLab, host: string, work: () => Promise<void>): Promise<void> {
     await lab.on(host, `cat >${SCRIPT} <<'END'\n${ASK}\nEND\nrm -f ${ANSWERS}`);
     const output = `--property=StandardOutput=append:${ANSWERS}`;

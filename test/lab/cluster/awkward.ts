@@ -13,12 +13,12 @@ import { bootIds, lockHolder, nothingLeft, traces } from "./traces";
 const WORKERS = ["w1", "w2", "w3"];
 /** Without --strict, the run would cordon these hosts and try: see storageOperators.ts. */
 const REBOOT = ["reboot", "--role", "worker", "--surge", "--strict"];
-/** To the reference application, and the API beside it. */
+/** The load on the reference application and the API. */
 const PROBE = [...probeOptions(40), ...PATIENT_RUN];
-/** A pod that can run nowhere else keeps its host waiting as long. */
+/** A host waits this long for a pod that cannot run elsewhere. */
 const DRAIN = ["--drain-timeout", "90s"];
 
-/** Reboots the workers among pods that a drain stumbles over. The pods stay, so no other reboot can follow. */
+/** Reboots the workers with pods that are hard to drain. The pods stay, so no other reboot can follow. */
 export function awkwardPodCases(lab: ClusterLab): void {
     let guard: Beside | undefined;
 
@@ -63,7 +63,7 @@ export function awkwardPodCases(lab: ClusterLab): void {
         await kubectlOk(lab, "rollout", "status", "statefulset/ledger", "--timeout=60s");
     });
 
-    /** Its own prober asks the reference application and the API, and its exit status says whether any request failed. */
+    /** The run probes the reference application and the API, and its exit status shows whether any request failed. */
     async function reboot(): Promise<void> {
         const { status, stdout, stderr } = await lab.quorate(...REBOOT, "--policy", "skip", ...DRAIN, ...PROBE);
         assert.equal(status, 0, stderr + stdout);

@@ -3,8 +3,8 @@ import type { ClusterLab } from "../clusterLab";
 import { SHOW_STATE } from "./traces";
 
 /**
- * Waits until both balancers send the API's requests to the others, and to all of them: then questions are answered in time. While
- * etcd elects a leader all may be out, and requests go to any.
+ * Waits until both load balancers send API requests to all the other control planes, and only to them. During an etcd
+ * election all servers may fail their checks, and requests then go to any of them.
  */
 export async function untilDown(lab: ClusterLab, host: string): Promise<void> {
     const down = (balancer: string) =>

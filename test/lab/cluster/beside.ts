@@ -7,11 +7,11 @@ import type { ClusterLab } from "../clusterLab";
 
 const SAID_MS = 120_000;
 
-/** A program that goes on beside the test. */
+/** A program that runs in the background of a test. */
 export class Beside {
     /** Everything it has printed. */
     said = "";
-    /** Its exit status, once it has ended. */
+    /** Its exit status, once it has exited. */
     readonly ended: Promise<number | null>;
 
     constructor(readonly child: ChildProcess) {
@@ -42,7 +42,7 @@ export class Beside {
     }
 }
 
-/** A reboot that stands still in the hook before its host, with the lock in its hands. */
+/** A reboot that is paused in the hook before its host, and holds the lock. */
 export class HeldRun extends Beside {
     private constructor(
         child: ChildProcess,
@@ -51,12 +51,12 @@ export class HeldRun extends Beside {
         super(child);
     }
 
-    /** The run's name. */
+    /** The run's ID. */
     get id(): string {
         return /run (\S+) on /.exec(this.said)?.[1] ?? "";
     }
 
-    /** Returns when its hook has begun. */
+    /** Resolves once the hook has started. */
     static async start(lab: ClusterLab, host: string): Promise<HeldRun> {
         const sign = path.join(lab.state, `go-on-${randomUUID()}`);
         const hook = `until [ -e ${sign} ]; do sleep 0.1; done`;
@@ -66,7 +66,7 @@ export class HeldRun extends Beside {
         return run;
     }
 
-    /** Ends the hook. */
+    /** Lets the hook exit. */
     goOn(): void {
         writeFileSync(this.signFile, "");
     }

@@ -9,14 +9,14 @@ export const SMALL_QUOTA_BYTES = 64 * 1024 * 1024;
 const PKI = "/etc/kubernetes/pki/etcd";
 const ETCDCTL = `etcdctl --endpoints https://127.0.0.1:2379 --cacert ${PKI}/ca.crt --cert ${PKI}/server.crt --key ${PKI}/server.key`;
 
-/** Writes one key again and again until etcd refuses: old revisions are what a repair can discard. */
+/** Rewrites one key until etcd refuses, so that a repair can free the space by compacting. */
 export const FILL = `value=$(head -c 900000 /dev/zero | tr '\\0' x)
 for turn in $(seq 200); do
     ${ETCDCTL} put quorate-test/filled <<<"$value" >/dev/null 2>&1 || exit 0
 done
 echo "etcd took 200 writes of 900 kB" >&2; exit 1`;
 
-/** Raises the alarm CORRUPT for the host's own member, by the request that etcd's own checks make. */
+/** Raises the CORRUPT alarm for the host's member, with the request that etcd's corruption check sends. */
 export const RAISE_CORRUPT = `id=$(${ETCDCTL} endpoint status -w json | grep -oP '"member_id":\\K\\d+')
 curl -fsS --cacert ${PKI}/ca.crt --cert ${PKI}/server.crt --key ${PKI}/server.key https://127.0.0.1:2379/v3/maintenance/alarm \\
     --data "{\\"action\\":\\"ACTIVATE\\",\\"alarm\\":\\"CORRUPT\\",\\"memberID\\":\\"$id\\"}" | grep CORRUPT`;

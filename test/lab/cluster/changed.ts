@@ -4,7 +4,7 @@ import { applied } from "../preparedCluster";
 import { healthy } from "./healthy";
 import { replaceHost } from "./inventory";
 
-/** Leaves w4 and cp4 in the places of w3 and cp3. */
+/** Replaces w3 with w4, and cp3 with cp4. */
 export function changed(lab: ClusterLab): void {
     it("replaces a worker and a control plane: a learner joins, the old ones leave, drained and reset", async () => {
         for (const name of ["w4", "cp4"]) assert.equal((await lab.lab("power", name, "on")).status, 0);
@@ -17,7 +17,7 @@ export function changed(lab: ClusterLab): void {
         for (const name of ["w3", "cp3"]) await assertClean(lab, name);
     });
 
-    it("changes HAProxy's settings on one balancer after the other, shown as text before", async () => {
+    it("changes HAProxy's settings on one load balancer at a time, and shows them in the preview", async () => {
         lab.configure((cluster) => ({ ...cluster, endpoint: { ...cluster.endpoint, streamTimeout: "2h" } }));
         const preview = await lab.pulumi("preview", "--diff");
         assert.match(
@@ -34,7 +34,7 @@ export function changed(lab: ClusterLab): void {
 
 /** After {@link changed}. */
 export function changedBack(lab: ClusterLab): void {
-    it("takes back hosts that left, as new ones", async () => {
+    it("adds removed hosts again as new hosts", async () => {
         replaceHost(lab, "cp4", "cp3");
         replaceHost(lab, "w4", "w3");
         await settled(lab);
@@ -43,10 +43,10 @@ export function changedBack(lab: ClusterLab): void {
     });
 }
 
-/** `pulumi up` that ends well, with a healthy cluster after it. */
+/** Runs `pulumi up`, which must succeed and leave a healthy cluster. */
 async function settled(lab: ClusterLab): Promise<{ readonly stdout: string }> {
     const result = await applied(lab);
-    // What stands on the cluster is another stack's: its pods on new hosts may still be starting.
+    // The workloads belong to another stack, so their pods on new hosts may still be starting.
     await healthy(lab);
     return result;
 }
@@ -64,7 +64,7 @@ export async function memberNames(lab: ClusterLab, on = "cp1"): Promise<string[]
     return members.map(([, , name]) => name ?? "").sort();
 }
 
-/** A host that left keeps nothing of the cluster. */
+/** Asserts that a removed host keeps no state of the cluster. */
 export async function assertClean(lab: ClusterLab, host: string): Promise<void> {
     const folders =
         "/etc/kubernetes /var/lib/quorate /usr/local/lib/quorate /etc/containerd /etc/cni /opt/cni /etc/haproxy/quorate";

@@ -11,7 +11,7 @@ import { Webhook } from "./webhook";
 const W1 = ["reboot", "--host", "w1", "--no-probe"];
 
 export function controlled(lab: ClusterLab): void {
-    it("begins no host while its window is closed", async () => {
+    it("starts no host while its window is closed", async () => {
         const before = await traces(lab);
         const { status, stderr } = await lab.quorate(...W1, "--window", closedWindow());
         assert.equal(status, 6, stderr);
@@ -22,7 +22,7 @@ export function controlled(lab: ClusterLab): void {
         assert.match(aborted.stderr, /is aborted; nothing had to be rolled back/);
     });
 
-    it("tells hooks and a webhook, and leaves a node cordoned for the person who has done that (F55)", async () => {
+    it("calls hooks and a webhook, and leaves a node cordoned that an operator has cordoned (F55)", async () => {
         const [before, file] = [await bootIds(lab, ["w1"]), path.join(lab.state, "hooks")];
         const hooks = ["before", "after"].flatMap((when) => [`--hook-${when}`, `echo ${when} $HOST $ROLE >> ${file}`]);
         const webhook = await Webhook.open(lab);
@@ -44,7 +44,7 @@ export function controlled(lab: ClusterLab): void {
         }
     });
 
-    it("puts a host back and gives the lock up when the hook before it fails", async () => {
+    it("rolls a host back and releases the lock when the hook before it fails", async () => {
         const before = await traces(lab);
         const hook = "echo no ticket for $HOST >&2; exit 3";
         const { status, stderr } = await lab.quorate(...W1, "--hook-before", hook);
@@ -54,7 +54,7 @@ export function controlled(lab: ClusterLab): void {
         await unchanged(lab, before);
     });
 
-    it("lets no second run begin (F47), and puts its host back at a signal", async () => {
+    it("refuses a second run (F47), and rolls its host back at a signal", async () => {
         const before = await traces(lab);
         const run = await HeldRun.start(lab, "w1");
         try {
@@ -74,7 +74,7 @@ export function controlled(lab: ClusterLab): void {
     });
 }
 
-/** An hour of a day that is neither today nor near it. */
+/** A one-hour window on a day that is not close to today. */
 function closedWindow(): string {
     const day = new Date(Date.now() + 3 * 24 * 3_600_000);
     return `${day.toLocaleDateString("en-US", { weekday: "short", timeZone: "UTC" })} 00:00-01:00 UTC`;

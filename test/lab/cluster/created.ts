@@ -9,7 +9,7 @@ import { assertWithout, secretsOf } from "./secrets";
 const FIRST = "cp1";
 
 export function created(lab: ClusterLab): void {
-    it("is found as it is by a second npm run lab, which changes nothing", async () => {
+    it("is unchanged by a second npm run lab", async () => {
         const { status, stdout, stderr } = await lab.up();
         assert.equal(status, 0, stderr + stdout);
         assert.match(stderr, /the cluster is up to date/);
@@ -44,7 +44,7 @@ export function created(lab: ClusterLab): void {
         assert.match(group, /^\/(system|user)\b/);
     });
 
-    it("answers anonymous requests on the health paths only", async () => {
+    it("serves anonymous requests on the health paths only", async () => {
         const status = async (path: string) => {
             const words = [
                 "curl",
@@ -129,7 +129,7 @@ export function created(lab: ClusterLab): void {
     });
 }
 
-/** The engine's name for the container runtime step of a host. */
+/** Pulumi's name for a host's container runtime step. */
 async function runtimeOf(lab: ClusterLab, host: string): Promise<string> {
     const { stdout } = await lab.pulumi("stack", "--show-urns");
     const urn = stdout.match(/urn:\S+command:remote:Command::\S+/g)?.find((text) => text.endsWith(`::${host}-runtime`));

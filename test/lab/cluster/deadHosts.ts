@@ -132,7 +132,7 @@ export class SharedDiskWriter {
         for (const file of this.files()) rmSync(file, { force: true });
     }
 
-    /** Who has written each line, and when. */
+    /** The writer and time of each line. */
     lines(): { node: string; time: number }[] {
         const text = readFileSync(this.files()[0], "utf8");
         return [...text.matchAll(/^(\S+) ([\d.]+)\n/gm)].map(([, node, seconds]) => ({

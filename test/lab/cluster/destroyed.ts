@@ -4,7 +4,7 @@ import { assertClean } from "./changed";
 
 /** For a cluster of the default hosts. */
 export function destroyed(lab: ClusterLab): void {
-    it("leaves clean hosts, and does not mind one that is gone", async () => {
+    it("leaves clean hosts, and tolerates a lost host", async () => {
         assert.equal((await lab.lab("power", "w1", "off")).status, 0);
         const { status, stdout, stderr } = await lab.pulumi("destroy", "--yes", "--skip-preview");
         assert.equal(status, 0, stderr + stdout);

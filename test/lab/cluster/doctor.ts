@@ -82,7 +82,7 @@ export function doctorCases(lab: ClusterLab): void {
         return findings[0];
     }
 
-    /** Runs the last command that a finding advises. */
+    /** Runs the last command that a finding recommends. */
     async function follow({ next }): Promise<void> {
         const [, host, command] = [...next.matchAll(/(?:on (\w+), run )?`([^`]+)`/g)].at(-1);
         if (host !== undefined) await lab.on(host, command);

@@ -121,14 +121,14 @@ export function driftCases(lab: ClusterLab): void {
             await noDrift(lab);
         });
 
-    it("gives a load balancer its server back, as quorate status advises", async () => {
+    it("returns a server to its load balancer, as quorate status advises", async () => {
         await lab.on("lb2", "sed -i '/server cp2 /d' /etc/haproxy/haproxy.cfg && systemctl reload haproxy");
         assert.match((await lab.quorate("status")).stdout, /has no server k8s-api\/cp2[^]*quorate\s+reconcile/);
         await succeeds(lab.quorate("reconcile", "--no-probe"));
         await healthy(lab);
     });
 
-    it("gives a deleted Node its labels, taints and pod network back, as quorate status advises", async () => {
+    it("restores a deleted Node's labels, taints and pod network, as quorate status advises", async () => {
         await lab.on("cp1", `${KUBECTL} delete node w2`);
         assert.match((await lab.quorate("status")).stdout, /no such node[^]*restart\s+kubelet[^]*quorate\s+reconcile/);
         await lab.on("w2", "systemctl restart kubelet");

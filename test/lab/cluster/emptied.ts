@@ -9,7 +9,7 @@ import { bootIds, nothingLeft } from "./traces";
 const FIRST_POD = ["get", "pod", "keeper-0", "-o", "jsonpath={.metadata.uid} {.spec.nodeName}"];
 
 export function emptied(lab: ClusterLab): void {
-    it("lets a StatefulSet's pod go, which keeps its name, and does not chase one that comes back", async () => {
+    it("evicts a StatefulSet's pod, which keeps its name, and does not evict a pod again that returns to the node", async () => {
         const made = path.join(lab.state, "emptied.json");
         const write = (items: readonly object[]) =>
             writeFileSync(made, JSON.stringify({ apiVersion: "v1", kind: "List", items }));
@@ -35,7 +35,7 @@ export function emptied(lab: ClusterLab): void {
     });
 }
 
-/** As HaStatefulWorkload makes it: its headless service names pods that are not ready, too. */
+/** Like HaStatefulWorkload's: the headless Service also publishes unready pods. */
 function keeper(): readonly object[] {
     const metadata = { name: "keeper", namespace: "default" };
     const selector = { matchLabels: { app: "keeper" } };
@@ -52,7 +52,7 @@ function keeper(): readonly object[] {
     ];
 }
 
-/** A pod for one host, cordoned or not: it is back as soon as it is evicted. */
+/** A pod bound to one host, even a cordoned one, so it is recreated there as soon as it is evicted. */
 function homing(host: string): object {
     const placed = { nodeSelector: { "kubernetes.io/hostname": host }, tolerations: [{ operator: "Exists" }] };
     return {

@@ -22,16 +22,16 @@ export function expiredCertificateCases(lab: ClusterLab): void {
         assert.deepEqual(await bootIds(lab, controlPlanes), boots);
     }
 
-    it("renews those of a single control plane before they end, and goes on", async () => {
+    it("renews the certificates of a single control plane before they expire, and keeps running", async () => {
         const { status, stderr } = await lab.quorate("certs", "renew", "--no-probe");
         assert.equal(status, 0, stderr);
         assert.match(stderr, /cp1 is the only control plane/);
         await healthy(lab);
     });
 
-    it("is there again after one command, with a single control plane", async () => revived(["cp1"]));
+    it("recovers with one command, with a single control plane", async () => revived(["cp1"]));
 
-    it("is there again after one command, with three control planes", async () => {
+    it("recovers with one command, with three control planes", async () => {
         addHosts(lab, OTHERS);
         await applied(lab);
         await revived(["cp1", ...OTHERS]);

@@ -8,7 +8,7 @@ import { healthy } from "./healthy";
 import { kubectlOk } from "./pods";
 import { TYPESCRIPT } from "../../runner/typescript";
 
-/** Issue and TARGETS: reads and writes work again this long after a host has lost its power. */
+/** Reads and writes must succeed again this long after a host has lost power. */
 const BOUND_MS = 4_000;
 const PROBE_SECONDS = 20;
 
@@ -20,12 +20,12 @@ interface Sample {
     readonly detail: string;
 }
 
-/** Of the balancers and control planes given, each loses its power in turn. */
+/** Cuts the power of the given load balancers and control planes, one at a time. */
 export function failing(lab: ClusterLab, balancers: readonly string[], controlPlanes: readonly string[]): void {
     before(() => kubectlOk(lab, "create", "configmap", PROBED_OBJECT));
 
-    it("exits 4 and names the control plane whose kubelet and containers were stopped, while the API answers", async () => {
-        // A leader ends by itself when its API server is gone, and may have when its turn comes.
+    it("exits 4 and names the control plane whose kubelet and containers were stopped, while the API responds", async () => {
+        // A leader exits by itself when it loses its API server, so it may be gone before it is stopped.
         const killAll = "for t in $(ctr -n k8s.io t ls -q); do ctr -n k8s.io t kill -s KILL -a $t || true; done";
         try {
             await lab.on("cp2", `systemctl stop kubelet && ${killAll}`);
@@ -42,18 +42,18 @@ export function failing(lab: ClusterLab, balancers: readonly string[], controlPl
     });
 
     for (const host of balancers) {
-        it(`moves the address when ${host} loses power`, async () => {
+        it(`moves the VIP when ${host} loses power`, async () => {
             await moveAddressTo(lab, host);
             await survivesPowerLoss(lab, host);
         });
     }
 
     for (const host of controlPlanes) {
-        it(`reads and writes through the address when ${host} loses power`, async () => survivesPowerLoss(lab, host));
+        it(`reads and writes through the VIP when ${host} loses power`, async () => survivesPowerLoss(lab, host));
     }
 }
 
-/** Cuts the power of a host under reads and writes; all that begin after the bound must succeed. */
+/** Cuts a host's power during reads and writes. Every request that starts after the time limit must succeed. */
 async function survivesPowerLoss(lab: ClusterLab, host: string): Promise<void> {
     const prober = [...TYPESCRIPT, path.join(__dirname, "../apiProber.ts")];
     const probing = lab.inNamespace(["node", ...prober, lab.kubeconfig, String(PROBE_SECONDS)]);

@@ -10,7 +10,10 @@ import { healthy } from "./healthy";
 
 const NAME = "k8s.lab.example";
 const NODES = ["cp1", "cp2", "cp3", "w1", "w2", "w3"];
-/** The grace period, a look of the controller manager, and a busy machine; less than Kubernetes' own 50 s. */
+/**
+ * The grace period, plus one check by the controller manager and a margin for a busy machine. Less than Kubernetes'
+ * default of 50 s.
+ */
 const NOTICED_MS = 40_000;
 
 /** Leaves the endpoint with a name that the lab cannot resolve, so no other group can follow. */
@@ -34,7 +37,7 @@ export function failureDetectionCases(lab: ClusterLab): void {
             "nodes",
         );
 
-    it("has all kubelets and control planes told, with no failed request and no node that was not ready", async () => {
+    it("configures all kubelets and control planes, without a failed request or a NotReady node", async () => {
         const before = await readiness();
         detection({ preset: "fast" });
         await whileProbing(lab, "fast", async () => {
@@ -55,20 +58,20 @@ export function failureDetectionCases(lab: ClusterLab): void {
         assert.equal(preview.status, 0, preview.stdout);
     });
 
-    it("keeps every node ready when the balancer with the virtual address loses its power", async () => {
+    it("keeps every node Ready when the load balancer with the VIP loses power", async () => {
         const before = await readiness();
         const addresses = await lab.on("lb1", "ip -o -4 address");
         const owner = addresses.includes(`${labNetwork.virtualAddress}/`) ? "lb1" : "lb2";
         assert.equal((await lab.lab("power", owner, "off")).status, 0);
         const deadline = Date.now() + 60_000;
-        // kubectl itself may have dialled the balancer that is gone.
+        // kubectl itself may be connected to the dead load balancer.
         while (Date.now() < deadline) assert.deepEqual(await readiness().catch(() => before), before);
         assert.deepEqual(await readiness(), before);
         assert.equal((await lab.lab("power", owner, "on")).status, 0);
         await healthy(lab);
     });
 
-    it("knows a worker without power for failed before Kubernetes would by itself", async () => {
+    it("detects a worker without power sooner than Kubernetes does by default", async () => {
         const started = Date.now();
         assert.equal((await lab.lab("power", "w3", "off")).status, 0);
         await until({
@@ -84,7 +87,7 @@ export function failureDetectionCases(lab: ClusterLab): void {
         await healthy(lab);
     });
 
-    it("is as ever again when that is left out, and its kubelets after `default`", async () => {
+    it("reverts when the setting is removed, and reverts its kubelets with `default`", async () => {
         detection(undefined);
         await applied(lab);
         assert.deepEqual(
@@ -100,7 +103,7 @@ export function failureDetectionCases(lab: ClusterLab): void {
         await healthy(lab);
     });
 
-    it("gets a name, which certificates have and people dial, and no host", async () => {
+    it("gets an endpoint name that certificates include and users connect to, but hosts do not", async () => {
         lab.configure((cluster) => ({ ...cluster, endpoint: { ...cluster.endpoint, name: NAME } }));
         await whileProbing(lab, "named", async () => void (await applied(lab)));
         assert.match(readFileSync(lab.kubeconfig, "utf8"), new RegExp(`server: https://${NAME}:6443`));
@@ -112,7 +115,7 @@ export function failureDetectionCases(lab: ClusterLab): void {
         for (const host of ["cp1", "w1"]) {
             assert.equal(await lab.on(host, `grep -l ${NAME} /etc/kubernetes/*.conf || true`), "");
         }
-        // The lab has no DNS that knows the name.
+        // The lab's DNS cannot resolve the name.
         const { stdout } = await lab.quorate("status");
         assert.match(
             stdout,

@@ -11,7 +11,7 @@ export const SMALLEST = ["lb1", "lb2", "cp1", "w1"];
 
 /** Creates a prepared cluster of {@link SMALLEST}, and adds w2, which must be running. */
 export function fewWorkerCases(lab: ClusterLab): void {
-    /** Reboots all workers while DNS answers; each of them, and nobody else, has booted once. */
+    /** Reboots all workers, and asserts that DNS keeps responding and that only the workers have booted, once each. */
     async function rebootWorkers(workers: readonly string[]): Promise<void> {
         const before = await bootIds(lab, [...SMALLEST, "w2"]);
         await whileAskingDns(lab, "cp1", async () => {
@@ -26,18 +26,18 @@ export function fewWorkerCases(lab: ClusterLab): void {
         await healthy(lab);
     }
 
-    it("is made with one worker", async () => {
+    it("is created with one worker", async () => {
         await applied(lab);
         await healthy(lab);
     });
 
-    it("has its only worker rebooted", async () => rebootWorkers(["w1"]));
+    it("reboots its only worker", async () => rebootWorkers(["w1"]));
 
-    it("takes a second worker", async () => {
+    it("adds a second worker", async () => {
         addHosts(lab, ["w2"]);
         await applied(lab);
         await healthy(lab);
     });
 
-    it("has both workers rebooted", async () => rebootWorkers(["w1", "w2"]));
+    it("reboots both workers", async () => rebootWorkers(["w1", "w2"]));
 }

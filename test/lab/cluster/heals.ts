@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { Beside } from "./beside";
 import type { ClusterLab } from "../clusterLab";
 
-/** What an operator does, in one command that ends well, and how long it took. */
+/** Runs an operator's command, which must succeed, and reports how long it took. */
 export async function heals(lab: ClusterLab, ...words: readonly string[]): Promise<void> {
     const begun = Date.now();
     const { status, stdout, stderr } = await lab.quorate(...words, "--yes");
@@ -10,7 +10,10 @@ export async function heals(lab: ClusterLab, ...words: readonly string[]): Promi
     console.log(`      quorate ${words.join(" ")} took ${((Date.now() - begun) / 1000).toFixed(0)} s`);
 }
 
-/** The same for an operator whose terminal is gone once the command has said something. @returns its exit status, and all it said */
+/**
+ * Runs an operator's command, and closes its terminal once it has printed something.
+ * @returns its exit status and whole output
+ */
 export async function hungUp(lab: ClusterLab, at: RegExp, ...words: readonly string[]) {
     const command = new Beside(lab.startQuorate(...words, "--yes"));
     await command.untilSaid(at);

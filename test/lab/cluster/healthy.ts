@@ -4,12 +4,15 @@ import type { ClusterLab } from "../clusterLab";
 
 const RECOVERY_MS = 180_000;
 
-/** Waits until `quorate status` finds nothing wrong. @throws Error with the findings and what the hosts in them said last */
+/**
+ * Waits until `quorate status` has no findings.
+ * @throws Error with the findings, and the last log lines of the hosts that they name
+ */
 export async function healthy(lab: ClusterLab): Promise<void> {
     await healthyStatus(lab);
 }
 
-/** The same. @returns what it printed then */
+/** Waits until `quorate status` has no findings. @returns its output */
 export async function healthyStatus(lab: ClusterLab): Promise<string> {
     try {
         const { stdout } = await until({
@@ -30,7 +33,7 @@ export async function healthyStatus(lab: ClusterLab): Promise<string> {
     }
 }
 
-/** What a control plane's programs said last: the findings say that one does not answer, this says why. */
+/** The last log lines of a control plane's components, which show why one does not respond. */
 async function lastWords(lab: ClusterLab, host: string): Promise<string> {
     const pods = "/var/log/pods/kube-system";
     const logs = `${pods}_etcd-*/etcd/*.log ${pods}_kube-apiserver-*/kube-apiserver/*.log`;

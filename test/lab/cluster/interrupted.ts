@@ -6,7 +6,7 @@ import type { ClusterLab } from "../clusterLab";
 import { memberNames } from "./changed";
 import { healthy } from "./healthy";
 
-/** Where `up` is interrupted, by what it has just begun, and how. */
+/** When to interrupt `up`, by the step that has just started, and with which signal. */
 interface Interruption {
     readonly during: string;
     readonly signal: NodeJS.Signals;
@@ -15,7 +15,7 @@ interface Interruption {
 const INTERRUPTIONS: readonly Interruption[] = [
     { during: "cp1-runtime", signal: "SIGINT" },
     { during: "cp2-found", signal: "SIGKILL" },
-    // The control planes have just found each other; nothing is written into the cluster yet.
+    // The control planes have just formed a cluster, which has no objects yet.
     { during: "lab-control-plane-initialise", signal: "SIGKILL" },
     { during: "w2-joined", signal: "SIGINT" },
     { during: "lab-verify", signal: "SIGKILL" },
@@ -36,7 +36,7 @@ export function interrupted(lab: ClusterLab): void {
     }
 }
 
-/** New hosts, and a stack that has made nothing yet. */
+/** New hosts, and a stack without resources. */
 export async function startOver(lab: ClusterLab): Promise<void> {
     await lab.pulumi("cancel", "--yes");
     const reset = await lab.lab("reset");

@@ -14,24 +14,27 @@ import { healthy } from "./healthy";
 import { startOver } from "./interrupted";
 import { HOSTS } from "./traces";
 
-/** So many must meet an `up` that still runs; others do not count. */
+/** Only kills that hit a running `up` count. */
 const KILLS = 30;
 const MOST_TRIES = 2 * KILLS;
 const EARLIEST_SECONDS = 0.2;
-/** The latest moment, as a share of an undisturbed creation: with a longer one few kills are left that find something to break. */
+/**
+ * The latest time of a kill, as a share of an undisturbed creation. With a higher value, the cluster is complete after
+ * a few kills.
+ */
 const LATEST_SHARE = 0.4;
 const SHOWN = 30;
 
-/** A seed makes the same moments again: QUORATE_KILL_SEED=N npm run test:long -- interrupted --grep thirty */
+/** To repeat the kill times, pass the seed: QUORATE_KILL_SEED=N npm run test:long -- interrupted --grep thirty */
 const SEED = Number(process.env["QUORATE_KILL_SEED"] ?? randomInt(2 ** 31));
 
-/** What `pulumi cancel` may fail with: the `up` has left no lock. */
+/** The error of `pulumi cancel` if the `up` has left no lock. */
 const NOTHING_TO_CANCEL = /nothing to cancel|no (running )?update|not found/i;
 
 interface Kill {
-    /** How long the `up` took that had ended by itself before; undefined when it still ran. */
+    /** The duration of an `up` that finished before the kill; undefined if it was still running. */
     readonly ended?: number;
-    /** What was done to it, in words. */
+    /** A description of the kill. */
     readonly what: string;
 }
 
@@ -46,7 +49,7 @@ export function killedCreationCases(lab: ClusterLab): void {
     let undisturbed: Likeness;
     let seconds: number;
 
-    it("is looked at undisturbed first", async () => {
+    it("is first created without a kill, for comparison", async () => {
         ({ seconds } = await applied(lab));
         undisturbed = await likeness(lab);
         console.log(
@@ -54,12 +57,12 @@ export function killedCreationCases(lab: ClusterLab): void {
         );
     });
 
-    it("ends, after one more pulumi up, in the same cluster: files on hosts, members, objects", async () => {
+    it("converges to the same cluster after one more pulumi up: files on hosts, members, objects", async () => {
         await startOver(lab);
         console.log(`      seed ${SEED}`);
         const kills: Kill[] = [];
         const hits = () => kills.filter(({ ended }) => ended === undefined).length;
-        // Once all is made an `up` is short, and the next ones are as short as that.
+        // Once everything is created, each further `up` is as short as this one.
         let latest = LATEST_SHARE * seconds;
         while (hits() < KILLS && kills.length < MOST_TRIES) {
             const kill = await killedOnce(kills.length, latest);
@@ -79,14 +82,14 @@ export function killedCreationCases(lab: ClusterLab): void {
         }
     });
 
-    /** One `up` that is ended at a random moment. */
+    /** Runs `up`, and kills it at a random time. */
     async function killedOnce(count: number, latest: number): Promise<Kill> {
         const random = (stream: string) => seeded(SEED, stream, count);
         const wait = EARLIEST_SECONDS + random("moment") * (latest - EARLIEST_SECONDS);
         const end = random("signal") < 0.7 ? crash : interrupt;
         const started = performance.now();
         const up = lab.startUp();
-        // Both pipes have to be read, or it stands still.
+        // Both pipes must be read, or the process blocks.
         for (const stream of [up.stdout, up.stderr]) stream?.resume();
         await Promise.race([once(up, "exit"), pause(wait * 1000)]);
         const took = (performance.now() - started) / 1000;

@@ -6,15 +6,15 @@ import { journal, runs } from "./runFolders";
 import { bootIds, HOSTS, nothingLeft } from "./traces";
 
 /**
- * Journal entries from one kill of the driver to the next, in turn; a run of 8 hosts has some 260. The way of a control plane to
- * its reboot has 22, and begins anew when the driver dies on it: one of these must be longer for the run to come forward.
+ * The numbers of journal entries between kills, used in rotation. A run of 8 hosts writes about 260. A control plane
+ * needs 22 to reach its reboot, and starts over after a kill, so one number must be higher for the run to progress.
  */
 const ENTRIES = [29, 7, 17];
 const RUN_MS = 15 * 60_000;
 
 /** Reboots all hosts, and kills quorate at many points of the run. */
 export function killedRebootCases(lab: ClusterLab): void {
-    it("goes on where it stopped when its driver is killed again and again, and leaves nothing behind (F46)", async () => {
+    it("resumes after each of many kills, and leaves nothing behind (F46)", async () => {
         const before = await bootIds(lab);
         let kills = 0;
         await whileProbing(lab, "killed-driver", async () => {
@@ -32,7 +32,7 @@ export function killedRebootCases(lab: ClusterLab): void {
     });
 }
 
-/** Runs `quorate` until it ends well, or kills it after so many journal entries. @returns whether it came to its end */
+/** Runs `quorate` until it succeeds, or kills it after this many journal entries. @returns whether it finished */
 async function runOrKill(lab: ClusterLab, words: readonly string[], entries: number): Promise<boolean> {
     const entriesBefore = words[0] === "reboot" ? 0 : journal(lab).length;
     const runsBefore = runs(lab).length;
@@ -63,6 +63,6 @@ async function runOrKill(lab: ClusterLab, words: readonly string[], entries: num
         satisfied: (seen) => seen !== undefined,
         describe: () => "it runs",
     });
-    // The last entries may have been written just before the kill: then there is nothing to be resumed.
+    // The run may have finished just before the kill, which leaves nothing to resume.
     return journal(lab).at(-1)?.kind === "end";
 }

@@ -6,7 +6,7 @@ import { newSnapshot, works } from "./broken";
 import { snapshotKey } from "./restored";
 
 const NODES = ["cp1", "cp2", "cp3", "w1", "w2", "w3"];
-/** All that a restore of the cluster's own snapshot has with stacked etcd. */
+/** The phases of a restore of the cluster's own snapshot, with stacked etcd. */
 const PHASES = ["stage-data", "save-nodes", "stop-etcd", "swap-data", "start-etcd", "start-api-servers", "reconcile"];
 
 /** For a default cluster with snapshots. Deletes all its snapshots and run directories, and leaves it healthy. */
@@ -70,5 +70,5 @@ export function killedRestoreCases(lab: ClusterLab): void {
         assert.equal(await later(), "");
     });
 
-    it("has left the cluster healthy after all that", () => works(lab, NODES));
+    it("leaves the cluster healthy", () => works(lab, NODES));
 }

@@ -9,7 +9,7 @@ import { TYPESCRIPT } from "../../runner/typescript";
 const WRITER = ["node", ...TYPESCRIPT, path.join(__dirname, "../apiWriter.ts")];
 
 export function led(lab: ClusterLab): void {
-    it("loses no write while its control planes take turns as etcd's leader", async () => {
+    it("loses no write while etcd's leadership moves between the control planes", async () => {
         await kubectlOk(lab, "create", "namespace", "written");
         const going = path.join(lab.state, "written");
         writeFileSync(going, "");

@@ -6,19 +6,19 @@ import { type ClusterLab, COLD_BUILD_MS } from "../clusterLab";
 import { APPLICATION, PATIENT, probeBeside } from "../probing";
 import { type Attack, attack, ensureVegeta, type Seen } from "../vegeta";
 
-/** Of each kind of connection, as `APPLICATION` has it. */
+/** The rate on each kind of connection, as in `APPLICATION`. */
 const RATE = 25;
 const SECONDS = 60;
 const OUTAGE_SECONDS = 20;
 const BALANCERS = ["lb1", "lb2"];
 const CONNECTIONS = ["new", "reused"] as const;
 /**
- * Both send one request in each interval, ours up to 40 % of it from its middle, so at each end of an outage either may have one
- * more or one less in it.
+ * Both tools send one request in each interval, ours with up to 40 % jitter. So their counts may differ by one at each
+ * end of an outage.
  */
 const EDGES = 4;
 
-/** Every new connection to the application is refused and every old one is reset, but for the balancer's own checks. */
+/** Refuses new connections to the application and resets existing ones, except the load balancer's health checks. */
 const BREAK = [
     "nft add table inet outage",
     "nft add chain inet outage input '{ type filter hook input priority -10; }'",
@@ -26,7 +26,7 @@ const BREAK = [
 ].join(" && ");
 const MEND = "nft delete table inet outage";
 
-/** So many busy loops, before everybody else on the prober's only processor, for this long at most. */
+/** Starves the prober with this many high-priority busy loops on its only core, for at most this long. */
 const LOOPS = 30;
 const BUSY_SECONDS = 30;
 
@@ -39,7 +39,7 @@ export function loadGeneratorCases(lab: ClusterLab): void {
         program = await ensureVegeta();
     });
 
-    /** Both over the same minute, while something happens. */
+    /** Runs both tools for the same minute, during a disturbance. */
     async function sideBySide(name: string, options: readonly string[], work: (prober: ChildProcess) => Promise<void>) {
         const seen = new Map<Attack["connection"], Seen>();
         const { report, said } = await probeBeside(
@@ -65,7 +65,7 @@ export function loadGeneratorCases(lab: ClusterLab): void {
         await Promise.all(BALANCERS.map((host) => lab.on(host, MEND)));
     }
 
-    /** In the middle of the minute, too, and for longer. */
+    /** Also in the middle of the minute, but for longer. */
     async function starve({ pid }: ChildProcess): Promise<void> {
         await pause(((SECONDS - BUSY_SECONDS) / 2) * 1000);
         const pinned = await lab.program("taskset", "--all-tasks", "--cpu-list", "--pid", "0", String(pid));
@@ -73,7 +73,7 @@ export function loadGeneratorCases(lab: ClusterLab): void {
         await Promise.all(Array.from({ length: LOOPS }, () => lab.program(...busyLoop())));
     }
 
-    it("count the same failures of an outage, on new and on kept connections", async () => {
+    it("count the same failures of an outage, on new and on keep-alive connections", async () => {
         const results = await sideBySide("outage", PATIENT, outage);
         for (const { connection, ours, theirs, tolerance } of results) {
             console.log(`      ${connection}: ${ours} failed here, ${theirs} there; they may differ by ${tolerance}`);
@@ -82,18 +82,18 @@ export function loadGeneratorCases(lab: ClusterLab): void {
         }
     });
 
-    it("agree that the cluster serves while the prober alone is starved, and it says so", async () => {
+    it("agree that the cluster serves while only the prober is starved, which it reports", async () => {
         const results = await sideBySide("starved", [], starve);
         for (const { connection, ours, theirs, tolerance, report } of results) {
             console.log(`      ${connection}: ${ours} failed here, ${theirs} there; ${told(report)}`);
-            // What failed for nobody else did not fail.
+            // vegeta saw no failure, so the prober must report none.
             assert.ok(ours <= (theirs === 0 ? 0 : theirs + tolerance), `${ours} and ${theirs} failed`);
             assert.ok(report.stalls.length > 0, "the prober was not starved");
         }
     });
 
-    // The prober may stand still from before its beginning until after its end, and then sees nothing of it.
-    it("call no request good in an outage that lies wholly within the prober's starvation", async () => {
+    // The prober may be stalled for the whole outage, and then misses it.
+    it("report no successful request in an outage that occurs while the prober is starved", async () => {
         const results = await sideBySide("starved-outage", [], async (prober) => {
             await Promise.all([starve(prober), outage()]);
         });
@@ -109,7 +109,7 @@ export function loadGeneratorCases(lab: ClusterLab): void {
     });
 }
 
-/** What was sent late, or not judged, may fall on the other side of an outage's end. */
+/** Late or inconclusive requests may fall on the other side of the outage's start or end. */
 function compared(
     report: ProbeReport,
     connection: Attack["connection"],

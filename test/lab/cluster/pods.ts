@@ -5,21 +5,21 @@ import { imageReference } from "../../../lab/artifacts/imageCatalogue";
 import { applyObjects as applyWith } from "../../../lab/cluster/kubectl";
 import type { ClusterLab } from "../clusterLab";
 
-/** A pod that does nothing, on one node. */
+/** An idle pod on one node. */
 export interface IdlePod {
     readonly name: string;
     readonly node: string;
     /** `default` when left out. */
     readonly namespace?: string;
-    /** Keeps its name when its program has ended, until somebody takes the finalizer away. */
+    /** The pod object remains after its process has exited, until the finalizer is removed. */
     readonly finalizer?: string;
-    /** Its program takes 20 s to end, which are its grace. */
+    /** Its process takes 20 s to exit, which is its grace period. */
     readonly slow?: true;
 }
 
 const LABEL = { "quorate.test/idle": "true" };
 
-/** For `kubectl` selectors and budgets: all idle pods. */
+/** The label of all idle pods, for `kubectl` selectors and PDBs. */
 export const IDLE = "quorate.test/idle=true";
 
 /** Starts idle pods, control planes included, and waits until they are ready. */
@@ -29,7 +29,7 @@ export async function startIdle(lab: ClusterLab, pods: readonly IdlePod[]): Prom
     await kubectlOk(lab, "wait", "--for=condition=Ready", ...all, "--timeout=120s");
 }
 
-/** Starts a Deployment of idle pods that so much memory is kept for, each, and waits until they are ready. */
+/** Starts a Deployment of idle pods that each request this much memory, and waits until they are ready. */
 export async function startBulky(lab: ClusterLab, replicas: number, bytes: number): Promise<void> {
     const file = path.join(lab.state, "bulky.json");
     const resources = { requests: { memory: String(bytes) } };
@@ -42,7 +42,7 @@ export async function startBulky(lab: ClusterLab, replicas: number, bytes: numbe
     await kubectlOk(lab, "rollout", "status", "deployment/bulky", "--timeout=120s");
 }
 
-/** Takes all of them and all budgets over them away, whatever holds them. */
+/** Force-deletes all idle pods and their PDBs. */
 export async function removeIdle(lab: ClusterLab): Promise<void> {
     await kubectlOk(lab, "delete", "pdb", "--selector", IDLE);
     await kubectlOk(lab, "delete", "deployments", "--selector", IDLE, "--cascade=foreground", "--timeout=60s");
@@ -52,7 +52,7 @@ export async function removeIdle(lab: ClusterLab): Promise<void> {
     await kubectlOk(lab, "delete", "pods", "--selector", IDLE, "--force", "--grace-period=0", "--timeout=60s");
 }
 
-/** A budget that lets no idle pod go, as a file for `kubectl apply`. */
+/** Writes a PDB that allows no eviction of an idle pod, as a file for `kubectl apply`. */
 export function blockingBudget(lab: ClusterLab, minAvailable: number): string {
     const file = path.join(lab.state, "budget.json");
     const metadata = { name: "idle", namespace: "default", labels: LABEL };
@@ -61,7 +61,7 @@ export function blockingBudget(lab: ClusterLab, minAvailable: number): string {
     return file;
 }
 
-/** What `kubectl` prints. Its own waits may be long, so requests have no bound. */
+/** Runs `kubectl` and returns its output. There is no request timeout, because `kubectl wait` may take long. */
 export async function kubectlOk(lab: ClusterLab, ...words: readonly string[]): Promise<string> {
     const { status, stdout, stderr } = await lab.program("kubectl", ...words);
     assert.equal(status, 0, `kubectl ${words.join(" ")}: ${stderr}`);

@@ -7,11 +7,11 @@ import { runs } from "./runFolders";
 import { HOSTS, lockHolder, traces } from "./traces";
 
 const WORKERS = 3;
-/** Of a worker's memory: two such pods never fit onto one, so each worker gets one. */
+/** As a share of a worker's memory. Two such pods never fit on one worker, so each worker gets one. */
 const BULKY = 0.6;
 
 export function refused(lab: ClusterLab): void {
-    it("names a budget that blocks, a node that somebody cordoned, and room that is missing, all at once", async () => {
+    it("names a blocking PDB, a cordoned node and missing capacity, all at once", async () => {
         try {
             const bytes = Math.round((await allocatableBytes(lab, "w1")) * BULKY);
             await startBulky(lab, WORKERS, bytes);
@@ -38,7 +38,7 @@ export function refused(lab: ClusterLab): void {
         }
     });
 
-    it("names the etcd member that does not answer", async () => {
+    it("names the etcd member that does not respond", async () => {
         await lab.on("cp3", "pkill -STOP -x etcd");
         try {
             await untilDown(lab, "cp3");
@@ -50,7 +50,7 @@ export function refused(lab: ClusterLab): void {
         await healthy(lab);
     });
 
-    it("does not begin while a step of pulumi up is at work on a host that serves", async () => {
+    it("does not start while a step of pulumi up is running on a host that is in service", async () => {
         await lab.on("cp2", "systemd-run --quiet --unit held-turn flock /run/quorate.lock sleep 60");
         try {
             const { status, stderr } = await lab.quorate("reboot", "--host", "w1", "--no-probe");
@@ -83,10 +83,7 @@ export function refused(lab: ClusterLab): void {
     });
 }
 
-/**
- * A run that refuses to begin: nothing is changed on the hosts that answer, no run and no lock is left.
- * @returns what it said
- */
+/** Asserts that a run is refused: reachable hosts are unchanged, and no run or lock is left. @returns its output */
 async function refusal(lab: ClusterLab, words: readonly string[], hosts = HOSTS): Promise<string> {
     const [before, runsBefore] = [await traces(lab, hosts), runs(lab)];
     const started = Date.now();

@@ -4,14 +4,14 @@ import type { ClusterLab } from "../clusterLab";
 import { countedText, underLoad } from "../probing";
 import { bootIds, nodeTimeouts, nothingLeft, stayedReady } from "./traces";
 
-/** Ends within a week, so that the cluster is not healthy until it is renewed. */
+/** Expires within a week, so that the cluster is unhealthy until it is renewed. */
 const SHORT_LIVED = `
 sed '/^kind: ClusterConfiguration/a certificateValidityPeriod: 96h' /etc/kubernetes/quorate/cluster.yaml >/root/short.yaml
 kubeadm certs renew scheduler.conf --config /root/short.yaml >/dev/null && rm /root/short.yaml`;
 
 /** @param rate requests a second to the application */
 export function renewed(lab: ClusterLab, rate: number): void {
-    it(`fails no request, of ${rate} a second to the application and those to the API, while every certificate is made anew`, async () => {
+    it(`fails no request, of ${rate} a second to the application and those to the API, while every certificate is renewed`, async () => {
         const [before, boots, timeouts] = [await certificates(lab), await bootIds(lab), await nodeTimeouts(lab)];
         const { status, stdout, stderr } = await lab.quorate("certs", "renew", ...underLoad(rate));
         assert.equal(status, 0, stderr + stdout);
@@ -24,7 +24,7 @@ export function renewed(lab: ClusterLab, rate: number): void {
         await nothingLeft(lab);
     });
 
-    it("finds one that ends soon, and renews it alone", async () => {
+    it("finds a certificate that expires soon, and renews only that one", async () => {
         await lab.on("cp2", SHORT_LIVED);
         const { status, stdout } = await lab.quorate("status");
         assert.equal(status, 4);
@@ -42,7 +42,7 @@ export function renewed(lab: ClusterLab, rate: number): void {
     });
 }
 
-/** When each certificate ends that can be renewed, by host and file. */
+/** The expiry of each renewable certificate, by host and file. */
 async function certificates(lab: ClusterLab): Promise<ReadonlyMap<string, string>> {
     const { status, stdout, stderr } = await lab.quorate("certs", "list", "--json");
     assert.equal(status, 0, stderr);

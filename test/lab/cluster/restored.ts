@@ -50,7 +50,7 @@ export async function markedSnapshot(lab: ClusterLab): Promise<MarkedSnapshot> {
     return { name: stdout.trim(), secret };
 }
 
-/** The cluster is as it was at that snapshot, and works. */
+/** Asserts that the cluster has the snapshot's state, and works. */
 export async function assertRestored(lab: ClusterLab, { secret }: MarkedSnapshot): Promise<void> {
     assert.equal(await kubectl(lab, SECRET), secret);
     assert.equal(await kubectl(lab, "get configmap later --ignore-not-found"), "");
@@ -65,7 +65,10 @@ export async function restore(lab: ClusterLab, snapshot: string): Promise<void> 
     console.log(`      ${stdout.split("\n")[0]}`);
 }
 
-/** The same, and no request to the application may fail. Its pods must be those of the snapshot. */
+/**
+ * Runs `quorate restore`, and asserts that no request to the application fails. The application's pods must be in the
+ * snapshot.
+ */
 export async function restoreUnderLoad(lab: ClusterLab, snapshot: string): Promise<void> {
     const load = [...APPLICATION, "--no-api", ...PATIENT];
     const { report, said } = await probeBeside(lab, "restore", () => restore(lab, snapshot), load);

@@ -3,17 +3,17 @@ import path from "node:path";
 import { parseJournal, type JournalEntry } from "../../../maintenance/engine/journal/journal";
 import type { ClusterLab } from "../clusterLab";
 
-/** Ids of all runs on this machine, the newest last. */
+/** The IDs of all runs on this machine, the newest last. */
 export function runs(lab: Pick<ClusterLab, "runs">): string[] {
     return existsSync(lab.runs) ? readdirSync(lab.runs).sort() : [];
 }
 
-/** Folder of the run that was begun last. */
+/** The directory of the newest run. */
 export function newestRun(lab: Pick<ClusterLab, "runs">): string {
     return path.join(lab.runs, runs(lab).at(-1) ?? "");
 }
 
-/** What that run has written so far. */
+/** The newest run's journal so far. */
 export function journal(lab: Pick<ClusterLab, "runs">): JournalEntry[] {
     const file = path.join(newestRun(lab), "journal.ndjson");
     return existsSync(file) ? parseJournal(readFileSync(file, "utf8")) : [];

@@ -5,7 +5,7 @@ import type { ClusterLab } from "../clusterLab";
 
 const FIRST = "cp1";
 
-/** Lines of keys as they would stand in clear, also inside base64 of a kubeconfig. */
+/** The lines of the keys in clear text, and as they appear in a base64-encoded kubeconfig. */
 export async function secretsOf(lab: ClusterLab): Promise<string[]> {
     const keys =
         "cat /etc/kubernetes/pki/ca.key /etc/kubernetes/pki/sa.key /etc/kubernetes/pki/etcd/ca.key /etc/kubernetes/pki/front-proxy-ca.key";
@@ -21,7 +21,7 @@ export async function secretsOf(lab: ClusterLab): Promise<string[]> {
     return [...lines, encryption, client, ...ssh.filter((line) => line.length > 40 && !line.startsWith("-----"))];
 }
 
-/** No secret stands in a text. */
+/** Asserts that a text contains no secret. */
 export function assertWithout(text: string, secrets: readonly string[], where: string): void {
     for (const secret of secrets) {
         assert.ok(!text.includes(secret), `${where} holds a secret in clear, beginning with ${secret.slice(0, 4)}`);

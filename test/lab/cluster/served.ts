@@ -10,7 +10,7 @@ const WORKERS = ["w1", "w2", "w3"];
 const ROLLOUT = "--timeout=120s";
 
 export function served(lab: ClusterLab): void {
-    it("answers through the virtual address from 5 pods on 3 nodes", async () => {
+    it("responds through the VIP from 5 pods on 3 nodes", async () => {
         const pods = await podsOf(lab, "default", "web");
         assert.equal(pods.length, 5);
         assert.deepEqual([...new Set(pods.map(({ node }) => node))].sort(), WORKERS);
@@ -24,11 +24,11 @@ export function served(lab: ClusterLab): void {
         assert.equal(status, 0, stderr + stdout);
     });
 
-    it("fails no request while each ingress pod is deleted in turn", async () => {
+    it("fails no request while the ingress pods are deleted one at a time", async () => {
         await whileProbing(lab, "ingress-pods", () => deleteInTurn(lab, "kube-system", "skipper", "daemonset/skipper"));
     });
 
-    it("fails no request while each pod of the application is deleted in turn", async () => {
+    it("fails no request while the application's pods are deleted one at a time", async () => {
         await whileProbing(lab, "application-pods", () => deleteInTurn(lab, "default", "web", "deployment/web"));
     });
 
@@ -46,7 +46,7 @@ export function served(lab: ClusterLab): void {
         });
     });
 
-    it("fails no request while kubectl drains each worker in turn", async () => {
+    it("fails no request while kubectl drains the workers one at a time", async () => {
         await whileProbing(lab, "drains", async () => {
             for (const worker of WORKERS) {
                 const flags = ["--ignore-daemonsets", "--delete-emptydir-data", "--timeout=120s"];
@@ -96,7 +96,7 @@ function withImage(workloads: WorkloadsConfigInput, image: string): WorkloadsCon
     return { ...workloads, applications };
 }
 
-/** An image under another version, as a registry would offer it: the nodes have it already. */
+/** Tags the image with another version on the nodes, since the lab has no registry. */
 async function nextImage(lab: ClusterLab, image: string): Promise<string> {
     const next = `${image}-next`;
     await Promise.all(WORKERS.map((worker) => lab.on(worker, `ctr -n k8s.io images tag --force ${image} ${next}`)));

@@ -19,7 +19,7 @@ export function snapshotCases(lab: ClusterLab): void {
     }
     const look = (host: string) => lab.on(host, "systemctl start quorate-snapshot.service; true");
 
-    it("begins with the next pulumi up, and restarts nothing", async () => {
+    it("starts with the next pulumi up, and restarts nothing", async () => {
         const started = () =>
             lab.on("cp1", "ctr -n k8s.io tasks ls -q | sort; systemctl show -p MainPID kubelet containerd");
         const before = await started();
@@ -32,7 +32,7 @@ export function snapshotCases(lab: ClusterLab): void {
         assert.equal(again.status, 0, again.stdout);
     });
 
-    it("can be asked for one, which a restore would take", async () => {
+    it("takes a snapshot on demand, which a restore would choose", async () => {
         const { status, stdout, stderr } = await lab.quorate("snapshot", "create", "--host", "cp2");
         assert.equal(status, 0, stderr);
         assert.equal((await listed())[0]?.name, stdout.trim());
@@ -41,7 +41,7 @@ export function snapshotCases(lab: ClusterLab): void {
         assert.match(proof.stdout, /contents: the database and the cluster's keys are intact\n[^]* pods\n/);
     });
 
-    it("is not healthy while its store is away, and healthy when that is back", async () => {
+    it("is unhealthy while its store is down, and healthy once the store is back", async () => {
         store.stop();
         await look("cp1");
         const failed = /PROBLEM cp1: its last snapshot failed: offsite cannot be listed/;
@@ -50,12 +50,12 @@ export function snapshotCases(lab: ClusterLab): void {
         assert.match(stdout, failed);
         await store.start();
         await untilPrinted("the store to be back", 60_000, () => lab.quorate("snapshot", "list"), / offsite\n/);
-        // The others may have looked meanwhile.
+        // The other hosts may have checked the store while it was down.
         for (const host of ["cp1", "cp2", "cp3"]) await look(host);
         await healthy(lab);
     });
 
-    it("ends with the policy, and leaves its snapshots where they are", async () => {
+    it("stops when the policy is removed, and keeps its snapshots", async () => {
         const { length } = await listed();
         lab.configure((cluster) => ({ ...cluster, snapshots: {} }));
         await applied(lab);

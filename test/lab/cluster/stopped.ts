@@ -6,12 +6,12 @@ import { blockingBudget, kubectlOk, removeIdle, startIdle } from "./pods";
 import { journal } from "./runFolders";
 import { bootIds, lockHolder, nothingLeft, traces, unchanged } from "./traces";
 
-/** Until its next boot the host powers off whenever it is told to reboot. */
+/** Until its next boot, the host powers off instead of rebooting. */
 const POWER_OFF_INSTEAD =
     "mkdir -p /run/systemd/system && ln -sf /usr/lib/systemd/system/poweroff.target /run/systemd/system/reboot.target && systemctl daemon-reload";
 
 export function stopped(lab: ClusterLab): void {
-    it("puts a host back that a budget holds since the plan was made (F54)", async () => {
+    it("rolls a host back that is blocked by a PDB created after the plan (F54)", async () => {
         try {
             await startIdle(lab, [{ name: "held", node: "cp3" }]);
             const before = await traces(lab);
@@ -25,7 +25,7 @@ export function stopped(lab: ClusterLab): void {
         }
     });
 
-    it("puts a host back whose pod does not end; one that has ended and has a finalizer is no reason (F54)", async () => {
+    it("rolls a host back whose pod does not terminate, but ignores a terminated pod with a finalizer (F54)", async () => {
         try {
             await startIdle(lab, [
                 { name: "slow", node: "cp3", slow: true },
@@ -36,7 +36,7 @@ export function stopped(lab: ClusterLab): void {
             const run = new Beside(lab.startQuorate("reboot", ...words));
             const phase = ["get", "pod", "ended", "-o", "jsonpath={.status.phase}"];
             await untilPrinted("the pod to end", 120_000, () => lab.kubectl(...phase), /Succeeded|Failed/);
-            // It ends pods. Its node counts as Ready for longer than the drain waits.
+            // kubelet is what terminates pods. Its node stays Ready for longer than the drain waits.
             await lab.on("cp3", "systemctl kill --signal=STOP kubelet");
             assert.equal(await run.ended, 4, run.said);
             assert.match(
@@ -49,7 +49,7 @@ export function stopped(lab: ClusterLab): void {
             await lab.on("cp3", "systemctl kill --signal=CONT kubelet");
             await removeIdle(lab);
         }
-        // A kubelet that has stood still finds its container runtime down at first.
+        // After a pause, kubelet briefly reports its container runtime as down.
         await healthy(lab);
     });
 
@@ -76,7 +76,7 @@ export function stopped(lab: ClusterLab): void {
         await unchanged(lab, before);
     });
 
-    it("is aborted after it was killed: what it has changed is put back, and nothing of anybody else", async () => {
+    it("is aborted after a kill, which reverts its own changes and no others", async () => {
         try {
             await startIdle(lab, [{ name: "held", node: "cp3" }]);
             const before = await traces(lab);
@@ -100,7 +100,7 @@ export function stopped(lab: ClusterLab): void {
         }
     });
 
-    it("stops at a host that does not come back, and goes on when somebody has brought it up (F52)", async () => {
+    it("stops at a host that does not return, and resumes once an operator has started it (F52)", async () => {
         const before = await bootIds(lab);
         await lab.on("w1", POWER_OFF_INSTEAD);
         const words = ["--host", "w1", "w2", "--no-probe", "--boot-timeout", "45s"];
@@ -124,13 +124,13 @@ export function stopped(lab: ClusterLab): void {
     });
 }
 
-/** A reboot of cp3 in whose first hook the budget comes: after the plan was made, before the drain. */
+/** Reboots cp3, with a first hook that creates the PDB: after the plan, and before the drain. */
 function budgetComesLater(lab: ClusterLab): string[] {
     const hook = `kubectl apply -f ${blockingBudget(lab, 1)}`;
     return ["reboot", "--host", "cp3", "--no-probe", "--hook-before", hook];
 }
 
-/** Phases of the newest run with something to undo that were undone, in that order. */
+/** The phases that the newest run has rolled back, in that order. */
 function undone(lab: ClusterLab): string[] {
     const names = journal(lab).flatMap((entry) =>
         entry.kind === "phase" && entry.state === "undone" ? [entry.phase] : [],

@@ -12,13 +12,13 @@ import { kubectlOk } from "./pods";
 const BALANCERS = ["lb1", "lb2"];
 const CONTROL_PLANES = ["cp1", "cp2", "cp3"];
 const WORKERS = ["w1", "w2", "w3"];
-/** Longer than a node may be silent. */
+/** Longer than the node monitor's grace period. */
 const AWAY_MS = 60_000;
-/** Three hosts boot at the same moment, on the processors that carry the users and everything else. */
+/** Three hosts boot at once, on the cores that also run the clients and everything else. */
 const BACK_MS = 120_000;
-/** Until a controller manager leads again, and has heard nothing of a node for too long; and as much again. */
+/** Twice the time that a controller manager needs to become leader and then mark a silent node NotReady. */
 const NOTICED_MS = 150_000;
-/** Works without balancers. */
+/** Works while the load balancers are down. */
 const DIRECT = ["--server", `https://${findHost("cp1").address}:6443`];
 
 /** Moves the ingress to the workers, so that users do not depend on the control planes, and leaves it there. */
@@ -39,7 +39,7 @@ export function stormCases(lab: ClusterLab): void {
     };
     const isOnWorker = (line: string): boolean => WORKERS.includes(line.split(" ")[0] ?? "");
 
-    /** Every pod of the workers. One that was evicted would have a successor with another `uid`. */
+    /** Every pod on the workers. The replacement of an evicted pod would have another `uid`. */
     const podsOnWorkers = async (): Promise<string[]> => {
         const pods = await each("{.spec.nodeName} {.metadata.name} {.metadata.uid}", ...DIRECT, "get", "pods", "-A");
         return pods.filter(isOnWorker);
@@ -48,10 +48,10 @@ export function stormCases(lab: ClusterLab): void {
     const READY = '{.status.conditions[?(@.type=="Ready")]';
     const nodes = (...more: readonly string[]) =>
         each(`{.metadata.name} ${READY}.status}${more.join("")}`, ...DIRECT, "get", "nodes");
-    /** With the time since when: a worker that was given up for a moment shows it. */
+    /** Includes the transition time, which reveals a worker that was briefly NotReady. */
     const readyWorkers = async () => (await nodes(` ${READY}.lastTransitionTime}`)).filter(isOnWorker);
 
-    /** Seconds from `since` until every worker has told the API that it lives. */
+    /** Seconds from `since` until every worker has sent a heartbeat. */
     async function workersReport(since: number): Promise<string> {
         const leases = ["get", "leases", "-n", "kube-node-lease"];
         await until({
@@ -79,7 +79,7 @@ export function stormCases(lab: ClusterLab): void {
 
     before(async () => {
         await healthy(lab);
-        // In two moves: one host must keep the proxy through each.
+        // Two steps, so that one host keeps running the ingress controller during each.
         for (const ingressHosts of [[...CONTROL_PLANES, ...WORKERS], WORKERS]) {
             lab.configure((cluster) => ({ ...cluster, endpoint: { ...cluster.endpoint, ingressHosts } }));
             await applied(lab);
@@ -88,7 +88,7 @@ export function stormCases(lab: ClusterLab): void {
         }
     });
 
-    it("serves users on, and gives up neither a worker nor a pod, when they are back after a minute", async () => {
+    it("keeps serving users, and loses no worker or pod, when they return after a minute", async () => {
         const before = [await podsOnWorkers(), await readyWorkers()];
         await whileProbing(
             lab,
@@ -108,7 +108,7 @@ export function stormCases(lab: ClusterLab): void {
         assert.deepEqual([await podsOnWorkers(), await readyWorkers()], before);
     });
 
-    it("keeps room for what nodes report, however many others ask", async () => {
+    it("reserves API capacity for node heartbeats, however many other requests arrive", async () => {
         for (const host of CONTROL_PLANES) {
             const server = ["--server", `https://${findHost(host).address}:6443`];
             const metrics = await kubectlOk(lab, ...server, "get", "--raw", "/metrics");
@@ -125,7 +125,7 @@ export function stormCases(lab: ClusterLab): void {
         }
     });
 
-    it("evicts nothing when the balancers stay away until all workers count as failed", async () => {
+    it("evicts nothing when the load balancers stay down until all workers count as failed", async () => {
         const before = await podsOnWorkers();
         await power([...CONTROL_PLANES, ...BALANCERS], "off");
         await power(CONTROL_PLANES, "on");

@@ -12,7 +12,7 @@ import { type Stranger, podOn, sendVrrp } from "../strangers/vrrp";
 import { healthy } from "./healthy";
 import { kubectlOk } from "./pods";
 
-/** Skipper asks for routes once a second. */
+/** Skipper polls for routes once a second. */
 const ROUTES_MS = 5_000;
 
 /** For a cluster with an application pod on w1. Deletes the ingress's admission policy bindings, and leaves its Ingresses. */
@@ -29,13 +29,13 @@ export function strangerCases(lab: ClusterLab): void {
         "another host of the same network": () => ({ enter: [] }),
     };
     for (const [from, stranger] of Object.entries(strangers)) {
-        it(`leaves the address where it is when VRRP packets come from ${from}`, async () => {
+        it(`does not move the VIP when VRRP packets come from ${from}`, async () => {
             await whileProbing(
                 lab,
                 `vrrp-from-${from.replaceAll(/\W+/g, "-")}`,
                 async () => {
                     const seen = await sendVrrp(lab, stranger());
-                    // One line each: the number of looks and how many addresses there were, which never changed.
+                    // One line each: the number of polls, and the number of addresses, which must never change.
                     const owners = seen.map((text) => /^\s*\d+ ([01])$/.exec(text)?.[1]);
                     assert.deepEqual([...owners].sort(), ["0", "1"], seen.join("\n--\n"));
                 },
@@ -54,14 +54,14 @@ export function strangerCases(lab: ClusterLab): void {
         });
     }
 
-    it("takes Ingresses that say nothing of the kind", async () => {
+    it("admits Ingresses without such settings", async () => {
         const { status, stderr } = await apply(lab, "plain", {});
         assert.equal(status, 0, stderr);
         await served("plain");
     });
 
-    // From here on nothing comes back that was taken away.
-    it("serves no file and runs no code when nothing refuses such an Ingress", async () => {
+    // The bindings that are deleted from here on are not recreated.
+    it("serves no file and runs no code even if such an Ingress is admitted", async () => {
         await kubectlOk(lab, "delete", "validatingadmissionpolicybindings", "--all");
         await until({
             what: "the policies to be out of force",
@@ -87,7 +87,7 @@ export function strangerCases(lab: ClusterLab): void {
         await healthy(lab);
     });
 
-    it("sends nobody's requests anywhere else either", async () => {
+    it("does not redirect any requests either", async () => {
         const tries = {
             copied: TRIES["copy requests to somebody else"]!,
             leave: TRIES["ask somebody else for leave"]!,
@@ -105,7 +105,7 @@ export function strangerCases(lab: ClusterLab): void {
             for (const name of Object.keys(tries)) {
                 for (const file of ["/hostname", "/metrics"]) {
                     const answer = await ask(lab, name, file);
-                    // What the listener answers, and the proxy's own metrics.
+                    // The listener's response, and the ingress controller's metrics.
                     assert.doesNotMatch(answer, /stranger|skipper_|go_goroutines/, `${name}${file}`);
                 }
             }

@@ -7,7 +7,7 @@ export const HOSTS = ["lb1", "lb2", "cp1", "cp2", "cp3", "w1", "w2", "w3"];
 const NODES = HOSTS.slice(2);
 const BALANCERS = ["lb1", "lb2"];
 
-/** The boots in which hosts are, by their names. */
+/** Each host's boot ID, by host name. */
 export async function bootIds(lab: ClusterLab, hosts = HOSTS): Promise<ReadonlyMap<string, string>> {
     const read = async (host: string) => [host, await lab.on(host, "cat /proc/sys/kernel/random/boot_id")] as const;
     return new Map(await Promise.all(hosts.map(read)));
@@ -16,11 +16,14 @@ export async function bootIds(lab: ClusterLab, hosts = HOSTS): Promise<ReadonlyM
 export interface Traces {
     readonly boots: ReadonlyMap<string, string>;
     readonly nodes: readonly { readonly node: string; readonly cordoned: boolean; readonly marks: readonly string[] }[];
-    /** Of each balancer that was asked. */
+    /** For each load balancer that was queried. */
     readonly servers: readonly string[];
 }
 
-/** Everything that a run changes on hosts, nodes and balancers, as it is now; to be compared with an earlier time. */
+/**
+ * The current state of everything that a run changes on hosts, nodes and load balancers, for comparison before and
+ * after.
+ */
 export async function traces(lab: ClusterLab, hosts = HOSTS): Promise<Traces> {
     const [boots, nodes, servers] = await Promise.all([
         bootIds(lab, hosts),
@@ -30,7 +33,7 @@ export async function traces(lab: ClusterLab, hosts = HOSTS): Promise<Traces> {
     return { boots, nodes, servers };
 }
 
-/** Who holds the lock of runs; empty when nobody does. */
+/** The holder of the cluster lock; empty if it is free. */
 export async function lockHolder(lab: ClusterLab): Promise<string> {
     const lease = ["-n", "kube-system", "get", "lease", "quorate-maintenance", "--ignore-not-found"];
     const { status, stdout, stderr } = await lab.kubectl(...lease, "-o", "jsonpath={.spec.holderIdentity}");
@@ -38,13 +41,15 @@ export async function lockHolder(lab: ClusterLab): Promise<string> {
     return stdout;
 }
 
-/** A run that is over has left nothing behind: everything is as it was before, and nobody has the lock. */
+/** Asserts that a finished run has left nothing behind: the state is as before, and the lock is free. */
 export async function unchanged(lab: ClusterLab, before: Traces): Promise<void> {
     assert.deepEqual(await traces(lab), before);
     assert.equal(await lockHolder(lab), "");
 }
 
-/** Nothing is cordoned or tainted by us, every server is in service, no connection is passed on, the cluster is healthy. */
+/**
+ * Asserts that the cluster is healthy, with no cordon or taint of quorate, no drained server, and no forwarding rule.
+ */
 export async function nothingLeft(lab: ClusterLab): Promise<void> {
     const format = "jsonpath={range .items[*]}{.metadata.name}:{.spec.unschedulable}:{.spec.taints[*].key} {end}";
     const nodes = await lab.kubectl("get", "nodes", "-o", format);
@@ -62,7 +67,10 @@ export async function nothingLeft(lab: ClusterLab): Promise<void> {
     assert.doesNotMatch(await healthyStatus(lab), /maint|drain/);
 }
 
-/** When the node controller last marked each node NotReady, for want of renewals of its Lease. To be compared with an earlier time. */
+/**
+ * When the node controller last marked each node NotReady because its Lease was not renewed, for comparison before and
+ * after.
+ */
 export async function nodeTimeouts(lab: ClusterLab): Promise<readonly string[]> {
     const selector = "--field-selector=involvedObject.kind=Node,reason=NodeNotReady,source=node-controller";
     const format = 'jsonpath={range .items[*]}{.involvedObject.name} {.lastTimestamp}{"\\n"}{end}';
@@ -105,12 +113,12 @@ async function nodeMarks(lab: ClusterLab) {
     }));
 }
 
-/** `backend server state` of every server, the state as people set it: 0 is ready. */
+/** `backend server state` for every server, with the administrative state: 0 is ready. */
 function serverStates(lab: ClusterLab, balancer: string): Promise<string> {
     return lab.on(balancer, `${SHOW_STATE} | awk '$4 ~ /^(cp|w)[0-9]/ { print $2, $4, $7 }'`);
 }
 
-/** Backend, name, operational and administrative state of servers are the fields 2, 4, 6 and 7. */
+/** Fields 2, 4, 6 and 7 are a server's backend, name, operational state and administrative state. */
 export const SHOW_STATE = "echo 'show servers state' | socat - UNIX-CONNECT:/run/haproxy/admin.sock";
 
 /** `quorate diff` has compared everything, and found nothing. */

@@ -9,16 +9,16 @@ import { assertClean } from "./changed";
 import { healthy } from "./healthy";
 import { removeHosts, replaceHost } from "./inventory";
 
-/** 100 requests a second to the application beside those to the API, as `npm run lab -- reboot` has them. */
+/** 100 requests a second to the application, plus API probes, as in `npm run lab -- reboot`. */
 const LOAD = [...APPLICATION, "--rate", "100"];
 
 /** Removes w3, replaces lb2 by lb3, and lowers this process's CPU priority for good. */
 export function upDuringRebootCases(lab: ClusterLab): void {
-    it("takes no balancer and no worker out while the run is under way, and does so afterwards", async () => {
+    it("removes no load balancer or worker while the run is in progress, and removes them afterwards", async () => {
         assert.equal((await lab.lab("power", "lb3", "on")).status, 0);
         await moveAddressTo(lab, "lb2");
         await healthy(lab);
-        // Pulumi works on a machine of its own elsewhere: here it takes no processor time from the cluster.
+        // In production Pulumi runs on another machine, so it must take no CPU time from the cluster here.
         setPriority(constants.priority.PRIORITY_LOW);
         const measured = () => whileProbing(lab, "up-beside-reboot", upBesideAndAfter, LOAD);
         const places = await placesOfAddress(lab, ["lb1", "lb2", "lb3"], measured);

@@ -123,7 +123,7 @@ export async function assertPatched(lab: ClusterLab, hosts: readonly string[]): 
     }
 }
 
-/** The release whose binaries, files and processes a node has, all of them. @throws for a mixture */
+/** The release of a node's binaries, files and processes. @throws if they differ */
 export async function releaseOf(lab: ClusterLab, host: string): Promise<ReleaseName> {
     const found = await lab.on(
         host,

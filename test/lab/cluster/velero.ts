@@ -14,7 +14,7 @@ const NODES = ["cp1", "cp2", "cp3", "w1", "w2", "w3"];
 const VELERO = ["-n", "kube-system"];
 const BACKUPS: WorkloadsConfigInput["backups"] = { store: "offsite", secrets: "inClear" };
 
-/** A pod that keeps files, of an image that every node has and that has a shell. */
+/** A pod that stores files. Its image has a shell, and is on every node. */
 const SHOP = {
     apiVersion: "apps/v1",
     kind: "Deployment",
@@ -59,7 +59,7 @@ export function veleroCases(lab: ClusterLab): void {
         assert.equal(status, 0, stderr + stdout);
         return stdout;
     };
-    // Without the short limit of the lab's own `kubectl`: these wait.
+    // Without the short timeout of the lab's `kubectl`, because these commands wait.
     const kubectl = (...words: readonly string[]) => succeeded(lab.program("kubectl", ...words));
     const inShop = (...words: readonly string[]) => kubectl("-n", "shop", ...words);
     const velero = (...words: readonly string[]) => succeeded(lab.program(built.program, ...VELERO, ...words));
@@ -83,7 +83,7 @@ export function veleroCases(lab: ClusterLab): void {
         await inShop("rollout", "status", "deployment/web", "--timeout=120s");
     }
 
-    it("begin with one pulumi up, which finds nothing to change afterwards", async () => {
+    it("start with one pulumi up, which finds nothing to change afterwards", async () => {
         await up(BACKUPS);
         const locations = () => lab.kubectl(...VELERO, "get", "backupstoragelocations.velero.io");
         await untilPrinted("Velero to reach the store", 120_000, locations, /^default +Available/m);
@@ -91,7 +91,7 @@ export function veleroCases(lab: ClusterLab): void {
         assert.doesNotMatch(await succeeded(lab.pulumiWorkloads("stack", "export")), /lab-secret/);
     });
 
-    it("bring a deleted namespace back, with its pods and Secrets", async () => {
+    it("restore a deleted namespace, with its pods and Secrets", async () => {
         const manifest = path.join(lab.state, "shop.json");
         writeFileSync(manifest, JSON.stringify(SHOP));
         await kubectl("create", "namespace", "shop");
@@ -104,7 +104,7 @@ export function veleroCases(lab: ClusterLab): void {
         assert.equal(Buffer.from(word, "base64").toString(), "sesame");
     });
 
-    it("bring the files in its volumes back, when asked for them", async () => {
+    it("restore the files in its volumes, if configured to", async () => {
         await up({ ...BACKUPS, volumes: true });
         await inShop("exec", "deployment/web", "--", "sh", "-c", "echo sesame > /data/word");
         await backedUp("volumes");
@@ -112,7 +112,7 @@ export function veleroCases(lab: ClusterLab): void {
         assert.equal(await inShop("exec", "deployment/web", "--", "cat", "/data/word"), "sesame\n");
     });
 
-    it("are told by quorate status, which is not healthy when one fails", async () => {
+    it("are shown by quorate status, which is unhealthy when one fails", async () => {
         await healthy(lab);
         assert.match((await lab.quorate("status")).stdout, /^ +kube-system\/velero +Completed +\d{4}-/m);
         store.stop();
@@ -123,7 +123,7 @@ export function veleroCases(lab: ClusterLab): void {
         await store.start();
     });
 
-    it("end with the configuration, and stay in the store", async () => {
+    it("stop when their configuration is removed, and stay in the store", async () => {
         await up(undefined);
         assert.doesNotMatch((await lab.quorate("status")).stdout, /velero/i);
         assert.ok(readdirSync(path.join(store.folder, "velero/lab/backups")).includes("first"));

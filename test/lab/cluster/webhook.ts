@@ -2,7 +2,7 @@ import type { Notice } from "../../../maintenance/engine/notify";
 import type { ClusterLab } from "../clusterLab";
 import { Beside } from "./beside";
 
-/** A webhook where the lab's programs can reach it. It remembers what it is told. */
+/** A webhook that the lab's programs can reach. It records what it receives. */
 export class Webhook {
     private constructor(
         readonly url: string,
@@ -15,7 +15,7 @@ export class Webhook {
         return new Webhook(`http://${address}:${port}/`, server);
     }
 
-    /** The notices so far, as they were written. */
+    /** The raw notifications received so far. */
     get bodies(): readonly string[] {
         return this.server.said.split("\n").filter((line) => line.startsWith("{"));
     }

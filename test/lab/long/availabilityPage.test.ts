@@ -12,10 +12,10 @@ import { Duration } from "../../../model/duration";
 import { rebootedRun } from "../../fakes/rebootedRun";
 
 const BUDGET = { failed: 0, outage: undefined, minRate: 0.98, maxStall: Duration.milliseconds(500) };
-/** A browser on a machine that is busy with a lab. */
+/** Allows for a browser on a machine that is busy with a lab. */
 const BROWSER_SECONDS = 180;
 
-/** Nothing but the page: no extensions, updates or reports of the browser's own that would ask the network. */
+/** Disables the browser's extensions, updates and telemetry, which would use the network. */
 const FLAGS = [
     "--headless",
     "--no-sandbox",
@@ -27,7 +27,7 @@ const FLAGS = [
     "--hide-scrollbars",
 ];
 
-/** What the page does with the pointer, with what it shows then put where the test can read it. */
+/** Simulates the pointer on the page, and stores what the page then shows where the test can read it. */
 const PROBE = `<script>
 const problems = [];
 addEventListener("error", ({ message }) => problems.push(message));
@@ -91,7 +91,7 @@ describe("the availability page in Chromium", function () {
         return result;
     }
 
-    /** What a person would see and meet, from inside the page. */
+    /** What a user would see, collected inside the page. */
     async function look(name: string, width: number): Promise<Seen> {
         const watched = file(`${name}-watched`);
         writeFileSync(watched, readFileSync(file(name), "utf8").replace("<style>", `${PROBE}<style>`));
@@ -106,7 +106,7 @@ describe("the availability page in Chromium", function () {
         return JSON.parse(json.replaceAll("&quot;", '"').replaceAll("&amp;", "&")) as Seen;
     }
 
-    /** The picture's size and bytes. A picture of one colour has next to none. */
+    /** The screenshot's dimensions and size in bytes. A blank screenshot is very small. */
     async function picture(name: string, to: string, flags: readonly string[], width: number, height: number) {
         const png = file(to, "png");
         await chromium(file(name), [`--screenshot=${png}`, `--window-size=${width},${height}`, ...flags]);
@@ -133,12 +133,12 @@ describe("the availability page in Chromium", function () {
         assert.deepEqual([problems, loaded, marks, hosts], [[], [], 0, 8]);
     });
 
-    it("fits a telephone", async () => {
+    it("fits a phone screen", async () => {
         const { problems, tooWide, hosts, states } = await look("failures", 420);
         assert.deepEqual([problems, tooWide, hosts, states], [[], 0, 8, 14]);
     });
 
-    it("can be looked at, by day and by night", async () => {
+    it("renders in light and dark mode", async () => {
         const sizes = [1400, 1500] as const;
         const day = await picture("failures", "day", ["--blink-settings=preferredColorScheme=1"], ...sizes);
         const night = await picture("failures", "night", ["--blink-settings=preferredColorScheme=0"], ...sizes);

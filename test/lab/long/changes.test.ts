@@ -94,7 +94,7 @@ find /etc/containerd /etc/cni /etc/haproxy /etc/keepalived /etc/sysctl.d /etc/sy
     /etc/kubernetes/quorate/kubelet/*.conf /var/lib/kubelet/config.yaml -type f -exec sha256sum {} + 2>/dev/null | sort
 find /usr/local/bin /opt/cni/bin -type f -printf '%p %i %T@\\n' 2>/dev/null | sort`;
 
-/** One cluster for all of it, in this order. */
+/** The tests share one cluster and run in this order. */
 describe("changes of a cluster whose workers are full", function () {
     this.timeout(30 * 60_000);
     this.bail(true);

@@ -278,7 +278,7 @@ async function exits(client: Client, wanted: number, ...words: string[]): Promis
     return stderr + stdout;
 }
 
-/** Waits for a healthy one. */
+/** Waits for a healthy cluster. */
 async function status(client: Client): Promise<StatusReport> {
     const { stdout } = await untilPrinted("a healthy cluster", 120_000, () => client.quorate("status", "--json"), /./);
     return JSON.parse(stdout) as StatusReport;

@@ -9,7 +9,7 @@ import { STRANGE, throughBastion } from "../deploy/strangeHosts";
 import { applied, preparedCluster } from "../preparedCluster";
 import { PATIENT_RUN } from "../probing";
 
-/** One cluster for all of it, in this order. */
+/** The tests share one cluster and run in this order. */
 describe("a cluster of strange hosts, which the user deploy reaches through a bastion", function () {
     this.timeout(20 * 60_000);
     const lab = new ClusterLab();
@@ -21,7 +21,7 @@ describe("a cluster of strange hosts, which the user deploy reaches through a ba
     });
     after(async () => lab.stop());
 
-    it("is made by one pulumi up, which finds nothing to change afterwards", async () => {
+    it("is created by one pulumi up, which finds nothing to change afterwards", async () => {
         const { seconds } = await applied(lab);
         console.log(`      made in ${seconds.toFixed(1)} s`);
         const { status, stdout, stderr } = await lab.pulumi("preview", "--expect-no-changes");
@@ -34,14 +34,14 @@ describe("a cluster of strange hosts, which the user deploy reaches through a ba
         for (const host of HOSTS) assert.match(stdout, new RegExp(`\\b${host}\\b`));
     });
 
-    it("refuses hosts of somebody else as worker, control planes and balancer, and touches none", async () => {
+    it("refuses hosts that are already in use as worker, control planes and load balancer, and touches none", async () => {
         await offer.prepare();
         await offer.refused();
     });
 
-    it("touches none of them when they are taken out of the configuration", () => offer.takenBack());
+    it("touches none of them when they are removed from the configuration", () => offer.takenBack());
 
-    it("has a host of each kind rebooted by quorate", async () => {
+    it("reboots a host of each role", async () => {
         const hosts = ["w1", "cp1", "lb1"];
         const before = await bootIds(lab, hosts);
         const chosen = hosts.flatMap((host) => ["--host", host]);
@@ -52,7 +52,7 @@ describe("a cluster of strange hosts, which the user deploy reaches through a ba
         await nothingLeft(lab);
     });
 
-    it("lets a worker go by pulumi up, drained and reset", async () => {
+    it("removes a worker with pulumi up, which drains and resets it", async () => {
         removeHosts(lab, ["w3"]);
         await applied(lab);
         await healthy(lab);
@@ -61,7 +61,7 @@ describe("a cluster of strange hosts, which the user deploy reaches through a ba
         await assertClean(lab, "w3");
     });
 
-    it("is destroyed while hosts of somebody else stand in its configuration: its own are clean, those as ever", async () => {
+    it("is destroyed while its configuration lists foreign hosts, which stay unchanged while its own are cleaned", async () => {
         await offer.refused();
         const { status, stdout, stderr } = await lab.pulumi("destroy", "--yes", "--skip-preview");
         assert.equal(status, 0, stderr + stdout);

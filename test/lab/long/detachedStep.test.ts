@@ -9,12 +9,12 @@ import { driveStep } from "../drivenStep";
 import type { HostsLab } from "../hostsLab";
 import { startedHost } from "../startedHost";
 
-/** FAILURES F50: what a step has said is known this long after the step has ended and the host can be reached. */
+/** A step's result must arrive within this time, once the step has finished and the host is reachable. */
 const BOUND_MS = 10_000;
 const HOST = "w1";
 
 const SSH_SESSIONS = "sshd(-session)?: root@notty";
-/** Notes each time it begins, goes on until the test lets it end, and notes when it ends. */
+/** A script that records each start, runs until the test releases it, and records its end. */
 const SCRIPT =
     "echo begun >>/root/begun; until [ -e /root/go ]; do sleep 0.05; done; date +%s%3N >/root/ended; echo done";
 const NOTES = ["begun", "go", "ended", "restarted"];
@@ -38,7 +38,7 @@ describe("a step on a lab host whose connection breaks (F50)", function () {
         await arrivedOnce(hosts, await outcome, killed);
     });
 
-    it("runs once, and its result arrives, when sshd was down when it ended", async () => {
+    it("runs once, and its result arrives, when sshd was down as it finished", async () => {
         const outcome = drive(hosts);
         await seen(hosts, "begun");
         const outage = `systemctl stop ssh; pkill -KILL -f '${SSH_SESSIONS}'; touch /root/go; sleep 8; systemctl start ssh; date +%s%3N >/root/restarted`;
@@ -47,7 +47,7 @@ describe("a step on a lab host whose connection breaks (F50)", function () {
     });
 
     for (const seconds of [4, 9, 25]) {
-        it(`runs once, and its result arrives, when it ends while no packet passes, for ${seconds} s`, async () => {
+        it(`runs once, and its result arrives, when it finishes during a network partition of ${seconds} s`, async () => {
             const outcome = drive(hosts);
             await seen(hosts, "begun");
             await passPackets(hosts, false);
@@ -59,7 +59,7 @@ describe("a step on a lab host whose connection breaks (F50)", function () {
         });
     }
 
-    it("is told to have been interrupted, and is not run again, when the host reboots", async () => {
+    it("is reported as interrupted, and is not run again, when the host reboots", async () => {
         const outcome = drive(hosts);
         await seen(hosts, "begun");
         await hosts.lab("ssh", HOST, "systemctl reboot");
@@ -77,7 +77,7 @@ describe("a step on a lab host whose connection breaks (F50)", function () {
     });
 });
 
-/** A file of the host's root user, as the machine sees it. */
+/** The local path of a file in the host's /root. */
 function note(hosts: HostsLab, name: string): string {
     return path.join(hosts.state, "hosts", HOST, "root/root", name);
 }
@@ -90,7 +90,7 @@ function letGo(hosts: HostsLab): void {
     writeFileSync(note(hosts, "go"), "");
 }
 
-/** Waits until a note was written, and returns it. */
+/** Waits until the script has written a record, and returns it. */
 function seen(hosts: HostsLab, name: string): Promise<string> {
     return until({
         what: `the note ${name}`,
@@ -101,12 +101,12 @@ function seen(hosts: HostsLab, name: string): Promise<string> {
     });
 }
 
-/** Runs the step from the lab's network; not awaited, it goes on beside what is done to the host. */
+/** Starts the step from the lab's network. It keeps running while the test disturbs the host. */
 function drive(hosts: HostsLab): Promise<StepOutcome> {
     return driveStep(hosts, HOST, SCRIPT, { user: "root" });
 }
 
-/** @param healed when the host could be reached again, in milliseconds since 1970 */
+/** @param healed when the host became reachable again, in milliseconds since 1970 */
 async function arrivedOnce(hosts: HostsLab, { stdout, error, at }: StepOutcome, healed: number): Promise<void> {
     assert.equal(stdout, "done\n", error);
     assert.equal(read(hosts, "begun"), "begun\n");
@@ -118,7 +118,7 @@ async function arrivedOnce(hosts: HostsLab, { stdout, error, at }: StepOutcome, 
     assert.equal(await hosts.on(HOST, "ls -A /run/quorate/steps"), "");
 }
 
-/** Lets packets between the driver and the host pass or not, in both directions; neither end is told. */
+/** Silently drops, or allows again, all packets between the quorate process and the host. */
 async function passPackets(hosts: HostsLab, pass: boolean): Promise<void> {
     const state = pass ? "3" : "0"; // forwarding, disabled: kernel.org, if_bridge.h
     const { status, stderr } = await hosts.inNamespace([

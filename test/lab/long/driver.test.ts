@@ -9,21 +9,24 @@ import { suiteCluster } from "../clusterLab";
 import { disturbed, phases, type Disturbance } from "../disturbedRun";
 import { PATIENT_RUN, ROUTE } from "../probing";
 
-/** Twice as long as the lock lives without renewal. */
+/** Twice the time after which an unrenewed lock expires. */
 const STOPPED_MS = 120_000;
 const INTERRUPTED = 130;
 
 /** Only these phases: QUORATE_PHASES=evict-rest,hand-over-address npm run test:long -- driver */
 const CHOSEN = process.env["QUORATE_PHASES"]?.split(",");
 
-/** A run whose driver loses its output, its terminal or its time: nothing is left behind, or `quorate resume` finishes it. */
+/**
+ * The quorate process loses its output or its terminal, or is paused. It must leave nothing behind, or `quorate resume`
+ * must finish the run.
+ */
 describe("the driver of a reboot", function () {
     this.timeout(3 * 60 * 60_000);
     const lab = suiteCluster();
 
     before(() => startApplications(lab));
 
-    it("finishes when nobody reads its output after three lines, as before `| head -3`", async () => {
+    it("finishes when its output is closed after three lines, as by `| head -3`", async () => {
         const before = await bootIds(lab, ["w1"]);
         const driver = lab.startQuorate("reboot", "--host", "w1", ...PATIENT_RUN);
         const ended = once(driver, "exit");
@@ -40,7 +43,7 @@ describe("the driver of a reboot", function () {
         await nothingOfUs();
     });
 
-    it("puts its host back or finishes it at a SIGHUP in the middle of each phase, and is resumed", () =>
+    it("rolls its host back or finishes it at a SIGHUP in each phase, and is resumed", () =>
         throughAllPhases({
             once: true,
             phaseKey: (role, phase) => `${phase} of a ${role}`,
@@ -51,7 +54,7 @@ describe("the driver of a reboot", function () {
             },
         }));
 
-    it("comes to its end, or is resumed to it, when it is stopped for two minutes in the middle of each phase", () =>
+    it("finishes, or can be resumed, when it is paused for two minutes in each phase", () =>
         throughAllPhases({
             once: false,
             phaseKey: (_role, phase) => phase,
@@ -61,7 +64,7 @@ describe("the driver of a reboot", function () {
                 driver.signal("SIGCONT");
             },
             afterwards({ code, said, met }) {
-                // One that was let alone has no reason to fail.
+                // An undisturbed process must succeed.
                 assert.ok(code === 0 || met.length > 0, `exit status ${code}: ${said}`);
                 return Promise.resolve();
             },
@@ -71,7 +74,7 @@ describe("the driver of a reboot", function () {
         afterwards(driven: Awaited<ReturnType<typeof disturbed>>): Promise<void>;
     }
 
-    /** Reboots all hosts, and again, until each phase was met. */
+    /** Repeats a reboot of all hosts until each phase has been disturbed. */
     async function throughAllPhases(way: Way): Promise<void> {
         const isChosen = (key: string) => CHOSEN?.some((phase) => key.split(" ")[0] === phase) ?? true;
         const pending = new Set(phases(way).filter(isChosen));
@@ -86,20 +89,20 @@ describe("the driver of a reboot", function () {
                 await way.afterwards(driven);
                 if (code === 0 || code === INTERRUPTED) assert.deepEqual(await settings(), before);
             }
-            // What a whole run of all hosts does not meet, no further one will.
+            // A phase that a complete run does not reach will not occur in another run.
             isWhole = pending.size === 0 || pending.size === left;
         }
         assert.deepEqual([...pending], []);
         await nothingOfUs();
     }
 
-    /** What a run changes on nodes and balancers, without the boots. */
+    /** The state that a run changes on nodes and load balancers, without the boot IDs. */
     async function settings() {
         const { nodes, servers } = await traces(lab);
         return { nodes, servers, preferences: await preferences() };
     }
 
-    /** What keepalived is told of the virtual address; nothing after a boot. */
+    /** keepalived's preference for the VIP; empty after a boot. */
     function preferences(): Promise<string[]> {
         const balancers = HOSTS.filter((host) => host.startsWith("lb"));
         return Promise.all(balancers.map((host) => lab.on(host, `grep -v '^0$' ${PREFERENCE_FILE} || true`)));

@@ -13,7 +13,9 @@ import { API, whileProbing } from "../probing";
 const FOUNDERS = ["lb1", "lb2", "cp1", "w1"];
 const SPARE = ["cp2", "cp3"];
 
-/** One cluster for all of it, in this order: the last test leaves one of its first three control planes. */
+/**
+ * The tests share one cluster and run in this order. The last one keeps only one of the three original control planes.
+ */
 describe("a broken control plane", function () {
     this.timeout(20 * 60_000);
     const lab = new ClusterLab();
@@ -37,7 +39,7 @@ describe("a broken control plane", function () {
 function illMemberCases(lab: ClusterLab): void {
     const members = async () => (await lab.quorate("etcd", "members")).stdout;
 
-    // Changes nothing unless --grep has left out the group before.
+    // Only has an effect if --grep has skipped the previous group.
     before(async () => {
         removeHosts(lab, ["cp2", "cp3"]);
         addHosts(lab, ["cp2", "cp3"]);
@@ -60,14 +62,14 @@ function illMemberCases(lab: ClusterLab): void {
         assert.match(said, /stopping: /);
     }
 
-    it("leads where it is told to, and no request of the API fails", async () => {
+    it("transfers leadership to the named member, and fails no API request", async () => {
         for (const host of ["cp2", "cp3"]) {
             await whileProbing(lab, `leads-${host}`, () => heals(lab, "etcd", "move-leader", host), API);
             assert.match(await members(), new RegExp(`${host}\\b.*leader`));
         }
     });
 
-    it("is relieved of the lead when its disk is slow, which holds up everybody (F18)", async () => {
+    it("loses its leadership when its slow disk delays all requests (F18)", async () => {
         const leader = /^ *(cp\d) .* leader /m.exec(await members())?.[1] ?? "";
         const heal = slowDisk(lab, leader, 14);
         try {
@@ -89,7 +91,7 @@ function illMemberCases(lab: ClusterLab): void {
         await healthy(lab);
     });
 
-    it("gives room back to the disk, one after the other, and no request of the API fails", async () => {
+    it("defragments one member at a time, and fails no API request", async () => {
         await whileProbing(
             lab,
             "defrag",
@@ -101,7 +103,7 @@ function illMemberCases(lab: ClusterLab): void {
         );
     });
 
-    it("is found when its data is not that of the others, and gets theirs", async () => {
+    it("is detected when its data differs from the other members', and gets their data", async () => {
         await lab.on("cp1", `${KUBECTL} create configmap flipped --from-literal=word=${WORD}`);
         assert.equal((await lab.quorate("etcd", "check")).status, 0);
         await lab.on("cp2", FLIP);
@@ -120,7 +122,7 @@ function illMemberCases(lab: ClusterLab): void {
         },
     };
     for (const [what, { host, loss }] of Object.entries(losses)) {
-        it(`has everything again when it ${what}`, async () => {
+        it(`recovers all data when it ${what}`, async () => {
             await lab.on(host, `systemctl stop kubelet; pkill -KILL -x etcd; ${loss}; systemctl start kubelet`);
             const { status, stdout } = await lab.quorate("etcd", "members");
             assert.equal(status, 4, stdout);
@@ -130,7 +132,7 @@ function illMemberCases(lab: ClusterLab): void {
         });
     }
 
-    it("is named before its disk is full, and the others serve when it is (F15)", async () => {
+    it("is reported before its disk is full, and the other members serve once it is (F15)", async () => {
         await lab.on("cp3", ON_SMALL_DISK);
         await healthyBut(/cp3: .*free on the disk of its etcd data/);
         await lab.on("cp3", "head -c 1G /dev/zero >/var/lib/etcd/fill 2>/dev/null || true");
@@ -140,7 +142,7 @@ function illMemberCases(lab: ClusterLab): void {
         await healthy(lab);
     });
 
-    it("takes writes again when its database was full (F16)", async () => {
+    it("accepts writes again after its database was full (F16)", async () => {
         await lab.on("cp1", FILL);
         const { status, stdout } = await lab.quorate("status");
         assert.equal(status, 4);
@@ -151,7 +153,7 @@ function illMemberCases(lab: ClusterLab): void {
         await healthy(lab);
     });
 
-    it("goes on alone when the two others are lost, and gets them back reinstalled", async () => {
+    it("continues alone when the two others are lost, and adds them again after their reinstallation", async () => {
         await lab.on("cp1", `${KUBECTL} create configmap before-loss`);
         for (const host of ["cp2", "cp3"]) assert.equal((await lab.lab("power", host, "off")).status, 0);
         await healsUnwatched(/stop-etcd/, "recover");
@@ -169,7 +171,7 @@ function illMemberCases(lab: ClusterLab): void {
 
 const KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
 const WORD = "like-no-other-word";
-/** Where its file has the word, another letter begins it; etcd reads it anew from there. */
+/** Changes the word's first letter in the database file, which etcd then reads again. */
 const FLIP = `database=/var/lib/etcd/member/snap/db
 for at in $(grep --only-matching --byte-offset --text ${WORD} $database | cut -d: -f1); do
     printf X | dd of=$database bs=1 seek=$at conv=notrunc status=none
@@ -177,5 +179,5 @@ done`;
 const STOP = "systemctl stop kubelet; pkill -KILL -x etcd";
 /** Lab hosts share a disk. */
 const ON_SMALL_DISK = `${STOP}; cp -a /var/lib/etcd /root/etcd && mount -t tmpfs -o size=600m,mode=700 tmpfs /var/lib/etcd && cp -a /root/etcd/. /var/lib/etcd/ && systemctl start kubelet`;
-/** What it had before is older than what it has told the others. */
+/** Its earlier data is older than what it has acknowledged to the other members. */
 const ON_OWN_DISK = `${STOP}; umount --lazy /var/lib/etcd; rm -rf /var/lib/etcd/member /root/etcd; systemctl start kubelet`;

@@ -4,10 +4,10 @@ import type { Finished } from "../../../lab/process";
 import type { HostsLab } from "../hostsLab";
 import { startedHost } from "../startedHost";
 
-/** Prints the name of the shell that was given it, in any shell. */
+/** Prints the name of the shell that runs it. Works in any shell. */
 const PARENT = "sh -c 'ps -o comm= -p $PPID'; true";
 
-/** What the lab promises of hosts that are not plain; the product's own tests on them build upon it. */
+/** Tests the lab's host traits, on which the product's tests with such hosts rely. */
 describe("lab hosts with traits", function () {
     this.timeout(120_000);
     let hosts: HostsLab;
@@ -18,10 +18,10 @@ describe("lab hosts with traits", function () {
     after(async () => hosts?.stop());
 
     const start = (host: string, traits: string) => hosts.lab("power", host, "on", "--traits", traits);
-    /** As somebody from outside comes to a host behind the bastion. */
+    /** Connects from outside to a host behind the bastion. */
     const through = (host: string, command: string) => hosts.login(LOGIN_USER, host, command, "bastion");
 
-    it("let only their user in, through the bastion, who becomes root by a sudo without /usr/local", async () => {
+    it("accept only their user, through the bastion, with a sudo whose PATH lacks /usr/local", async () => {
         succeeded(await start("w1", "deploy,bastioned,dash,noisy,proxied,comma"));
         assert.equal((await hosts.login(LOGIN_USER, "w1", "true")).status, 255);
         assert.equal((await hosts.login("root", "w1", "true", "bastion")).status, 255);
@@ -30,13 +30,13 @@ describe("lab hosts with traits", function () {
         assert.match(stdout, /deploy\nroot\n\/usr\/sbin:\/usr\/bin:\/sbin:\/bin\n$/);
     });
 
-    it("print at each login without a terminal, with nothing that ends the line", async () => {
+    it("print text without a final newline at each login without a terminal", async () => {
         const { stdout, stderr } = await through("w1", "echo answer");
         assert.match(stdout, /^Welcome to this host\n[^]*last maintenance: answer\n$/);
         assert.match(stderr, /Authorised users only/);
     });
 
-    it("name a proxy and write a decimal comma in every environment, sudo's and that of services as well", async () => {
+    it("set a proxy and a decimal comma in every environment, including sudo's and that of services", async () => {
         for (const command of ["env", "sudo -n env"]) {
             const { stdout } = await through("w1", command);
             for (const name of ["http_proxy", "HTTP_PROXY", "https_proxy", "HTTPS_PROXY"])
@@ -60,7 +60,7 @@ describe("lab hosts with traits", function () {
         });
     }
 
-    it("have the traits with which they were made, until they are made anew, if wanted with other host keys", async () => {
+    it("keep their traits until they are recreated, optionally with new host keys", async () => {
         const refused = await start("w1", "deploy,fish");
         assert.equal(refused.status, 1);
         assert.match(
@@ -74,7 +74,7 @@ describe("lab hosts with traits", function () {
         assert.equal(await hosts.on("w1", "getent passwd deploy || echo none"), "none");
     });
 
-    it("are refused when a trait is unknown, with all there are", async () => {
+    it("are refused for an unknown trait, with the list of known traits", async () => {
         const { status, stderr } = await start("w4", "deploy,loud");
         assert.equal(status, 2);
         assert.match(stderr, /unknown trait loud; expected one or more of\n {2}deploy: .*\n {2}bastioned: /);

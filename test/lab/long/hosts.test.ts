@@ -33,7 +33,7 @@ describe("lab hosts", function () {
     });
     after(async () => hosts?.stop());
 
-    it("boot from nothing to an SSH answer in seconds", async () => {
+    it("boot and respond to SSH within seconds", async () => {
         const started = Date.now();
         const { status, stderr } = await hosts.lab("power", "w1", "on");
         assert.equal(status, 0, stderr);
@@ -55,11 +55,11 @@ describe("lab hosts", function () {
         assert.deepEqual(await installed(), quoratePackages);
     });
 
-    it("let the timers of their programs be late", async () => {
+    it("allow their programs timer slack", async () => {
         assert.equal(await hosts.on("w1", "cat /proc/self/timerslack_ns"), String(timerSlackNs));
     });
 
-    it("hold the bundle whose checksums were promised", async () => {
+    it("contain the bundle with the published checksums", async () => {
         const bundle = "/opt/quorate/bundle";
         assert.equal(await hosts.on("w1", `cd ${bundle} && sha256sum --quiet --check SHA256SUMS && echo good`), "good");
         const sums = await hosts.on("w1", `sha256sum ${bundle}/SHA256SUMS`);
@@ -67,7 +67,7 @@ describe("lab hosts", function () {
         assert.equal(await hosts.on("w1", `${bundle}/bin/kubelet --version`), "Kubernetes v1.36.3");
     });
 
-    it("hold the cluster's images, imported", async () => {
+    it("have the cluster's images imported", async () => {
         const containerd = "systemd-run --quiet --unit=containerd-try /opt/quorate/bundle/bin/containerd";
         const ctr = "/opt/quorate/bundle/bin/ctr --namespace k8s.io";
         const ready = `timeout 30 sh -c 'until ${ctr} version >/dev/null 2>&1; do sleep 0.1; done'`;
@@ -91,13 +91,13 @@ describe("lab hosts", function () {
         assert.equal(await hosts.on("w1", "cat /root/note"), "kept");
     });
 
-    it("are left alone when they are told to start while they run", async () => {
+    it("are not restarted by a start while they are running", async () => {
         const before = await hosts.on("w1", bootId);
         assert.equal((await hosts.lab("power", "w1", "on")).status, 0);
         assert.equal(await hosts.on("w1", bootId), before);
     });
 
-    it("lose power without a word to their peers", async () => {
+    it("lose power without closing their connections", async () => {
         const connection = hosts.watchConnection("10.89.0.31");
         await seen(connection, /open/);
         assert.equal((await hosts.lab("power", "w1", "off")).status, 0);
@@ -108,7 +108,7 @@ describe("lab hosts", function () {
         connection.stop();
     });
 
-    it("say goodbye when they are shut down, and stay down", async () => {
+    it("close their connections at a shutdown, and stay down", async () => {
         assert.equal((await hosts.lab("power", "w1", "on")).status, 0);
         assert.equal(await hosts.on("w1", "cat /root/note"), "kept");
         const connection = hosts.watchConnection("10.89.0.31");
@@ -133,13 +133,13 @@ describe("lab hosts", function () {
         assert.equal(await hosts.on("w1", "cat /root/note"), "kept");
     });
 
-    it("can be spare ones, started by name", async () => {
+    it("include spare hosts, which are started by name", async () => {
         assert.equal((await hosts.lab("power", "w4", "on")).status, 0);
         assert.equal(await hosts.on("w4", "hostname -I"), "10.89.0.34");
         assert.match((await hosts.lab("status")).stdout, /w4 .* on .* answers/);
     });
 
-    it("are new after a reset, with the SSH host key they had", async () => {
+    it("are new after a reset, but keep their SSH host key", async () => {
         const key = "cut -d' ' -f1,2 /etc/ssh/ssh_host_ed25519_key.pub";
         await hosts.on("w4", "echo old > /root/note");
         const before = await hosts.on("w4", key);
@@ -148,7 +148,7 @@ describe("lab hosts", function () {
         assert.equal(await hosts.on("w4", key), before);
     });
 
-    it("end with the exit status of a command run on them", async () => {
+    it("return the exit status of a command that is run on them", async () => {
         assert.equal((await hosts.lab("ssh", "w4", "exit", "7")).status, 7);
     });
 
@@ -174,7 +174,7 @@ describe("lab hosts", function () {
         await assertNothingLeft(hosts);
     });
 
-    it("are not needed to interrupt a first start: it ends with 130 and leaves nothing half made", async () => {
+    it("leave nothing half built when the first start is interrupted, which exits with 130", async () => {
         const cache = path.join(path.dirname(hosts.state), "empty-cache");
         mkdirSync(cache);
         const start = hosts.startLab(["up"], { QUORATE_CACHE: cache });

@@ -5,7 +5,7 @@ import { led } from "../cluster/led";
 import { served } from "../cluster/served";
 import { suiteCluster } from "../clusterLab";
 
-/** One cluster for all of it, in this order: each part leaves it healthy for the next. */
+/** The groups share one cluster and run in this order. Each leaves it healthy. */
 describe("the life of a cluster on the lab", function () {
     this.timeout(20 * 60_000);
     const lab = suiteCluster();

@@ -17,7 +17,7 @@ describe("a cluster with a load balancer on every node", function () {
     this.timeout(90 * 60_000);
     const lab = profileCluster("local-balancer");
 
-    /** Each node with its state and since when, from an API server itself. */
+    /** Each node's state and transition time, read directly from an API server. */
     async function readiness(): Promise<string> {
         const ready = '{.status.conditions[?(@.type=="Ready")]';
         const each = `{range .items[*]}{.metadata.name} ${ready}.status} ${ready}.lastTransitionTime}{"\\n"}{end}`;
@@ -27,7 +27,9 @@ describe("a cluster with a load balancer on every node", function () {
         return stdout;
     }
 
-    /** Changes whether nodes have load balancers of their own, with the application under load. No node may be anything but Ready. */
+    /**
+     * Enables or disables the node-local load balancers, with the application under load. Every node must stay Ready.
+     */
     async function switched(localBalancer: boolean): Promise<void> {
         const before = await readiness();
         lab.configure((cluster) => ({ ...cluster, endpoint: { ...cluster.endpoint, localBalancer } }));
@@ -50,7 +52,7 @@ describe("a cluster with a load balancer on every node", function () {
     }
 
     describe("in operation", () => {
-        it("has kubelet, kube-proxy and flannel dial it on every node", dialledEverywhere);
+        it("has kubelet, kube-proxy and flannel connect to it on every node", dialledEverywhere);
 
         it("keeps all nodes Ready while every other load balancer is off", async () => {
             const before = await readiness();
@@ -64,7 +66,7 @@ describe("a cluster with a load balancer on every node", function () {
         });
 
         it("boots a node meanwhile", async () => {
-            // flannel writes it when it has begun and heard of its node.
+            // flannel writes this file once it has started and read its Node.
             const network = "/run/flannel/subnet.env";
             await lab.on("w3", `rm ${network} && sync`);
             for (const state of ["off", "on"]) assert.equal((await lab.lab("power", "w3", state)).status, 0);
@@ -80,7 +82,7 @@ describe("a cluster with a load balancer on every node", function () {
             await healthy(lab);
         });
 
-        it("takes them all away again under load, and nobody dials them", async () => {
+        it("removes them all under load, and no client still connects to them", async () => {
             await switched(false);
             for (const node of NODES) {
                 assert.notEqual(await kubeletServer(node), LOCAL, node);
@@ -90,7 +92,7 @@ describe("a cluster with a load balancer on every node", function () {
             }
         });
 
-        it("gives them back under load", async () => {
+        it("adds them again under load", async () => {
             await switched(true);
             await dialledEverywhere();
         });

@@ -8,13 +8,13 @@ import { addHosts, removeHosts, replaceHost } from "../cluster/inventory";
 import { applied, preparedCluster } from "../preparedCluster";
 import { API, whileProbing } from "../probing";
 
-/** These are started, and wait. */
+/** Spare hosts, which are started now and join later. */
 const OTHERS = ["w2", "cp2", "cp3", "cp4", "cp5", "lb3"];
 
 /** With five control planes, the rate of {@link API} alone saturates two slow cores, and health checks time out. */
 const WITH_FIVE = ["--api-rate", "10"];
 
-/** One cluster for all of it, in this order. Every change is one `pulumi up`. */
+/** The tests share one cluster and run in this order. Every change is one `pulumi up`. */
 describe("a cluster whose hosts change", function () {
     this.timeout(20 * 60_000);
     const lab = new ClusterLab();
@@ -29,7 +29,10 @@ describe("a cluster whose hosts change", function () {
 });
 
 function membershipCases(lab: ClusterLab): void {
-    /** One `pulumi up` under reads and writes of the API, of which none may fail; then the cluster is whole. */
+    /**
+     * Runs `pulumi up` during API reads and writes. Asserts that none fails, and that the cluster is healthy
+     * afterwards.
+     */
     async function changes(name: string, controlPlanes: readonly string[], load = API): Promise<void> {
         // On two cores, the SSH commands of `quorate status` starve five etcd members.
         const isCrowded = controlPlanes.length > 3;
@@ -55,7 +58,7 @@ function membershipCases(lab: ClusterLab): void {
     }
 
     it("starts with one control plane and two workers", async () => {
-        // Changes nothing unless --grep has left out the group before.
+        // Only has an effect if --grep has skipped the previous group.
         removeHosts(lab, ["w2"]);
         addHosts(lab, ["w2"]);
         await applied(lab);
@@ -72,13 +75,13 @@ function membershipCases(lab: ClusterLab): void {
         await changes("three-to-five", ["cp1", "cp2", "cp3", "cp4", "cp5"], WITH_FIVE);
     });
 
-    it("shrinks from five to three, the first one among those that go", async () => {
+    it("shrinks from five to three, and removes the first control plane", async () => {
         removeHosts(lab, ["cp1", "cp3"]);
         await changes("five-to-three", ["cp2", "cp4", "cp5"], WITH_FIVE);
         for (const host of ["cp1", "cp3"]) await assertClean(lab, host);
     });
 
-    it("has two control planes replaced at once", async () => {
+    it("replaces two control planes at once", async () => {
         await withTheirImages("cp1", "cp3");
         replaceHost(lab, "cp2", "cp1");
         replaceHost(lab, "cp4", "cp3");
@@ -86,7 +89,7 @@ function membershipCases(lab: ClusterLab): void {
         for (const host of ["cp2", "cp4"]) await assertClean(lab, host);
     });
 
-    it("has a control plane replaced that is dead", async () => {
+    it("replaces a dead control plane", async () => {
         await withTheirImages("cp2");
         assert.equal((await lab.lab("power", "cp5", "off")).status, 0);
         await untilDown(lab, "cp5");
@@ -94,35 +97,37 @@ function membershipCases(lab: ClusterLab): void {
         await changes("dead-replaced", ["cp1", "cp2", "cp3"]);
     });
 
-    it("takes a control plane back that was installed anew under its old name", async () => {
+    it("rejoins a control plane that was reinstalled under its old name", async () => {
         await installedAnew("cp3");
         await untilDown(lab, "cp3");
         await changes("control-plane-installed-anew", ["cp1", "cp2", "cp3"]);
     });
 
-    it("takes a worker back that was installed anew under its old name", async () => {
+    it("rejoins a worker that was reinstalled under its old name", async () => {
         await installedAnew("w2");
         await changes("worker-installed-anew", ["cp1", "cp2", "cp3"]);
     });
 
-    it("has a balancer replaced", async () => {
+    it("replaces a load balancer", async () => {
         replaceHost(lab, "lb2", "lb3");
         await changes("balancer-replaced", ["cp1", "cp2", "cp3"]);
         await assertClean(lab, "lb2");
     });
 
-    it("takes a balancer back that was installed anew under its old name", async () => {
+    it("rejoins a load balancer that was reinstalled under its old name", async () => {
         await installedAnew("lb3");
         await changes("balancer-installed-anew", ["cp1", "cp2", "cp3"]);
     });
 
-    /** New hosts, which have their images. Here all hosts share one disk: etcd would wait for it while images are imported. */
+    /**
+     * Starts new hosts and waits for their images. Lab hosts share one disk, so a later image import would stall etcd.
+     */
     async function withTheirImages(...hosts: readonly string[]): Promise<void> {
         const { status, stderr } = await lab.lab("reset", ...hosts);
         assert.equal(status, 0, stderr);
     }
 
-    /** A new host in a host's place, with nothing of the old one but name and address; the configuration has its new key. */
+    /** Reinstalls a host under the same name and address, and pins its new key in the configuration. */
     async function installedAnew(host: string): Promise<void> {
         const { status, stderr } = await lab.lab("reset", host, "--new-keys");
         assert.equal(status, 0, stderr);

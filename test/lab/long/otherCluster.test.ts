@@ -77,13 +77,13 @@ function recreatedCluster(topology): void {
         await lab.stop();
     });
 
-    it("does not take the lost one's state by mistake", async () => {
+    it("does not restore the lost cluster's snapshot by mistake", async () => {
         const { status, stderr } = await restored();
         assert.equal(status, 4, stderr);
         assert.match(stderr, /it is of an earlier cluster named lab.* add --from-cluster lab/);
     });
 
-    it("gets it when that is said, and runs its pods on the workers that there are", async () => {
+    it("restores it when explicitly asked to, and runs its pods on the remaining workers", async () => {
         const { status, stdout, stderr } = await restored("--from-cluster", "lab");
         assert.equal(status, 0, stderr + stdout);
         assert.equal(await readUids(), uids);
@@ -101,7 +101,7 @@ function recreatedCluster(topology): void {
         await healthy(lab);
     });
 
-    it("has its own keys alone, and reads every Secret with them", async () => {
+    it("keeps only its own keys, and reads every Secret with them", async () => {
         assert.deepEqual(await encryption(), keys);
         const word = "{.data.word}";
         const kept = await kubectlOk(lab, "-n", "team", "get", "secret", "kept", "-o", `jsonpath=${word}`);
@@ -111,7 +111,7 @@ function recreatedCluster(topology): void {
         assert.match(given, /system:serviceaccount:team:robot/);
     });
 
-    it("is what pulumi believes, and can be made as it was before the restore", async () => {
+    it("matches Pulumi's state, and can undo the restore", async () => {
         const { status, stdout } = await lab.pulumi("preview", "--expect-no-changes");
         assert.equal(status, 0, stdout);
         const undone = await lab.quorate("restore", "--undo", "--key", store.keyFile, "--yes");

@@ -87,7 +87,7 @@ describe("a cluster with a worker that is powered off", function () {
         );
     });
 
-    it("takes the worker back as the same node", async () => {
+    it("returns the worker to service as the same node", async () => {
         assert.equal((await lab.lab("power", "w3", "on")).status, 0);
         declare(undefined);
         assert.match((await applied(lab)).stdout, /w3 returns to service/);

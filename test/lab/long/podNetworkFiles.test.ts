@@ -22,8 +22,8 @@ describe("the CNI configuration of a lab host", function () {
     });
     after(async () => hosts?.stop());
 
-    // A systemd that loads its units anew has no eye on the file meanwhile; kubeadm makes it do so while flannel starts.
-    it("is written though systemd reloads at the moment flannel writes the subnet", async () => {
+    // systemd does not watch the file during a daemon-reload, which kubeadm triggers while flannel starts.
+    it("is written even if systemd reloads just as flannel writes the subnet", async () => {
         const reloads = "for i in 1 2 3 4 5; do systemctl daemon-reload; done";
         await hosts.on(HOST, `${reloads} & systemctl daemon-reload; ${flannelWrites("10.244.1.1/24")}; wait`);
         assert.match(await configured(hosts, "10.244.1.0/24"), /"type": "bridge"/);
@@ -34,7 +34,7 @@ describe("the CNI configuration of a lab host", function () {
         await configured(hosts, "10.244.7.0/24");
     });
 
-    it("is there again after a reboot", async () => {
+    it("is recreated after a reboot", async () => {
         await hosts.on(HOST, `rm ${CONFIGURATION} && systemctl enable --quiet ${UNITS} && sync`);
         for (const state of ["off", "on"]) {
             const { status, stderr } = await hosts.lab("power", HOST, state);
@@ -45,13 +45,13 @@ describe("the CNI configuration of a lab host", function () {
     });
 });
 
-/** As flannel does it: a file beside, then renamed. */
+/** Writes a temporary file and renames it, as flannel does. */
 function flannelWrites(subnet: string): string {
     const text = `FLANNEL_NETWORK=10.244.0.0/16\\nFLANNEL_SUBNET=${subnet}\\nFLANNEL_MTU=1500\\nFLANNEL_IPMASQ=true\\n`;
     return `mkdir -p /run/flannel && printf '${text}' >${SUBNET}.new && mv ${SUBNET}.new ${SUBNET}`;
 }
 
-/** The CNI configuration once it names the subnet. @throws Error when it never does */
+/** Waits until the CNI configuration names the subnet, and returns it. @throws Error after a timeout */
 function configured(hosts: HostsLab, subnet: string): Promise<string> {
     const named = `grep -qF ${subnet} ${CONFIGURATION} 2>/dev/null`;
     return hosts.on(HOST, `timeout 10 sh -c "until ${named}; do sleep 0.05; done" && cat ${CONFIGURATION}`);

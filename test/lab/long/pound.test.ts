@@ -12,7 +12,7 @@ describe("a cluster behind Pound", function () {
     this.timeout(40 * 60_000);
     const lab = profileCluster("pound");
 
-    /** A service account that may do everything, and no certificate. */
+    /** A service account with all permissions, and no client certificate. */
     async function byToken(): Promise<readonly string[]> {
         const binding = [
             "clusterrolebinding",
@@ -29,7 +29,7 @@ describe("a cluster behind Pound", function () {
     }
 
     describe("in operation", () => {
-        it("knows people by their certificates and by tokens, and believes nobody who only says who he is", async () => {
+        it("authenticates users by certificate and by token, and ignores identity headers from clients", async () => {
             assert.match(await kubectlOk(lab, "auth", "whoami"), /kubeadm:cluster-admins/);
             assert.match(
                 await kubectlOk(lab, ...(await byToken()), "auth", "whoami"),
@@ -45,7 +45,7 @@ describe("a cluster behind Pound", function () {
             assert.match(stdout, /"code": 401/);
         });
 
-        it("passes everything on that people do with kubectl, by a certificate and by a token", async () => {
+        it("forwards all kubectl operations, with a certificate and with a token", async () => {
             for (const who of [[], await byToken()]) {
                 const kubectl = (...words: readonly string[]) => kubectlOk(lab, ...who, ...words);
                 const watch = goesOn(...who, "get", "configmaps", "--watch", "--output=name");
@@ -58,7 +58,7 @@ describe("a cluster behind Pound", function () {
             }
         });
 
-        it("passes ports on, and logs as they are written, by a certificate and by a token", async () => {
+        it("supports port forwarding and streamed logs, with a certificate and with a token", async () => {
             const [pod = ""] = /^pod\/web-.*$/m.exec(await kubectlOk(lab, "get", "pods", "--output=name")) ?? [];
             for (const [word, who] of Object.entries({ certificate: [], token: await byToken() })) {
                 const logs = goesOn(...who, "logs", "--follow", pod);
@@ -75,7 +75,7 @@ describe("a cluster behind Pound", function () {
         const running: Beside[] = [];
         after(() => running.forEach((program) => program.signal("SIGTERM")));
 
-        /** `kubectl` with words that go on until it is stopped, after the tests. */
+        /** Starts a long-running `kubectl` command, which is stopped after the tests. */
         function goesOn(...words: readonly string[]): Beside {
             const program = new Beside(lab.startProgram("kubectl", ...words));
             running.push(program);

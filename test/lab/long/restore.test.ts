@@ -7,7 +7,7 @@ import { lockHolder } from "../cluster/traces";
 import { suiteCluster } from "../clusterLab";
 
 const OBJECTS = 10_000;
-/** Objects of one file: kubectl asks in turn, and several of it side by side. */
+/** Objects per file. kubectl sends one request at a time, so several run in parallel. */
 const AT_ONCE = 1000;
 
 describe("a cluster that goes back to a snapshot", function () {
@@ -23,7 +23,7 @@ describe("a cluster that goes back to a snapshot", function () {
     describe("in a restore that is killed", () => killedRestoreCases(lab));
 
     describe("with 10,000 objects", () => {
-        it("has every object of then with its UID, and its application has lost no request", async () => {
+        it("has every object of the snapshot with its UID, and fails no request to its application", async () => {
             await lab.on("cp1", MAKE_OBJECTS);
             const before = await uids();
             const created = await lab.quorate("snapshot", "create", "--host", "cp2");
@@ -36,7 +36,7 @@ describe("a cluster that goes back to a snapshot", function () {
             await controllersWork(lab);
         });
 
-        it("stays as it is at a signal before the data is exchanged, and is restored at one after that", async () => {
+        it("is unchanged after a signal before the data swap, and is restored after a later signal", async () => {
             const words = ["restore", snapshot, "--key", snapshotKey(lab)];
             const kept = () => lab.on("cp1", `${KUBECTL} get configmap kept --ignore-not-found -o name`);
             await lab.on("cp1", `${KUBECTL} create configmap kept`);
@@ -50,7 +50,7 @@ describe("a cluster that goes back to a snapshot", function () {
             await controllersWork(lab);
         });
 
-        it("has what it had before, when the restore is undone", async () => {
+        it("has its previous data after the restore is undone", async () => {
             await lab.on("cp1", `${KUBECTL} create configmap after`);
             const { status, stderr } = await lab.quorate("restore", "--undo", "--key", snapshotKey(lab), "--yes");
             assert.equal(status, 0, stderr);

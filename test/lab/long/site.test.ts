@@ -19,7 +19,7 @@ const OWN_LOGIN = `useradd -m ops && cp -r /root/.ssh /home/ops && chown -R ops 
 echo 'ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops
 printf 'Port 22\\nPort 2222\\n' >/etc/ssh/sshd_config.d/20-port.conf && systemctl restart ssh`;
 
-/** One site for all of it, in this order. */
+/** The tests share one site and run in this order. */
 describe("a site with a mirror and a private registry", function () {
     this.timeout(20 * 60_000);
     const lab = new ClusterLab();

@@ -51,7 +51,7 @@ const WEBHOOK = {
     ],
 };
 
-/** One cluster for all of it, in this order. */
+/** The tests share one cluster and run in this order. */
 describe("an upgrade that goes wrong", function () {
     this.timeout(30 * 60_000);
     this.bail(true);
@@ -66,7 +66,7 @@ describe("an upgrade that goes wrong", function () {
     });
     after(async () => lab.stop());
 
-    it("is refused with every objection at once, before anything stops", async () => {
+    it("is refused with every finding at once, before anything stops", async () => {
         const before = await traces(lab);
         await lab.on("w2", "echo >>/usr/local/lib/quorate/staged/files/usr/local/bin/kubelet");
         await lab.on("w3", "ctr -n k8s.io images rm registry.k8s.io/kube-proxy:v1.36.3");

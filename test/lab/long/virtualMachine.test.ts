@@ -44,7 +44,10 @@ const WORKLOAD = [
     },
 ];
 
-/** One cluster for all of it, in this order: one control plane that is also the load balancer, and the virtual machine. */
+/**
+ * The tests share one cluster and run in this order. It has the virtual machine, and one control plane that is also the
+ * load balancer.
+ */
 describe("a virtual machine with stock Debian 12", function () {
     this.timeout(30 * 60_000);
     this.bail(true);

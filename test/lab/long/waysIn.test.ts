@@ -6,7 +6,7 @@ import { startedHost } from "../startedHost";
 
 const HOST = "w1";
 const LOGIN_SHELLS = ["bash", "dash", "fish", "csh"];
-/** Only bash knows pipefail and arrays; a proxy or a comma in the environment would show. */
+/** Needs bash for pipefail and arrays, and reveals a proxy or a decimal comma in the environment. */
 const SCRIPT = `set -o pipefail; words=(one two); echo "$(id -un) \${#words[@]} $PATH"
 env | grep -i proxy || echo no proxy
 awk 'BEGIN { printf "%.1f\\n", 0.5 }'; ls /nowhere 2>&1 | sed 's/.*: //' || true`;
@@ -26,7 +26,7 @@ describe("a step of quorate on a host that only a user with sudo reaches, throug
     after(async () => hosts?.stop());
 
     for (const shell of LOGIN_SHELLS) {
-        it(`runs in bash as root, and only its own words come back, when the login shell is ${shell}`, async () => {
+        it(`runs in bash as root, and returns only its own output, when the login shell is ${shell}`, async () => {
             const traits = ["deploy", "bastioned", "noisy", "proxied", "comma", ...(shell === "bash" ? [] : [shell])];
             const { status, stderr } = await hosts.lab("reset", HOST, "--traits", traits.join(","));
             assert.equal(status, 0, stderr);
