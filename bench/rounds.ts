@@ -1,7 +1,7 @@
-/** What is measured round by round, until the person interrupts. */
+/** Results that are collected round by round, until the user interrupts. */
 export interface Rounds<Name extends string, Figures> {
     readonly stop: AbortSignal;
-    /** Takes the figures of one thing. @param round counted from 0 */
+    /** Records the figures of one subject. @param round counted from 0 */
     readonly measured: (round: number, name: Name, figures: Figures) => void;
     /** Rounds in which anything was measured. */
     readonly done: () => Partial<Record<Name, Figures>>[];

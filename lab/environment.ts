@@ -8,8 +8,8 @@ export function kubeconfigPath(): string {
 }
 
 /**
- * Environment variables with which a shell works on the lab's cluster; `$PATH` stands for what the shell has.
- * @param pulumi what `pulumi` needs, its PATH reduced to the folders it adds
+ * The environment variables that point a shell at the lab's cluster. `$PATH` stands for the shell's current PATH.
+ * @param pulumi the variables that `pulumi` needs, with only the added directories in PATH
  */
 export function labEnvironment(
     bundleDirectory: string | undefined,

@@ -7,7 +7,7 @@ export interface MachineProcess {
     readonly words: readonly string[];
 }
 
-/** Every process there is, this program excepted. */
+/** Every process except this one. */
 export function machineProcesses(): MachineProcess[] {
     return readdirSync("/proc")
         .filter((entry) => /^\d+$/.test(entry))

@@ -4,7 +4,7 @@ import { LabError } from "./errors";
 import { run } from "./process";
 import type { Progress } from "./progress";
 
-/** Programs the lab calls, and the Debian packages that bring them. */
+/** The programs that the lab runs, and their Debian packages. */
 const packageOf: Readonly<Record<string, readonly string[]>> = {
     "systemd-nspawn": ["systemd-container"],
     mmdebstrap: ["mmdebstrap", "debian-archive-keyring"],
@@ -58,7 +58,7 @@ export const bmcPrograms: readonly string[] = ["ipmi_sim", "ipmitool", "fence_ip
 /** What the tests with a real dnf need. */
 export const dnfPrograms: readonly string[] = ["dnf", "rpmbuild", "createrepo_c", "cpio"];
 
-/** Asked for only when something must be built, a page looked at, a packet forged, a snapshot taken, or completions tried. */
+/** Needed only to build, view a page, forge a packet, take a snapshot, or test completions. */
 const onDemand = [
     "gcc",
     "iptables",
@@ -86,10 +86,10 @@ const onDemand = [
     ...dnfPrograms,
 ];
 
-/** What hosts need of the machine. */
+/** The programs that lab hosts need on this machine. */
 export const hostPrograms: readonly string[] = Object.keys(packageOf).filter((program) => !onDemand.includes(program));
 
-/** Installs the programs that are not there. @throws LabError naming them when the machine has no apt */
+/** Installs the missing programs. @throws LabError naming them if the machine has no apt */
 export async function ensurePrograms(programs: readonly string[], progress: Progress): Promise<void> {
     const missing = programs.filter((program) => !isInstalled(program));
     if (missing.length === 0) return;

@@ -24,7 +24,7 @@ const WARNINGS: readonly Rule[] = [
     containerdWarnings,
 ];
 
-/** What is accepted in a configuration, but probably does not do what it is meant to. */
+/** Warnings about settings that are valid, but probably do not have the intended effect. */
 export function clusterWarnings(config: ClusterConfig): ConfigProblem[] {
     return WARNINGS.flatMap((rule) => rule(config));
 }

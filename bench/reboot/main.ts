@@ -25,7 +25,7 @@ interface Options {
     readonly json?: string;
 }
 
-/** Instead of the article's 300 s. */
+/** The default pause between hosts. The published loop that way (a) follows waits 300 s. */
 const PAUSE = Duration.seconds(10);
 
 const DESCRIPTION = `Reboots the lab's hosts in several ways under the same load, and compares what users notice and how long it takes.
@@ -55,7 +55,7 @@ async function bench({ rounds, pause, json, ...options }: Options): Promise<void
     }
 }
 
-/** The hosts that every way reboots; undefined if quorate also reboots the load balancers. */
+/** The hosts that every compared method reboots; undefined if quorate also reboots the load balancers. */
 function commonHosts({ hosts, stateful }: Profile, workersOnly: boolean): string[] | undefined {
     const withRole = (role: string): string[] => hosts.filter((name) => findHost(name).role === role);
     if (!workersOnly) return stateful ? [...withRole("worker"), ...withRole("controlPlane")] : undefined;

@@ -7,20 +7,20 @@ export type WayName = (typeof wayNames)[number];
 
 /** One step of a hand-written loop on a host. */
 export type HandStep =
-    /** The host's ingress servers to maint on every balancer. */
+    /** Sets the host's ingress servers to maint on every load balancer. */
     | "withdraw-ingress"
     | "drain"
     /** Requests the reboot without waiting for it. */
     | "reboot"
-    /** 30 s, whatever the host does meanwhile. */
+    /** Waits 30 s, whatever the host does meanwhile. */
     | "fixed-wait"
-    /** Until the host has booted and its node says Ready. */
+    /** Waits until the host has booted and its node is Ready. */
     | "await-node"
     | "uncordon"
-    /** Until the database of a stateful profile is healthy. */
+    /** Waits until the database of a stateful profile is healthy. */
     | "await-database"
     | "restore-ingress"
-    /** Before the next host; not after the last. */
+    /** Pauses before the next host, so not after the last. */
     | "pause";
 
 /** One method of rebooting. */
@@ -66,7 +66,7 @@ export function handHosts(inventory: ClusterInventory): string[] {
     return roles.flatMap((role) => inventoryHosts(inventory, role).map(({ name }) => name));
 }
 
-/** What each host goes through, as plain data. The pause keeps hosts apart, so the last one has none. */
+/** The steps of each host, as plain data. The last host has no pause. */
 export function handPlan(
     steps: readonly HandStep[],
     hosts: readonly string[],

@@ -11,7 +11,7 @@ export interface ApiChild {
     close(): void;
 }
 
-/** @throws LabError when the process ends before it serves */
+/** @throws LabError if the process exits before it serves */
 export async function startApiChild(): Promise<ApiChild> {
     const child = fork(path.join(__dirname, "apiProcess.ts"));
     const told = (): Promise<Told> =>

@@ -4,7 +4,7 @@ import { run } from "../process";
 import type { Progress } from "../progress";
 import { projectDirectory } from "./pulumi";
 
-/** The folders that `npm run build` compiles, and from which it copies the scripts for hosts. */
+/** The directories that `npm run build` compiles, and from which it copies the host scripts. */
 const SOURCES = ["model", "steps", "components", "stacks", "maintenance", "policies", "lab"];
 
 /** Compiles quorate and the lab's engine if any source is newer than the last build. */

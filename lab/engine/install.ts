@@ -36,7 +36,7 @@ export const standInPlugins: readonly PluginVersion[] = [
     { name: "kubernetes", version: "4.32.0" },
 ];
 
-/** Folder of the compiled stand-ins, whether this module runs compiled or from its source. */
+/** The directory of the compiled stand-ins, whether this module runs compiled or from source. */
 function compiledEngine(): string {
     const root = __filename.endsWith(".ts") ? resolve(__dirname, "../../dist") : resolve(__dirname, "../..");
     return join(root, "lab/engine");

@@ -17,7 +17,7 @@ export function machineCgroups(): CgroupLayout {
     return parseCgroupLayout(readFileSync("/proc/self/mountinfo", "utf8"));
 }
 
-/** Reads the layout from the text of /proc/self/mountinfo. Version 1 as soon as one hierarchy of it is mounted. */
+/** Parses the layout from /proc/self/mountinfo. It is cgroup v1 if any v1 hierarchy is mounted. */
 export function parseCgroupLayout(mountinfo: string): CgroupLayout {
     const mounts = mountinfo
         .split("\n")
@@ -30,12 +30,12 @@ export function parseCgroupLayout(mountinfo: string): CgroupLayout {
     };
 }
 
-/** Name of the control group above those of all hosts; differs per state folder, so that labs never share one. */
+/** The name of the parent cgroup of all hosts. It depends on the state directory, so that labs never share one. */
 export function labCgroup(state = stateDirectory()): string {
     return `quorate-lab-${createHash("sha256").update(state).digest("hex").slice(0, 8)}`;
 }
 
-/** The host's own control group in every hierarchy. @param state the lab's state folder */
+/** The host's cgroup in every hierarchy. @param state the lab's state directory */
 export function hostCgroups(layout: CgroupLayout, host: string, state = stateDirectory()): string[] {
     return layout.hierarchies.map((hierarchy) => path.join(hierarchy, labCgroup(state), host));
 }
@@ -72,7 +72,7 @@ export async function createHostCgroups(
     }
 }
 
-/** Processes of the host, its own supervisor among them. @param state the lab's state folder */
+/** The host's processes, including its supervisor. @param state the lab's state directory */
 export function hostProcesses(layout: CgroupLayout, host: string, state = stateDirectory()): number[] {
     return [...new Set(hostCgroups(layout, host, state).flatMap(processesBelow))];
 }
@@ -99,7 +99,7 @@ export function processesBelow(group: string): number[] {
     });
 }
 
-/** The group and all below it, deepest last. */
+/** The cgroup and its descendants, deepest last. */
 function groupsBelow(group: string): string[] {
     try {
         const below = readdirSync(group, { withFileTypes: true }).filter((entry) => entry.isDirectory());
@@ -113,7 +113,7 @@ async function removeTree(group: string): Promise<void> {
     for (const folder of groupsBelow(group).reverse()) await rmdir(folder).catch(() => undefined);
 }
 
-/** Version 2 only: lets the groups below use the controllers. Fails harmlessly where a controller is not to be had. */
+/** cgroup v2 only: enables the controllers for child cgroups. Fails harmlessly if a controller is unavailable. */
 async function delegateControllers(group: string): Promise<void> {
     const file = path.join(group, "cgroup.subtree_control");
     for (const controller of ["cpu", "cpuset", "io", "memory", "pids"]) {

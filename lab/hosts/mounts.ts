@@ -4,7 +4,7 @@ import { finish, run } from "../process";
 import { stateDirectory } from "../settings";
 import type { HostFolders } from "./folders";
 
-/** Mount points at or below a folder, deepest first, from the text of /proc/self/mountinfo. */
+/** The mount points at or below a directory, deepest first, from the text of /proc/self/mountinfo. */
 export function mountsBelow(mountinfo: string, folder: string): string[] {
     return mountinfo
         .split("\n")
@@ -42,7 +42,7 @@ export async function mountEtcdDisk({ data: { etcd }, etcdDisk }: HostFolders): 
     await run("mount", ["-o", "loop", etcdDisk, etcd]);
 }
 
-/** Unmounts everything at or below a folder, detaching what is still in use. */
+/** Unmounts everything at or below a directory, and detaches mounts that are still in use. */
 export async function unmountBelow(folder: string): Promise<void> {
     for (const mountPoint of mountsBelow(await readFile("/proc/self/mountinfo", "utf8"), folder)) {
         const plain = await finish("umount", [mountPoint]);

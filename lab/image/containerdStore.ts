@@ -13,11 +13,11 @@ import { recipeHash } from "../settings";
 import { until } from "../wait";
 
 const namespace = "k8s.io";
-/** Every containerd gives itself an id at its first start; hosts must not share one. */
+/** containerd creates an ID at its first start, which hosts must not share. */
 const containerdIdentity = "io.containerd.grpc.v1.introspection";
 
 /**
- * A containerd data folder that holds every image of the bundle, unpacked. Made once with the bundle's own containerd.
+ * A containerd data directory with every image of the bundle, unpacked. It is built once, with the bundle's containerd.
  * @param more other image archives to import, from the cache
  */
 export async function ensureContainerdStore(
@@ -96,8 +96,8 @@ async function startContainerd(
 }
 
 /**
- * Gives a new host its containerd folder. Image contents are linked, because nobody changes them in place; databases
- * are copied, because every host writes its own. Without a store the folder is empty.
+ * Creates a new host's containerd directory. Image contents never change in place, so they are hard-linked. Databases
+ * are copied, because every host writes to them. Without a store, the directory is empty.
  */
 export async function copyContainerdStore(store: string | undefined, target: string): Promise<void> {
     await rm(target, { recursive: true, force: true });

@@ -6,14 +6,14 @@ import { flannelObjects } from "../../steps/network/flannel";
 
 const API_VERSION = "kubeadm.k8s.io/v1beta4";
 
-/** What `kubeadm init` makes and joining hosts are told. */
+/** The secrets that `kubeadm init` and the joining hosts share. */
 export interface JoinSecrets {
     readonly token: string;
-    /** Key under which `--upload-certs` leaves the certificates for further control planes; 64 hex digits. */
+    /** The key with which `--upload-certs` encrypts the certificates for further control planes; 64 hex digits. */
     readonly certificateKey: string;
 }
 
-/** Random ones. */
+/** Generates random secrets. */
 export function newSecrets(): JoinSecrets {
     return {
         token: `${randomBytes(3).toString("hex")}.${randomBytes(8).toString("hex")}`,
@@ -28,9 +28,8 @@ export interface InitChanges {
 }
 
 /**
- * Preflight checks that the lab's hosts cannot satisfy, whoever creates the cluster: the verification refuses cgroup v1
- * whatever the kubelet is told, and a container may not see how the kernel was configured. Debian's etcd is older than
- * kubeadm requires.
+ * The preflight checks that lab hosts cannot pass: system verification refuses cgroup v1 whatever kubelet's settings
+ * are, and a container may not see the kernel's configuration. Debian's etcd is older than kubeadm requires.
  */
 const UNSATISFIABLE = ["SystemVerification", "ExternalEtcdVersion"];
 

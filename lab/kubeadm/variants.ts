@@ -45,7 +45,7 @@ export async function downloadVariant(name: VariantName, progress: Progress): Pr
     for (const part of VARIANTS[name].parts) await part.download?.(progress);
 }
 
-/** Those of the hosts that balance the API, which discovery is told about. */
+/** The hosts that run an API load balancer, which are passed to discovery. */
 export function apiBalancers(name: VariantName, hosts: readonly string[]): string[] {
     if (VARIANTS[name].endpoint !== labNetwork.virtualAddress) return [];
     return hosts.filter((host) => findHost(host).role === "loadBalancer");

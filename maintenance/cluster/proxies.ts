@@ -16,7 +16,7 @@ export interface LastSync {
 
 /** What kube-proxy reports. */
 export interface ProxyReadings {
-    /** Those whose pods are ready; none in a cluster without kube-proxy. */
+    /** The kube-proxies whose pods are ready; none in a cluster without kube-proxy. */
     list(): Promise<readonly ServiceProxy[]>;
     /** Queries them from one host. @returns by node; without those that are unreachable, unhealthy, or older than Kubernetes 1.33 */
     lastSyncs(from: string, proxies: readonly ServiceProxy[]): Promise<ReadonlyMap<string, LastSync>>;

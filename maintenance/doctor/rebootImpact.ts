@@ -32,7 +32,7 @@ export async function rebootImpact(inventory: ClusterInventory, api: ApiCaller):
     );
 }
 
-/** The same for a terminal, without a final newline; empty if there is nothing. */
+/** The reboot impact as terminal text, without a final newline; empty if there is none. */
 export function rebootImpactText({ impact = [], impactError }: RebootImpact): string {
     const title = "What users would notice in a reboot:";
     return impactError ? `${title} not checked (${printable(impactError)})` : impactText(impact, title, "-o json");

@@ -167,7 +167,7 @@ async function execute<C extends Context>(
             : "the run resumed during its outage"
         : (session.whyUnmeasured ?? "--no-probe");
     if (isRolling && measured === undefined) io.stderr.write(`quorate: availability was not measured (${why})\n`);
-    // An unattended run has its own advice. This one names the application's URL, so it goes to no webhook.
+    // An unattended run has its own advice. This advice names the application's URL, so it is not sent to a webhook.
     if (ended.isForBudget && supervisor === undefined)
         io.stderr.write(`quorate: ${budgetAdvice(run, session, { measured, counts, leftAtStart }).join("\n")}\n`);
     // The prober's verdict decides the exit status of a run that has succeeded.
@@ -212,7 +212,7 @@ async function startProber<C extends Context>(
     }
 }
 
-/** Also to the run's log, which outlasts a closed terminal. */
+/** Prints the verdict, and writes it to the run's log, which outlasts a closed terminal. */
 function printVerdict({ code, summary, report }: ProberResult, display: Display, { io, format }: Session): void {
     const why = code === 0 ? "" : code === 1 ? "the error budget is exceeded; " : "the measurement is inconclusive; ";
     (format === undefined ? io.stdout : io.stderr).write(summary);

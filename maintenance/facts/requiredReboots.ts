@@ -4,7 +4,7 @@ import type { HostReadings } from "../cluster/hosts";
 import { valueOf } from "./queryResult";
 import { hostQueries } from "./hostQueries";
 
-/** Whether each host requires a reboot. A host that cannot tell within the timeout is missing. */
+/** Whether each host requires a reboot. A host that does not respond within the timeout is left out. */
 export async function requiredReboots(
     inventory: ClusterInventory,
     hosts: HostReadings,

@@ -15,11 +15,11 @@ const UNSCHEDULED_NOTE = "unscheduled";
 export interface WorkloadRecord extends Workload {
     /** Its ready pods that can run only on this node. */
     readonly bound: readonly PodIdentity[];
-    /** Only of a custom resource, or with bound pods: whether a PDB selects its pods. */
+    /** Whether a PDB selects its pods. Set only for a custom resource, or a workload with bound pods. */
     readonly hasBudget?: boolean;
     /** UIDs of its pods with volumes whose PDB allowed no disruption, such as a primary. */
     readonly guarded?: readonly string[];
-    /** By UID, the PDBs that selected only one of those. */
+    /** By UID, the PDBs that selected exactly one of those pods. */
     readonly primaries?: Readonly<Record<string, string>>;
     /** Added by the drain: the scheduler found no other node for a replacement. */
     readonly waitsForNode?: boolean;
@@ -73,7 +73,10 @@ export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | 
     await notes.write(WORKLOADS_NOTE, JSON.stringify(records));
 }
 
-/** A workload that has recovered since the plan loses its excuse; one that got worse gains none. Undefined means all pods. */
+/**
+ * If a workload has recovered since the plan, it must return to its current count. If it got worse, the planned count
+ * still applies. Undefined means all pods.
+ */
 function stricter(before: number | undefined, now: number | undefined): number | undefined {
     return before === undefined || now === undefined ? undefined : Math.max(before, now);
 }

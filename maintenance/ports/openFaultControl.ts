@@ -13,7 +13,7 @@ import { openLaneSources } from "./openLaneSources";
 import { inventoryHost } from "../adapters/ssh/inventoryHost";
 import type { Remote } from "../adapters/ssh/remote";
 
-/** Faults over SSH. @param timeout of each request */
+/** Injects faults over SSH. @param timeout the timeout of each request */
 export function openFaultControl(
     remote: Remote,
     access: ClusterAccess,

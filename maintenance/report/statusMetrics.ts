@@ -4,7 +4,7 @@ import type { StatusReport } from "./statusShape";
 
 type Series = readonly [labels: Readonly<Record<string, string>>, value: number | boolean | null];
 
-/** `rebootRequired` lacks the hosts that cannot tell. */
+/** `rebootRequired` lacks the hosts for which it is unknown. */
 type MetricsInput = StatusReport & {
     readonly rebootRequired?: Readonly<Record<string, boolean>>;
     readonly power?: PowerRecord;

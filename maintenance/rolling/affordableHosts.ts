@@ -23,7 +23,7 @@ export function affordableHosts(
 }
 
 /**
- * Ends the advice of a refusal with the option that selects the affordable part of its plan; empty if there is none.
+ * Advice to append to a refusal: the option that selects the hosts that can be maintained; empty if there are none.
  * @param byRole whether `--role` can replace the operator's selection
  */
 export function selectionAdvice(run: PlannedRun, byRole: boolean): string {

@@ -66,7 +66,7 @@ export function recordedWorkloads({ journal, inventory }: PlanRun): { host: stri
     return [...new Map(all.map((each) => [`${ownerKey(each.record)} ${each.record.bound.length > 0}`, each])).values()];
 }
 
-/** @param isNew whether its node is of the last step */
+/** @param isNew whether the workload's node belongs to the last step */
 function workloadConditions({ settings, reporter }: PlanRun, record: WorkloadRecord, isNew: boolean): Condition[] {
     const { policy, deadlines, baseline } = settings;
     const isBound = record.bound.length > 0 || record.waitsForNode === true;

@@ -17,7 +17,7 @@ export const BEFORE_SHUTDOWN: Readonly<Record<InventoryHost["role"], Steps>> = {
     worker: [[before], ...DRAIN, [moveLeaderAway], [moveServiceAddresses], [again]],
     "control-plane": [
         [before],
-        // First: it reloads HAProxy on the host, which forgets then what servers are set to (TRAPS 20).
+        // This comes first: it reloads HAProxy on the host, which resets the states of its servers (TRAPS 20).
         [handOverAddress],
         ...DRAIN,
         [moveLeaderAway, withdrawApi],

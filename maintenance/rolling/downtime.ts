@@ -20,10 +20,13 @@ export function rollingDowntime(outages: Downtime["outages"]): Downtime {
     };
 }
 
-/** Enough that some are up. */
+/** How many hosts are probed: enough that some are up. */
 const WITNESSES = 5;
 
-/** Tells a host that is down from an operator who is cut off. With a single host, nothing can. */
+/**
+ * Distinguishes a host that is down from a machine that cannot reach the cluster. That is impossible with a single
+ * host.
+ */
 async function reachesCluster(
     { hosts }: ClusterInventory,
     control: RollingContext["ports"]["hosts"],

@@ -15,7 +15,7 @@ const ownSettings = z.object({ drain: z.object({ by: z.string(), reason: z.strin
 /** Run settings, plus who drains the host and why. */
 type DrainSettings = RunSettings & z.output<typeof ownSettings>;
 
-/** From the journal. @throws ZodError */
+/** Parses the settings from the journal. @throws ZodError */
 export function readDrainSettings(stored: unknown): DrainSettings {
     return { ...readSettings(stored), ...ownSettings.parse(stored) };
 }

@@ -12,7 +12,10 @@ export async function readDrains(cluster: MaintenanceCluster): Promise<DrainReco
     return cluster.ports(undefined, () => undefined).drains.read();
 }
 
-/** The same for a command that also works without the API. A drained host then counts as one that has failed. */
+/**
+ * Reads the drained hosts for a command that also works without the API. Without the API, a drained host counts as
+ * failed.
+ */
 export function knownDrains(cluster: MaintenanceCluster): Promise<DrainRecord> {
     return readDrains(cluster).catch((error: unknown) => {
         if (error instanceof StoredFormatError) throw error;

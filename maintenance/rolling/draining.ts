@@ -136,7 +136,7 @@ export const DRAINING: Pick<
         const facts = await gatherDisruptionFacts(inventory, surveyed, wanted)
             .then(async (found) => ({ ...found, ...(await queryPods(found.pods, left, surveyed, true)) }))
             .catch(() => undefined);
-        // A single host may go whenever its gate passes.
+        // A batch of one host can start whenever its gate passes.
         if (facts === undefined) return left.slice(0, 1);
         const isInPlace = !drainedHosts(plan).some((name) => left.includes(name));
         return batches(left, facts, { maxParallelWorkers: left.length, runId, isInPlace })[0] ?? [];
@@ -161,7 +161,7 @@ function probedRoute({ probeIngress, probeIngressHost }: DrainRequest): RunSetti
     return route && { hostHeader: route.host, path: route.path, isOptional: true };
 }
 
-/** The settings that a request asks for. */
+/** The run settings for a request. */
 export function drainSettings(request: DrainRequest): RunSettings {
     const { window, hookBefore, hookAfter, ingressHost: hostHeader, ingressPath: path } = request;
     return {

@@ -21,10 +21,10 @@ import type { RunMirror } from "../cluster/runStore";
 import type { ServiceReadings } from "../cluster/services";
 import type { Guard } from "../engine/action";
 
-/** Every reading of a port. The compiler asks for each of them; whatever else a port can do changes something. */
+/** Lists every read-only method of a port, which the compiler enforces. All other methods count as changes. */
 type Names<Port> = Readonly<Record<keyof Port, true>>;
 
-/** A new port does not compile until it has its line. */
+/** A new port does not compile until it is listed here. */
 const READINGS: Record<
     Exclude<keyof ClusterPorts, "lease" | "unattended" | "components" | "clock" | "at" | "survey">,
     object
@@ -121,7 +121,10 @@ const READINGS: Record<
 
 type Method = (...args: unknown[]) => Promise<unknown>;
 
-/** The same ports, each whole under the lock's guard but for its readings (F48). The lease is the lock itself. */
+/**
+ * Wraps the ports so that every method except the read-only ones verifies the lock first. The Lease is the lock itself,
+ * and is not wrapped.
+ */
 export function fencedPorts(ports: ClusterPorts, guard: Guard): ClusterPorts {
     const { survey } = ports;
     const at = (server: string) => fencedPorts(ports.at(server), guard);

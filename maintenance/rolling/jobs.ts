@@ -63,7 +63,7 @@ export function transientJob<C extends Context>(
 interface NewRun {
     readonly action: RollingAction;
     readonly settings: RunSettings;
-    /** `host` has those that the operator has named. */
+    /** `host` lists the hosts that the operator has named. */
     readonly request: Tolerance &
         UnattendedRequest &
         Pick<RunSettings, "hostDelay"> & {

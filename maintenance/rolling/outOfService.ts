@@ -28,7 +28,7 @@ export function withoutWorkers(cluster: MaintenanceCluster, names: readonly stri
     return { ...cluster, inventory, ports: (route, warn, used = inventory) => cluster.ports(route, warn, used) };
 }
 
-/** The same for the arguments of `--out-of-service`. @throws ConfigError for any that is not a worker */
+/** Removes the workers that `--out-of-service` names. @throws ConfigError for a name that is not a worker */
 export function withoutDeclared(cluster: MaintenanceCluster, { outOfService = [] }: Tolerance): MaintenanceCluster {
     const { inventory } = cluster;
     const workers = [...inventoryHosts(inventory, "worker").map(({ name }) => name), ...(inventory.outOfService ?? [])];
@@ -75,7 +75,7 @@ export function skipWarnings(inventory: ClusterInventory, down: readonly DownWor
     });
 }
 
-/** Ends the advice of a refusal; empty without such workers. */
+/** Advice to append to a refusal; empty if no worker is down. */
 export function skipAdvice(down: readonly DownWorker[]): string {
     const names = down.map(({ name }) => name).join();
     return names && `; to skip a worker that is in repair, pass --out-of-service ${names}`;

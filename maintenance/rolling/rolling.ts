@@ -32,7 +32,7 @@ import { STUCK_HOSTS } from "./stuckHosts";
 export interface RollingAction extends ScheduledAction {
     readonly journal: NonNullable<ScheduledAction["journal"]> & { read(stored: unknown): RunSettings };
     readonly words: ActionWords;
-    /** Whether its own hosts may be drained ones. Other actions skip those. */
+    /** Whether the action may select drained hosts. Other actions skip them. */
     readonly takesDrainedHosts?: true;
 }
 

@@ -91,7 +91,7 @@ function healthProblems(facts: SharedFacts): string[] {
     return reasons(HEALTH, { ...facts, runId: "", going: [] });
 }
 
-/** The same from fresh facts. A failed query counts as a problem. */
+/** Like {@link healthProblems}, from fresh facts. A failed query counts as a problem. */
 async function currentHealthProblems(
     inventory: ClusterInventory,
     ports: ClusterPorts,

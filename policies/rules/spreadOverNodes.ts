@@ -10,7 +10,7 @@ const AFFINITIES = [
     "preferredDuringSchedulingIgnoredDuringExecution",
 ];
 
-/** TRAPS 32. */
+/** Replicas must be spread over nodes, or one drain takes them all down (TRAPS 32). */
 export const spreadOverNodes = stackRule({
     name: "spread-over-nodes",
     wants: "Replicas that serve traffic are spread across nodes.",

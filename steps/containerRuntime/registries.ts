@@ -15,7 +15,7 @@ type Settings = Pick<ClusterConfig, "artifacts" | "registries" | "versions">;
 /** containerd reads it at every pull, so a change needs no restart. */
 const HOSTS_DIRECTORY = "/etc/containerd/certs.d";
 
-/** The first line of every `hosts.toml` that is quorate's. Those of the operator stay. */
+/** The first line of every `hosts.toml` that quorate manages. Files without it belong to the operator, and are kept. */
 const MARKER = "# Written by quorate from `registries`.";
 
 /** The function `remove_registries`, with the settings that it needs. */

@@ -24,7 +24,7 @@ const STARTUP_PROBE = { initialDelaySeconds: 1, periodSeconds: 1, failureThresho
 /** Everything without secrets that a control plane is configured with. */
 export function settingsFiles(config: ClusterConfig, host: HostConfig): readonly HostFile[] {
     return [
-        // First, because the others name them.
+        // These come first, because the other files refer to them.
         ...Object.values(apiServerFiles(config)),
         ...EXTENSIBLE.flatMap((component) => extraFiles(config, component)?.files ?? []),
         {

@@ -38,7 +38,10 @@ export const COMPARE = maintenanceScript(
     load("compare.sh"),
 );
 
-/** Takes the place of `found`. It brings its functions, because the host's may be those of an earlier quorate. */
+/**
+ * Replaces the bootstrap step `found` in a repair. It includes the shell library, because the host's copy may be from
+ * an earlier release.
+ */
 export const RECONCILE_CONTROL_PLANE: HostScript = {
     step: "reconcile",
     bringsLibrary: true,

@@ -8,8 +8,8 @@ const PROGRAM = `${LIBRARY_DIRECTORY}/approver`;
 const NODES = `${SETTINGS_DIRECTORY}/approved-nodes`;
 
 /**
- * The step that runs the approver of kubelet serving certificates on a control plane. It has the list of nodes in a file, because
- * a kubelet can edit the addresses of its own Node, and a restore takes the API back in time.
+ * The step that runs the approver of kubelet serving certificates on a control plane. It reads the list of nodes from a
+ * file, because a kubelet can edit the addresses of its own Node, and a restore reverts the API's data.
  */
 export function renderApprover(config: ClusterConfig, host: HostConfig): HostScript {
     const unit = `[Unit]

@@ -9,33 +9,34 @@ import { END_SERVERS, OWN_SERVERS, RETRY } from "../maintenanceScript";
 
 const load = (name: string) => loadScript(__dirname, name);
 
-/** What a script needs to know of a cluster to find a host's own member of etcd. */
+/** The part of the inventory that a script needs to find a host's etcd member. */
 export type EtcdTopology = Pick<ClusterInventory, "etcd">;
 
 /**
- * How a host's own member of etcd is kept from starting, started and ended. Whoever touches its process or its data does it by the functions
- * `has_member`, `member_runs`, `may_start`, `forbid_start`, `allow_start`, `start_member`, `has_begun`, `end_member`, `restart_member`,
- * `follow_member` and `member_config`, which are there for each way in which a member can run.
+ * How to start, stop and block a host's etcd member. Each way of running a member (static pod or systemd unit)
+ * implements the same shell functions: `has_member`, `member_runs`, `may_start`, `forbid_start`, `allow_start`,
+ * `start_member`, `has_begun`, `end_member`, `restart_member`, `follow_member` and `member_config`. Scripts must use
+ * these to touch its process or data.
  */
 export interface MemberProcess {
     readonly settings: ShellSettings;
     readonly functions: readonly string[];
 }
 
-/** Where a member's data lies. */
+/** A member's data directory. */
 export const MEMBER = { data: "/var/lib/etcd" };
 
-/** A static pod of its control plane. */
+/** Stacked etcd: a static pod on a control plane. */
 export const AS_POD: MemberProcess = {
     settings: {
         manifest: "/etc/kubernetes/manifests/etcd.yaml",
-        // Where it is while nothing may start the member.
+        // The manifest is parked here while the member must not start.
         kept: `${SETTINGS_DIRECTORY}/etcd-manifest.yaml`,
     },
     functions: [RETRY, OWN_SERVERS, END_SERVERS, load("asPod.sh")],
 };
 
-/** A unit of a host that has nothing else. */
+/** External etcd: a systemd unit on a dedicated host. */
 export const AS_UNIT: MemberProcess = {
     settings: { unit: ETCD_UNIT, held: ETCD_HELD, beginning: ETCD_BEGINNING },
     functions: [RETRY, load("asUnit.sh")],
@@ -75,10 +76,10 @@ export function memberProcess(topology: EtcdTopology, host: MemberHost = {}): Me
     return { settings: { data: layoutOf(host).etcdDataDirectory, ...settings }, functions };
 }
 
-/** The function `member_setting`; needs those of a member's process. */
+/** The shell function `member_setting`. Needs the functions of {@link memberProcess}. */
 export const MEMBER_SETTINGS = load("memberSettings.sh");
 
-/** That, and the functions `data_problem` and `join_problem`. */
+/** The shell functions `member_setting`, `data_problem` and `join_problem`. */
 export const MEMBER_PROBLEMS = MEMBER_SETTINGS + load("memberProblems.sh");
 
 /** The function `has_data`; needs `data`. quorate's own members never start an empty cluster. */
@@ -89,5 +90,5 @@ export function hasDataFunction(host: MemberHost): string {
 /** The functions `own_etcd` and `copy_etcd_from_image`; need `OWN_SERVERS` and the settings of `AS_POD`. */
 export const ETCD_BINARY = load("etcdBinary.sh");
 
-/** The function `hold_member`; needs those of a member's process. */
+/** The shell function `hold_member`. Needs the functions of {@link memberProcess}. */
 export const HOLD_MEMBER = load("hold.sh");

@@ -9,18 +9,21 @@ import { type EtcdTopology, HOLD_MEMBER, type MemberHost, memberProcess } from "
 
 const load = (name: string) => loadScript(__dirname, name);
 
-/** Fails where a new member has no room beside the data of the old one. @param size of the other members' database; 0 when unknown */
+/**
+ * Fails if the disk has no space for a new member next to the old one's data.
+ * @param size the other members' database size; 0 if unknown
+ */
 export function checkRoomScript(size: number, host: MemberHost = {}): string {
     return maintenanceScript("check-room", { data: layoutOf(host).etcdDataDirectory, size }, load("room.sh"));
 }
 
-/** Puts the data of a stopped member aside. @param run names the replacement */
+/** Moves the data directory of a stopped member aside. @param run the ID of the replacement's run */
 export function layAsideScript(topology: EtcdTopology, run: string, host?: MemberHost): string {
     const { settings, functions } = memberProcess(topology, host);
     return maintenanceScript("lay-aside", { ...settings, run }, ...functions, HOLD_MEMBER, load("layAside.sh"));
 }
 
-/** Starts a new member there. @param members all of them, as `--initial-cluster` names them */
+/** Starts a new member on the host. @param members all members, in the format of `--initial-cluster` */
 export function beginMemberScript(topology: EtcdTopology, members: string, host: MemberHost = {}): string {
     const { settings, functions } = memberProcess(topology, host);
     const text = load(memberUnit(topology, host) === undefined ? "beginPod.sh" : "beginUnit.sh");
@@ -30,7 +33,7 @@ export function beginMemberScript(topology: EtcdTopology, members: string, host:
 /** The new member must first receive the whole database. */
 export const SYNC_DEADLINE = Duration.parse("15m");
 const RESTART_DEADLINE = Duration.parse("3m");
-/** Until {@link finishJoinScript} has succeeded or failed. */
+/** The longest time that {@link finishJoinScript} may take. */
 export const FINISH_JOIN_DEADLINE = SYNC_DEADLINE.plus(RESTART_DEADLINE.times(3));
 
 /** On another installer's host: waits until the new member has caught up, and removes what {@link beginMemberScript} has added. */
@@ -46,7 +49,7 @@ export function finishJoinScript(topology: EtcdTopology, host: ApiServerHost): s
     );
 }
 
-/** Prints how far a replacement has come. */
+/** Prints the progress of a member's replacement. */
 export function showReplacementScript(topology: EtcdTopology, run: string, host?: MemberHost): string {
     const { settings, functions } = memberProcess(topology, host);
     return maintenanceScript("show-replacement", { ...settings, run }, ...functions, load("traces.sh"));

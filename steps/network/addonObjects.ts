@@ -84,8 +84,8 @@ function openWorkers(config: ClusterConfig): number {
 }
 
 /**
- * Where replicas go. Nodes that are not Ready do not count, so without `minDomains` the first node of a new cluster would
- * get both; with it, two nodes must be left while one is away.
+ * The placement of replicas. Nodes that are not Ready do not count, so without `minDomains` the first node of a new
+ * cluster would get both. With it, two nodes must remain while one is down.
  */
 function placement(config: ClusterConfig, labels: Labels) {
     const workers = openWorkers(config);

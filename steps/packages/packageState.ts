@@ -8,7 +8,7 @@ export const PACKAGE_STATE = loadScript(__dirname, "packageState.sh");
 /** The functions `with_package_lock` and `ensure_sshd`. */
 export const PACKAGE_MANAGER = loadScript(__dirname, "packageManager.sh");
 
-/** What the operator does about an unfinished installation or a boot fault. */
+/** Advice for an unfinished installation or a boot fault. */
 export const FINISH_INSTALLATION =
     "on the host, wait for a running update, or free space in /boot and run: dpkg --configure -a; " +
     "create a missing initramfs with update-initramfs or dracut";

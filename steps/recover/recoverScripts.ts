@@ -18,10 +18,10 @@ import {
 
 const load = (name: string) => loadScript(__dirname, name);
 
-/** What is made on the way, beside the data. */
+/** A recovery's working directory, inside the data directory. */
 const workOf = (run: string, host: MemberHost) => ({ work: `${layoutOf(host).etcdDataDirectory}/.recovery-${run}` });
 
-/** In a certificate. */
+/** An address as a certificate SAN. */
 const asName = (address: string) => `IP:${address}`;
 
 /** Prints what is left of a host's etcd member. For another installer's, `data-problem` and `join-problem` follow, each with any reason. */
@@ -48,7 +48,7 @@ export function showLastEntryScript(topology: EtcdTopology, host?: MemberHost): 
     return maintenanceScript("last-entry", settings, ...functions, MEMBER_SETTINGS, load("lastEntry.sh"));
 }
 
-/** Starts a member's unit that a recovery has stopped. May be run again after an interruption. */
+/** Starts a member's unit that a recovery has stopped. Idempotent. */
 export function wakeMemberScript(topology: EtcdTopology, host?: MemberHost): string {
     const { settings, functions } = memberProcess(topology, host);
     return maintenanceScript("wake-member", settings, ...functions, load("wake.sh"));
@@ -65,7 +65,7 @@ export function keepProgramScript(topology: EtcdTopology, run: string, host: Mem
     return maintenanceScript("keep-program", { ...settings, ...workOf(run, host) }, ...functions, ...texts);
 }
 
-/** Prints the client URLs of the members that an API server asks which have hosts of their own, with commas between. */
+/** Prints the external etcd client URLs that an API server uses, separated by commas. */
 export const SHOW_ASKED_MEMBERS = maintenanceScript(
     "asked-members",
     {},
@@ -73,26 +73,29 @@ export const SHOW_ASKED_MEMBERS = maintenanceScript(
     'etcd_servers_in "$(manifest_of kube-apiserver)"',
 );
 
-/** Limits its etcd endpoints to these, also in later renderings: lost members may boot, and form the previous cluster. */
+/**
+ * Limits an API server's etcd endpoints to these, also in later renderings: lost members may boot, and form the
+ * previous cluster.
+ */
 export function askMembersScript(clientUrls: readonly string[]): string {
     const settings = { urls: clientUrls.join(",") };
     return maintenanceScript("ask-members", settings, WRITE_MANIFESTS, 'override_etcd_servers "$urls"');
 }
 
 export interface RecoveredCluster {
-    /** The member whose data it begins with, and its only one. */
+    /** The surviving member, which becomes the only member of the new cluster. */
     readonly own: InventoryMember;
-    /** As it was. */
+    /** Unchanged by the recovery. */
     readonly topology: EtcdTopology;
-    /** No earlier cluster has had it. */
+    /** A cluster token that has never been used. */
     readonly token: string;
-    /** The revision that it begins with, unless the data is that new already. */
+    /** The new cluster's first revision, unless the data already has a higher one. */
     readonly revision: number;
-    /** The script fails if the member has the alarm CORRUPT. */
+    /** Whether the script fails if the member has the CORRUPT alarm. */
     readonly mustBeIntact?: boolean;
 }
 
-/** Makes data of a cluster of one, of all that this member has. */
+/** Builds the data directory of a single-member cluster from all of this member's data. */
 export function recoverDataScript(run: string, cluster: RecoveredCluster, host: MemberHost = {}): string {
     const { own, topology, token, revision, mustBeIntact } = cluster;
     const member = memberProcess(topology, host);

@@ -48,7 +48,7 @@ const ENDING = [RETRY, OWN_SERVERS, END_SERVERS];
 const RESTART_SETTINGS = { etcd_unit: ETCD_UNIT, kubelet_return: KUBELET_RETURN };
 const KUBECTL = "timeout 30 kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system";
 
-/** What the upgrade of a kubeadm cluster uses, too. */
+/** Script parts that the upgrade of a kubeadm cluster also uses. */
 export const SHARED = {
     backup: load("backup.sh"),
     ending: ENDING,
@@ -195,7 +195,10 @@ export function canaryScript({ name, address, layout }: InventoryHost): string {
     return maintenanceScript("canary", { name, address, api_port: layoutOf({ layout }).apiPort }, load("canary.sh"));
 }
 
-/** Fails unless the host's controller manager and scheduler work as leaders, or those of another host have with the same manifests. */
+/**
+ * Fails unless the host's controller manager and scheduler work as leaders, or another host's have done so with the
+ * same manifests.
+ */
 export function verifyLeadersScript({ address }: InventoryHost): string {
     const verify =
         'why=$(verify_leaders kube-controller-manager kube-scheduler) || { paste -sd " " <<<"$why" >&2; exit 1; }';
@@ -220,7 +223,10 @@ export function setImageCommand(addon: Addon, image: string): string {
 
 const ADDON_CANARY = ["inSystem.sh", "rolloutCanary.sh"].map(load);
 
-/** On that node's host: gives a DaemonSet's pod there the image, and prints what is lacking; nothing once it works. Idempotent. */
+/**
+ * Runs on the canary node: gives its DaemonSet pod the new image, and prints what is still missing, or nothing once the
+ * pod works. Idempotent.
+ */
 export function addonCanaryScript(
     addon: Addon,
     image: string,
@@ -232,7 +238,7 @@ export function addonCanaryScript(
     return maintenanceScript("addon-canary", settings, ...ADDON_CANARY, call);
 }
 
-/** Has the pods that {@link addonCanaryScript} has changed recreated from their DaemonSets. */
+/** Recreates the pods that {@link addonCanaryScript} has changed from their DaemonSets. */
 export const END_ADDON_CANARY = maintenanceScript("end-addon-canary", {}, ...ADDON_CANARY, "end_canary");
 
 /**

@@ -11,33 +11,31 @@ import { WRITE_MANIFESTS } from "../manifests/manifestScripts";
 import { type EtcdTopology, type MemberProcess, memberProcess } from "../members/memberProcess";
 import { ADDONS, CLIENTS, clientsOf, KEYS, OTHER_KEYS, ownOf, stagedKeysOf, storeOf } from "./restoreFiles";
 
-/**
- * What is done besides when a cluster gets the state of another one, which had other authorities, other keys and other hosts.
- */
+/** The extra scripts for restoring the snapshot of another cluster, which had other CAs, keys and hosts. */
 
 const load = (name: string) => loadScript(__dirname, name);
 
-/** Until an etcd member serves after it was started. */
+/** The timeout for a started etcd member to serve. */
 const MEMBER_SECONDS = 120;
-/** Until controllers and webhooks of the restored cluster let Secrets be written. */
+/** The timeout for the restored cluster's controllers and webhooks to allow writes of Secrets. */
 const RENEW_SECONDS = 600;
-/** Until a controller manager is the leader and has issued all tokens. */
+/** The timeout for a controller manager to become leader and issue all tokens. */
 const TOKEN_SECONDS = 120;
 
 const kubeSystem = (...kinds: readonly string[]) => kinds.map((kind) => `/registry/${kind}/kube-system/`);
 
 /**
- * Prefixes of what belongs to the cluster that is there and not to the state that is wanted: its nodes, what `pulumi up` and kubeadm have
- * written for it, and the pods of that, which go on.
+ * The etcd key prefixes that belong to this cluster rather than to the snapshot: its nodes, the objects that `pulumi
+ * up` and kubeadm have written, and their pods, which keep running.
  */
 const OWN = {
-    /** Put over the other cluster's objects of these names; others of it stay. */
+    /** These overwrite the snapshot's objects of the same name, and keep its others. */
     beside: [
         "/registry/configmaps/kube-public/",
         ...kubeSystem("configmaps", "serviceaccounts", "roles", "rolebindings"),
         ...kubeSystem("deployments", "daemonsets", "replicasets", "controllerrevisions", "services/specs"),
     ],
-    /** Put in place of all that the other cluster has there. The nodes come last. */
+    /** These replace all of the snapshot's objects under the prefix. The nodes come last. */
     instead: [
         "/registry/secrets/kube-system/bootstrap-token-",
         ...kubeSystem("pods", "services/endpoints", "endpointslices", "leases"),
@@ -46,17 +44,20 @@ const OWN = {
         "/registry/minions/",
     ],
 };
-/** What was true of the lost hosts alone: addresses of API servers, who leads, and which volumes are attached. All of it is made anew. */
+/**
+ * State that applied only to the lost hosts: API server addresses, leader Leases and volume attachments. Kubernetes
+ * recreates all of it.
+ */
 const GONE = ["/registry/masterleases/", "/registry/leases/", "/registry/volumeattachments/"];
 
-/** Keeps what is the cluster's own, while etcd still has it. */
+/** Saves this cluster's own objects, while etcd still has them. */
 export function keepOwnScript(topology: EtcdTopology, run: string): string {
     return maintenanceScript("keep-own", { ...storeOf(topology), ...ownOf(run), ...OWN }, CLIENTS, load("keepOwn.sh"));
 }
 
 /**
- * Starts a host's etcd member, waits for it and for no API server, and prints `Active Alarm(s)` with their names if there are any. May be run
- * again after an interruption.
+ * Starts a host's etcd member and waits for it, but not for an API server. Prints `Active Alarm(s)` with their names if
+ * there are any. Idempotent.
  */
 export function startMemberScript(topology: EtcdTopology, host?: ApiServerHost): string {
     const { settings, functions } = memberProcess(topology, host);
@@ -68,13 +69,17 @@ export function startMemberScript(topology: EtcdTopology, host?: ApiServerHost):
         load("startMember.sh"),
     );
 }
-/** Until it has succeeded or failed. */
+/** The longest time that the start of a member may take. */
 export const MEMBER_START_DEADLINE = Duration.seconds(MEMBER_SECONDS).times(2);
 
-/** Of the step that stops a stacked control plane. */
+/** The systemd unit of the step that stops a stacked control plane. */
 export const STOP_CONTROL_PLANE_UNIT = "quorate-stop-control-plane";
 
-/** Starts everything of a control plane, and first ends a stop that a killed process has left running. Idempotent. @param unit of its etcd member */
+/**
+ * Starts all components of a control plane, after cancelling any stop that a killed process has left running.
+ * Idempotent.
+ * @param unit the systemd unit of its etcd member
+ */
 export function startControlPlaneScript(host?: ApiServerHost, unit?: MemberProcess): string {
     return maintenanceScript(
         "start-control-plane",
@@ -100,19 +105,19 @@ export function installKeysScript(run: string): string {
     );
 }
 
-/** Puts what was kept into the other cluster's data. @param revision of the snapshot */
+/** Writes the saved objects into the restored data. @param revision the snapshot's revision */
 export function adoptOwnScript(topology: EtcdTopology, run: string, revision: number): string {
     const settings = { ...storeOf(topology), ...ownOf(run), ...OWN, gone: GONE, revision };
     return maintenanceScript("adopt-own", settings, CLIENTS, load("adoptOwn.sh"));
 }
 
-/** Has Secrets and tokens written anew with this cluster's keys. @param revision of the snapshot */
+/** Rewrites Secrets and reissues tokens with this cluster's keys. @param revision the snapshot's revision */
 export function renewSecretsScript(topology: EtcdTopology, revision: number): string {
     const settings = { ...storeOf(topology), revision, seconds: RENEW_SECONDS, ...ADDONS };
     return maintenanceScript("renew-secrets", settings, RETRY, CLIENTS, load("renewSecrets.sh"));
 }
 
-/** Until the last of them is written, or given up. */
+/** The longest time that rewriting all Secrets and tokens may take. */
 export const RENEW_DEADLINE = Duration.seconds(RENEW_SECONDS).times(3).plus(Duration.parse("1m"));
 
 /** Prints the Secrets that have not received a new token in time, as `namespace/name`, separated by spaces. */
@@ -124,5 +129,5 @@ export const WAIT_FOR_TOKENS = maintenanceScript(
     load("waitForTokens.sh"),
 );
 
-/** Takes the other cluster's key away from the API server, which must begin again after that. */
+/** Removes the other cluster's key from the API server's configuration. The API server must be restarted afterwards. */
 export const FORGET_KEYS = maintenanceScript("forget-keys", KEYS, load("forgetKeys.sh"));

@@ -12,7 +12,7 @@ import { OWN_SERVERS } from "../maintenanceScript";
 /** The functions `api` and `store`. */
 export const CLIENTS = loadScript(__dirname, "clients.sh");
 
-/** The same for any control plane; one of quorate's own when left out. */
+/** The shell functions `api` and `store` for a control plane; by default, for one that quorate has created. */
 export function clientsOf(host: ApiServerHost | undefined): string {
     if (host === undefined || profileOf(host).hasEtcdctl) return CLIENTS;
     const { apiPort, etcdEndpoint, etcdCaFile, etcdCertFile, etcdKeyFile } = layoutOf(host);
@@ -31,24 +31,27 @@ export function clientsOf(host: ApiServerHost | undefined): string {
 /** The function `install_keys`. */
 export const OTHER_KEYS = loadScript(__dirname, "otherKeys.sh");
 
-/** Whom `store` asks on a control plane. */
+/** The etcd endpoints that `store` uses on a control plane. */
 export function storeOf({ etcd }: Pick<ClusterInventory, "etcd">): ShellSettings {
     return etcd.topology === "external" ? { members: etcd.members.map(({ clientUrl }) => clientUrl).join(",") } : {};
 }
 
-/** What `pulumi up` has told the cluster's add-ons last. */
+/** The add-on manifests that `pulumi up` last applied. */
 export const ADDONS = { addons: `${SETTINGS_DIRECTORY}/addons.yaml` };
 
-/** Who restores: a file on every control plane and host of etcd, for no API server answers meanwhile. */
+/** The host lock: a file on every control plane and etcd host, because no API server responds during a restore. */
 export const CLAIM = { file: "/var/lib/quorate/restore" };
-/** What the nodes were called before a restore. */
+/** The file that saves the nodes' state before a restore. */
 export const nodesOf = (run: string) => ({ nodes_file: `/var/lib/quorate/nodes-before-${run}` });
-/** Of a snapshot, on the control plane from which members get it that have hosts of their own. */
+/** A snapshot's database, on the control plane from which external etcd members get it. */
 export const databaseOf = (run: string) => ({ database: `/var/lib/quorate/database-${run}` });
 /** External etcd: the encryption configuration for another cluster's data, on each control plane. */
 export const stagedKeysOf = (run: string) => ({ staged_keys: `/var/lib/quorate/keys-${run}` });
-/** What etcd had of the cluster's own, when it gets the state of another one. */
+/** The file that saves this cluster's own objects during the restore of another cluster's snapshot. */
 export const ownOf = (run: string) => ({ own_file: `/var/lib/quorate/own-before-${run}` });
 
-/** The encryption configuration of API servers. What it was before they also got another cluster's keys lies beside it, as `.own`. */
+/**
+ * The API servers' encryption configuration. Before another cluster's keys are added, it is saved with the suffix
+ * `.own`.
+ */
 export const KEYS = { keys: `${SETTINGS_DIRECTORY}/encryption.yaml` };

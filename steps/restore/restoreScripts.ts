@@ -37,18 +37,18 @@ import {
 
 const load = (name: string) => loadScript(__dirname, name);
 
-/** Until an etcd member has ended that was told to. */
+/** The timeout for an etcd member to stop. */
 const END_SECONDS = 60;
-/** The same of a unit: systemd kills it after 90 s. */
+/** The timeout for an etcd unit to stop. systemd kills it after 90 s. */
 const UNIT_END_SECONDS = 120;
-/** Until the restored API lets things be deleted. */
+/** The timeout for the restored API to allow deletions. */
 const SETTLE_SECONDS = 300;
-/** Until a kubelet that begins anew has registered its node. */
+/** The timeout for a restarted kubelet to register its node. */
 const REGISTER_SECONDS = 120;
 
-/** Until everything of a control plane has ended. */
+/** The timeout for all components of a control plane to stop. */
 export const CONTROL_PLANE_STOP_DEADLINE = API_SERVER_STOP_DEADLINE.plus(Duration.seconds(UNIT_END_SECONDS));
-/** Until a member has ended whose host has no API server. */
+/** The timeout for an external etcd member to stop. */
 export const MEMBER_STOP_DEADLINE = Duration.seconds(UNIT_END_SECONDS).plus(Duration.seconds(30));
 
 const DRAINED = { drained: "/var/lib/quorate/drained" };
@@ -59,24 +59,24 @@ function endMember(topology: EtcdTopology, host: MemberHost = {}): string {
     return maintenanceScript("end-member", { ...settings, seconds }, ...functions, 'end_member "$seconds"');
 }
 
-/** Ends the API server, and etcd after it. May be run again after an interruption. */
+/** Stops the API server, and then etcd. Idempotent. */
 export function stopControlPlaneScript(topology: EtcdTopology, isImmediate: boolean, host?: ApiServerHost): string {
     const text = `(${stopApiServerScript([], isImmediate, host)}) && (${endMember(topology, host)})`;
     return maintenanceScript("stop-control-plane", {}, text);
 }
 
-/** Ends a member whose host has no API server. kubeadm's external etcd is a static pod, whose kubelet stops first. */
+/** Stops an external etcd member. kubeadm's external etcd is a static pod, whose kubelet stops first. */
 export function stopMemberScript(topology: EtcdTopology, host: MemberHost = {}): string {
     if (memberUnit(topology, host) !== undefined) return endMember(topology, host);
     return maintenanceScript("stop-member", {}, `(${STOP_KUBELET}) && (${endMember(topology, host)})`);
 }
 
-/** Prints the claim that stands then. @param instead one that is taken over */
+/** Tries to take the host lock, and prints the lock that is then in place. @param instead a lock to take over */
 export function claimScript(claim: string, instead: string): string {
     return maintenanceScript("claim-restore", { ...CLAIM, claim, instead }, load("claim.sh"));
 }
 
-/** Ends a claim, and no other. */
+/** Releases the host lock, unless another run holds it. */
 export function releaseScript(claim: string, run: string): string {
     return maintenanceScript(
         "release-restore",
@@ -91,10 +91,12 @@ export function showRestoresScript(host: MemberHost): string {
     return maintenanceScript("show-restores", settings, load("traces.sh"));
 }
 
-/** The same for quorate's own hosts, and the host lock of any host. */
+/** Prints what restores have left on a host that quorate has set up, and the host lock of any host. */
 export const SHOW_RESTORES = showRestoresScript({});
 
-/** Records, or forgets, that the holder of the host lock drains this host's API server on the load balancers. */
+/**
+ * Sets or clears the record that the holder of the host lock has drained this host's API server on the load balancers.
+ */
 export function markDrainedScript(isDrained: boolean): string {
     return maintenanceScript(
         "mark-drained",
@@ -103,7 +105,7 @@ export function markDrainedScript(isDrained: boolean): string {
     );
 }
 
-/** For what changes the data of a member that is stopped, and what API servers need for that. */
+/** Builds a script that changes a stopped member's data, and the API server files that go with it. */
 function dataOf(topology: EtcdTopology, run: string, host?: MemberHost): MemberProcess {
     const { settings, functions } = memberProcess(topology, host);
     return {
@@ -112,13 +114,13 @@ function dataOf(topology: EtcdTopology, run: string, host?: MemberHost): MemberP
     };
 }
 
-/** Puts data to use that was made on this host. @param run names it */
+/** Swaps in the data directory that was staged on this host. @param run the run that staged it */
 export function exchangeDataScript(topology: EtcdTopology, run: string, host?: MemberHost): string {
     const { settings, functions } = dataOf(topology, run, host);
     return maintenanceScript("exchange-data", settings, ...functions, OTHER_KEYS, load("exchangeData.sh"));
 }
 
-/** Undoes it. */
+/** Reverts {@link exchangeDataScript}. */
 export function giveDataBackScript(topology: EtcdTopology, run: string, host?: MemberHost): string {
     const { settings, functions } = dataOf(topology, run, host);
     return maintenanceScript("give-data-back", settings, ...functions, load("giveDataBack.sh"));
@@ -135,7 +137,10 @@ export function keepNodesScript(run: string, host?: ApiServerHost): string {
     );
 }
 
-/** Mends what a snapshot says wrongly about today, and prints proofs. @param revision of the snapshot */
+/**
+ * Fixes the objects of a snapshot that no longer match the cluster, and prints the verification results.
+ * @param revision the snapshot's revision
+ */
 export function settleScript(inventory: ClusterInventory, run: string, revision: number, host?: ApiServerHost): string {
     const addresses = inventoryHosts(inventory, "control-plane").map(({ address }) => address);
     const settings = {
@@ -158,7 +163,7 @@ export function settleScript(inventory: ClusterInventory, run: string, revision:
     return maintenanceScript("settle-restore", settings, RETRY, clientsOf(host), ...texts);
 }
 
-/** Has pods that look for the API server sent to those alone that have these addresses. */
+/** Points the `kubernetes` Service at only the API servers with these addresses. */
 export function forgetApiServersScript(addresses: readonly string[], host?: ApiServerHost): string {
     return maintenanceScript(
         "forget-api-servers",
@@ -188,9 +193,9 @@ export function podNetworkScript(subnet: string): string {
 }
 
 /**
- * Gives all nodes the labels, taints and cordons that they had.
- * @param beginning nodes whose kubelets have begun anew, and are waited for
- * @param silent nodes whose hosts do not answer
+ * Restores the saved labels, taints and cordons of all nodes.
+ * @param beginning the nodes whose kubelets have restarted, which it waits for
+ * @param silent the nodes whose hosts are unreachable
  */
 export function restoreNodesScript(
     run: string,
@@ -209,5 +214,5 @@ export function restoreNodesScript(
     );
 }
 
-/** Until the last of them has what it had. */
+/** The longest time that restoring the state of all nodes may take. */
 export const REGISTER_DEADLINE = Duration.seconds(REGISTER_SECONDS).times(5);

@@ -76,7 +76,7 @@ export function compactSteps(steps: readonly string[]): string {
     return `${start}\n${steps.map((step) => `${STEP}\n${withIncludes(escaped(step))}`).join("")}`;
 }
 
-/** The same for a host that may lack them. */
+/** One script that runs the steps in order, on a host that may lack the shared scripts. */
 export function inlineSteps(steps: readonly string[]): string {
     const [only, ...others] = steps;
     if (only !== undefined && others.length === 0) return only;

@@ -25,7 +25,7 @@ export const MANUAL_RESTORE = `restore by hand: download the snapshot with \`quo
 /** Prints the Kubernetes version of a control plane. */
 export const SHOW_API_VERSION = maintenanceScript("api-version", {}, load("apiVersion"), "api_version");
 
-/** Seconds in which a member may come up, as after a boot. */
+/** The timeout in seconds for a member to come up, as after a boot. */
 const PATIENCE = 120;
 
 /** The program for one command, which is the first of the words. */

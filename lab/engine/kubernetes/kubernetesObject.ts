@@ -7,7 +7,7 @@ export interface KubernetesObject extends PropertyMap {
     metadata: ObjectMeta;
 }
 
-/** The members of metadata that matter here; any other may be there too. */
+/** The metadata fields that the plugin uses. Others may be present. */
 export interface ObjectMeta extends PropertyMap {
     name?: string;
     namespace?: string;

@@ -15,7 +15,7 @@ function autonamed(inputs: PropertyMap, name: string): PropertyMap {
 }
 
 /**
- * Gives a name to inputs that have none: the one given before if there was one, else the resource's name with eight
+ * Names inputs that have no name: with the previous name if there was one, or else the resource's name plus eight
  * random characters.
  * @throws for `generateName`, which server-side apply does not support.
  */

@@ -4,7 +4,7 @@ import { normalized } from "./checkpoint";
 import { ApiError, UnknownKindError } from "./clusterApi";
 import { KubernetesObject, annotation, annotations, withMetadata } from "./kubernetesObject";
 
-/** @throws for types that are no objects of the API: charts, manifests as resources, patches, lists. */
+/** @throws for types that are not API objects: charts, manifests as resources, patches, lists. */
 export function refuseSpecialTypes(type: string): void {
     const [, group = "", kind = ""] = type.split(":");
     const special = /^(helm\.sh|yaml|kustomize)\b/.test(group) || kind.endsWith("Patch") || kind.endsWith("List");
@@ -12,19 +12,19 @@ export function refuseSpecialTypes(type: string): void {
     throw new Error(`the lab's stand-in for the kubernetes plugin does not manage ${type}; use the real plugin for it`);
 }
 
-/** Who manages the fields of an object: as annotated, as recorded, or a new manager of its own. */
+/** The field manager of an object: the annotated one, the recorded one, or a new one. */
 export function fieldManagerOf(object: KubernetesObject, recorded: string | undefined): string {
     const own = annotation(object, annotations.patchFieldManager);
     return own ?? recorded ?? `pulumi-kubernetes-${randomBytes(4).toString("hex")}`;
 }
 
-/** The object without its status, of which a dry run knows nothing. */
+/** The object without its status, which a dry run cannot predict. */
 export function withoutStatus({ status, ...object }: KubernetesObject): KubernetesObject {
     void status;
     return object as KubernetesObject;
 }
 
-/** True when the error says that the object, or its kind, is not there. */
+/** Whether the error means that the object, or its kind, does not exist. */
 export function isGone(error: unknown): boolean {
     return error instanceof UnknownKindError || (error instanceof ApiError && error.status === 404);
 }

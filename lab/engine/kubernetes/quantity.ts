@@ -1,6 +1,6 @@
 import { amountOf } from "../../../model/quantity";
 
-/** Members below these hold quantities, which the API server may write in another way. */
+/** Fields below these keys hold quantities, which the API server may normalize. */
 const quantityPath = /(?:^|\.)(?:limits|requests|hard|capacity|sizeLimit|default|defaultRequest|max|min)(?:[.[]|$)/;
 
 /** True when two values at the path are the same amount written differently. */

@@ -6,11 +6,11 @@ export interface RequiredPackage {
     readonly name: string;
     /** With a leading v. */
     readonly version: string;
-    /** Where to download it, when the package says so. */
+    /** The download URL, if the package specifies one. */
     readonly server?: string;
 }
 
-/** What is read of a package.json. */
+/** The fields of a package.json that are used here. */
 export interface PackageManifest {
     readonly name?: string;
     readonly version?: string;
@@ -23,7 +23,7 @@ export interface PackageManifest {
     };
 }
 
-/** Reads a folder's package.json; undefined when there is none that can be read. */
+/** Reads a directory's package.json; undefined if it is missing or unreadable. */
 export function packageManifest(directory: string): PackageManifest | undefined {
     try {
         return JSON.parse(readFileSync(join(directory, "package.json"), "utf8")) as PackageManifest;
@@ -40,7 +40,7 @@ function entries(directory: string): string[] {
     }
 }
 
-/** The folders of all packages installed for a folder, those nested in other packages included. */
+/** The directories of all packages that are installed for a directory, including nested ones. */
 function packageFolders(directory: string): string[] {
     const modules = join(directory, "node_modules");
     const direct = entries(modules).flatMap((name) =>
@@ -60,7 +60,7 @@ function required({ name = "", version = "", pulumi }: PackageManifest): Require
     return [{ name: plugin, version: wanted.startsWith("v") ? wanted : `v${wanted}`, ...server }];
 }
 
-/** The resource plugins that the packages installed for a program ask for, each once. */
+/** The distinct resource plugins that a program's installed packages require. */
 export function requiredPackages(programDirectory: string): RequiredPackage[] {
     const all = packageFolders(programDirectory).flatMap((folder) => required(packageManifest(folder) ?? {}));
     return [...new Map(all.map((found) => [`${found.name} ${found.version}`, found])).values()];

@@ -11,7 +11,7 @@ function environment(list: readonly string[]): Record<string, string> {
     );
 }
 
-/** Policy packs run in their own folder and get it as last argument; other plugins get it first. */
+/** A policy pack runs in its own directory, which is its last argument. Other plugins get the directory first. */
 function launch(request: RunPluginRequest): { args: string[]; cwd: string } {
     const directory = request.getInfo()?.getProgramDirectory() ?? request.getPwd();
     const args = request.getArgsList();
@@ -21,7 +21,7 @@ function launch(request: RunPluginRequest): { args: string[]; cwd: string } {
     return { args: [sdkModule("run-plugin", directory), directory, ...args], cwd: request.getPwd() };
 }
 
-/** Runs a plugin or policy pack written for Node.js; its output goes to the engine until it ends. */
+/** Runs a Node.js plugin or policy pack, and streams its output to the engine until it exits. */
 export function runPlugin(
     call: ServerWritableStream<RunPluginRequest, RunPluginResponse>,
     children: ChildPrograms,

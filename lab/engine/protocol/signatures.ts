@@ -1,6 +1,6 @@
-/** Marks of the property encoding; the values are part of Pulumi's wire protocol and are the SDK's own. */
+/** The signatures in Pulumi's property encoding. The values are part of its wire protocol, and match the SDK's. */
 
-/** The member whose value says what a marked object is. */
+/** The key whose value gives the kind of a marked object. */
 export const specialSigKey = "4dabf18193072939515e22adb298388d";
 /** Marks a file, text or remote asset. */
 export const specialAssetSig = "c44067f5952c0a294b673a41bacd8c17";

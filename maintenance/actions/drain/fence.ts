@@ -34,7 +34,7 @@ import {
 } from "./fenceChecks";
 import { FENCE_SEQUENCE, type FenceContext, type FenceSettings } from "./fencePhases";
 
-/** What the operator asks of `quorate fence` and `quorate repair`. */
+/** The options of `quorate fence` and `quorate repair`. */
 export interface FenceRequest extends DeadHostRequest {
     /** The operator has turned the host off. */
     readonly isOff?: boolean;
@@ -80,7 +80,7 @@ export function fenceJob(
     const withHost = { ...cluster, inventory: { ...cluster.inventory, outOfService } };
     const job = deadHostJob<FenceContext>(withHost, command, name, request, io, async (found) => {
         const { serving, drains, stoppedRun, warn, report } = found;
-        // Its own load balancer cannot be told anything.
+        // A load balancer on the dead host cannot be reconfigured.
         const loadBalancers = serving.inventory.loadBalancers.filter(({ host }) => host !== name);
         const inventory = { ...serving.inventory, loadBalancers };
         const ports = serving.ports(undefined, warn, inventory);
@@ -158,8 +158,8 @@ function healthFindings(
 }
 
 /**
- * The verification after the host's return must not require what did not work before. A dead host cannot be asked, so its
- * pods' last status counts, and otherwise what works on the other hosts.
+ * The verification after the host's return must not require what did not work before. A dead host cannot be queried, so
+ * its pods' last status counts, and otherwise what works on the other hosts.
  */
 async function lastKnownState(
     { host, inventory, ports }: HostContext,

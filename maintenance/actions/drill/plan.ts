@@ -23,12 +23,15 @@ export const MARGIN = Duration.seconds(3);
 const MIN_HOLD_SECONDS = 12;
 /** The time that quorate has to revert a fault before its host does. */
 const EXPIRY = Duration.seconds(15);
-/** Hosts that are asked whether they can have a fault. */
+/** How many hosts are checked as candidates for a fault. */
 const MAX_CANDIDATES = 7;
 /** Faults that quorate could not observe or record from the same host. */
 const DISABLING: readonly Drill["fault"]["kind"][] = ["reset", "isolate", "disk"];
 
-/** Chooses hosts that the cluster can lose all together, or returns why there are none. A host has one fault at most. */
+/**
+ * Chooses hosts that the cluster can lose at the same time, or returns why there are none. Each host gets at most one
+ * fault.
+ */
 export async function placeFaults(
     { drills }: Scenario,
     facts: DrillFacts,
@@ -62,7 +65,7 @@ export function hostsOf(faults: readonly PlacedFault[]): string[] {
     return faults.flatMap(({ hosts }) => hosts);
 }
 
-/** In words, as in `the etcd leader and a worker`. */
+/** A description, as in `the etcd leader and a worker`. */
 export function targetsOf(drills: readonly Drill[]): string {
     return drills.map(({ target }) => targetTitle(target)).join(" and ");
 }
@@ -73,7 +76,7 @@ async function whyNot(host: string, { fault }: Drill, facts: DrillFacts, ports: 
         return [`${host}: quorate runs on it; run this drill from another machine`];
     const own = faultOn(host, fault, facts.inventory);
     const why = typeof own === "string" ? own : await ports.faults.obstacle(host, own);
-    // No stack has set such a host up to return by itself.
+    // quorate has not set this host up, so its services may not start after a reset.
     const isBootUnknown = fault.kind === "reset" && !distributionOf(facts.inventory).hasStack;
     const atBoot = isBootUnknown ? (await ports.hosts.rebootObstacles(host, true)).problems : [];
     return [why, ...atBoot].filter((reason) => reason !== "").map((reason) => `${host}: ${reason}`);
@@ -86,7 +89,7 @@ export function holdOf({ drills, limits }: Scenario): Duration {
 }
 
 /**
- * When one of a scenario's faults ends by itself. An isolated host cannot be told to revert it earlier.
+ * When a scenario's fault reverts by itself. An isolated host is unreachable, so it cannot be reverted earlier.
  * @param alertTimeout how long the scenario waits for an alert
  */
 export function lifetimeOf(drill: Drill, scenario: Scenario, before: DrillFacts, alertTimeout?: Duration): Duration {

@@ -74,7 +74,7 @@ const gate: Phase<Scope> = {
     },
 };
 
-/** Whether the repair may restart an API server that serves, while another one can take over. */
+/** Whether the repair may restart a serving API server, and another one can take over. */
 function needsWithdrawal(scope: Scope): boolean {
     const { host, inventory, settings } = scope;
     return (

@@ -48,7 +48,10 @@ export async function problemsOf(
     }
 }
 
-/** Whether a repair can take nothing more out of service. One of the step `found` may restart a serving API server. */
+/**
+ * Whether the host is already down, so that a repair cannot make it worse. A repair of the step `found` may restart a
+ * serving API server.
+ */
 export function isDown(host: string, problems: readonly Problem[], drift: readonly Drift[]): boolean {
     const mayRestart = drift.some((each) => each.host === host && each.step === "found");
     return problems.some(

@@ -22,7 +22,7 @@ import type { RecoveryContext, Scope } from "../../phases/hostScope";
 interface RecoverSettings extends SwapSettings {
     /** The hosts whose members the API servers of external etcd may use. */
     readonly endpoints: readonly string[];
-    /** Hosts that are given up. */
+    /** The hosts that are treated as permanently lost. */
     readonly gone: readonly string[];
     /** The command that recovers from another survivor, if there is one. */
     readonly alternative?: string | undefined;
@@ -67,7 +67,7 @@ const drainLost: RecoverPhase = {
     },
 };
 
-/** A member that has restarted without quorum reports no status, so its alarm CORRUPT may show only here. */
+/** A member that has restarted without quorum reports no status, so its CORRUPT alarm may show only here. */
 const replayLog: RecoverPhase = {
     name: "replay-log",
     purpose: "change",
@@ -122,7 +122,10 @@ const rollBack: RecoverPhase = {
     },
 };
 
-/** `quorate recover`: creates a new cluster from the best surviving member, which the other survivors then join. It only goes forward. */
+/**
+ * `quorate recover`: creates a new cluster from the best surviving member, which the other survivors then join. It has
+ * no rollback.
+ */
 export const RECOVER: Action<RecoverContext> = {
     name: "recover",
     noun: "recovery",

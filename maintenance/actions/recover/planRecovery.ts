@@ -4,37 +4,37 @@ import type { LogEntry, MemberData, MemberRemains } from "../../cluster/recovery
 /** What is left of etcd on a host with a member. */
 export interface Remnant extends Pick<MemberRemains, "dataProblem" | "joinProblem"> {
     readonly host: string;
-    /** It does not answer, or was installed anew. */
+    /** Whether the host is unreachable, or was reinstalled. */
     readonly isGone: boolean;
-    /** Undefined where there is none, or a person says that it is lost. */
+    /** Undefined if the host has no data, or the operator has declared it lost. */
     readonly data: MemberData | undefined;
-    /** It has no vote, so it counts for no quorum and cannot be elected. Undefined when it does not answer. */
+    /** A learner does not count towards quorum, and cannot be elected. Undefined if the member does not respond. */
     readonly isLearner?: boolean;
-    /** It has the alarm CORRUPT. */
+    /** Whether the member has the CORRUPT alarm. */
     readonly isCorrupt?: boolean;
-    /** The newest in the member's log; undefined when nobody knows, or nobody else has data. */
+    /** The newest entry in the member's log; undefined if it is unknown, or no other member has data. */
     readonly last?: LogEntry | undefined;
 }
 
 export interface RecoveryPlan {
-    /** Whose data the new cluster begins with. */
+    /** The host whose data the new cluster starts with. */
     readonly survivor: string;
-    /** Those that live, and begin anew from it. */
+    /** The other reachable hosts, which join the survivor as new members. */
     readonly others: readonly string[];
-    /** Those that are given up. */
+    /** The hosts that are treated as permanently lost. */
     readonly gone: readonly string[];
-    /** The survivor has the alarm CORRUPT, as has every other one. */
+    /** Whether every member with data, including the survivor, has the CORRUPT alarm. */
     readonly isCorrupt?: true;
     /** Another voter has data that is not known to be corrupt. */
     readonly hasAlternative?: true;
 }
 
 /**
- * Chooses the member with the newest entry in its log, as an election does: it has all that the others have and was committed.
- * A corrupt member comes last. Pure.
- * @param remnants of all declared members
- * @param readLog how a person learns why one does not run: `read ...`
- * @throws RefusedError when waiting is right, or nothing is left
+ * Chooses the member with the newest log entry, as a Raft election does: it has every committed entry that the others
+ * have. A corrupt member comes last. Pure.
+ * @param remnants what is left of each declared member
+ * @param readLog advice on finding out why a member is not running: `read ...`
+ * @throws RefusedError if the operator should wait, or no data is left
  */
 export function planRecovery(remnants: readonly Remnant[], readLog: string): RecoveryPlan {
     const alive = remnants.flatMap(({ host, data, last, isLearner = false, isCorrupt = false }) =>
@@ -64,7 +64,7 @@ export function planRecovery(remnants: readonly Remnant[], readLog: string): Rec
             "no reachable host has etcd data",
             "restore a snapshot with `quorate restore`, after reinstalling any lost hosts",
         );
-    // The copy that is read, one for each member that stands in, and what is made of them.
+    // Space for the copy that is replayed, a copy for each stand-in member, and the result.
     const wanted = best.data.size * (2 + Math.floor(remnants.length / 2));
     if (best.data.free < wanted)
         throw refusal(
@@ -78,7 +78,7 @@ export function planRecovery(remnants: readonly Remnant[], readLog: string): Rec
     };
 }
 
-/** What becomes of the others when this one's data is taken. */
+/** The plan for the other members, once this survivor is chosen. */
 export function planAround(survivor: string, remnants: readonly Pick<Remnant, "host" | "isGone">[]): RecoveryPlan {
     const rest = remnants.filter(({ host }) => host !== survivor);
     return {
@@ -92,7 +92,7 @@ function refusal(why: string, next: string): RefusedError {
     return new RefusedError("recovery of etcd", [why], `nothing was changed; ${next}`);
 }
 
-/** Positive when the first is newer. */
+/** Positive if the first entry is newer. */
 function newness(a: LogEntry | undefined, b: LogEntry | undefined): number {
     if (a === undefined || b === undefined) return 0;
     return a.term - b.term || a.index - b.index;

@@ -30,7 +30,7 @@ export function recoverJob(
     gone.forEach((host) => requireMember(inventory, host));
     if (inventory.etcd.topology === "stacked") refuseMissingHook(RECOVER.command, inventory);
     const command = commandOf(gone);
-    // Kubelets come back by themselves, and start their members; units do not.
+    // Kubelets restart by themselves, and start their static pods. Stopped units must be started here.
     let mayBeStopped = inventoryMembers(inventory).some((host) => memberUnit(inventory, host) !== undefined);
     // A replacement cannot continue without quorum.
     return hostJob(cluster, { command, takesOver: /^quorate (recover|etcd replace)/ }, async (found) => {
@@ -184,8 +184,8 @@ function withLogs(remnants: readonly Remnant[], ports: RecoveryPorts): Promise<R
 }
 
 /**
- * Whether etcd responds through consensus within the time of an election, or a voter at least follows a leader after it: with slow disks that is
- * all that can be seen of a quorum. Learners remember the last leader.
+ * Whether etcd serves a linearizable request within the time of an election, or at least a voter has a leader by then:
+ * with slow disks, that is the only sign of quorum. Learners do not count, because they remember the last leader.
  */
 export async function hasQuorum(
     hosts: readonly string[],

@@ -14,15 +14,15 @@ import { otherClusterProblems, otherCluster, snapshotVersionProblems } from "./o
 /** A snapshot that can be restored, and what that would change. */
 export interface SnapshotInspection {
     readonly snapshot: SnapshotManifest;
-    /** Where it lies whole. */
+    /** A location that has an intact copy. */
     readonly place: SnapshotPlace;
     readonly identities: string;
     readonly plan: RestorePlan;
     /** Missing when it is a snapshot of this cluster. */
     readonly other?: OtherCluster | undefined;
-    /** The greatest that etcd is known to have had. */
+    /** The highest revision that etcd is known to have reached. */
     readonly revision: number;
-    /** UIDs of its namespaces; empty when no etcd member answers. */
+    /** The UIDs of the snapshot's namespaces; empty if no etcd member responds. */
     readonly uids: Readonly<Record<string, string>>;
     /** Whether it brings back the add-ons of another Kubernetes version than the control planes run. */
     readonly hasOtherVersion: boolean;
@@ -39,9 +39,9 @@ interface Wanted {
 }
 
 /**
- * Reads and opens a snapshot, and changes nothing.
+ * Reads and decrypts a snapshot, and changes nothing.
  * @throws ConfigError for an unknown name
- * @throws RefusedError for one that cannot be restored here
+ * @throws RefusedError if it cannot be restored on this cluster
  */
 export async function inspectSnapshot(
     { inventory, snapshots }: SnapshotCluster,
@@ -131,7 +131,7 @@ interface Found {
     readonly hosts: readonly string[];
 }
 
-/** Counts its objects as well while an etcd member answers, and says what is newer. */
+/** If an etcd member responds, also counts the snapshot's objects, and reports what has changed since. */
 async function open(
     { inventory, snapshots }: SnapshotCluster,
     ports: Pick<RestoreReadings, "newerThan">,
@@ -140,7 +140,7 @@ async function open(
 ): Promise<{ readonly opened: OpenedSnapshot; readonly today: NewerObjects | undefined }> {
     const hasStores = (inventory.snapshotPolicy?.stores ?? []).length > 0;
     const isBeside = inventory.etcd.topology === "external";
-    // Without a member any control plane asks those of others.
+    // With external etcd, any control plane can query the members.
     for (const host of hasStores && !isBeside ? hosts : [place.host]) {
         const today = await ports.newerThan(host, snapshot.database.revision).catch(() => undefined);
         if (today === undefined) continue;

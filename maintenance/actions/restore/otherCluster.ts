@@ -4,7 +4,7 @@ import { minorDistance } from "../../../model/release";
 import { Version } from "../../../model/version";
 import type { OtherCluster } from "../../cluster/restore";
 
-/** What objects of a cluster hold, or its users dial, and no restore changes. */
+/** Settings that a cluster's objects or clients depend on, and that a restore cannot change. */
 const FIXED: Readonly<Record<string, (inventory: ClusterInventory) => string>> = {
     endpoint: ({ endpoint }) => `${endpoint.address}:${endpoint.port}`,
     "pod CIDR": ({ network }) => network.pods,
@@ -14,7 +14,7 @@ const FIXED: Readonly<Record<string, (inventory: ClusterInventory) => string>> =
     "kube-proxy": ({ network }) => (network.kubeProxy === false ? "disabled" : "enabled"),
 };
 
-/** Every reason against giving a cluster the state of another one. */
+/** Every reason why another cluster's snapshot cannot be restored on this one. */
 export function otherClusterProblems(theirs: ClusterInventory, own: ClusterInventory): readonly string[] {
     return Object.entries(FIXED).flatMap(([what, read]) =>
         read(theirs) === read(own)
@@ -32,7 +32,7 @@ export function snapshotVersionProblems(snapshot: string, running: string): read
     ];
 }
 
-/** Who that is, seen from this one. Pure. */
+/** Describes the snapshot's cluster, compared with this one. Pure. */
 export function otherCluster(theirs: ClusterInventory, own: ClusterInventory): OtherCluster {
     const here = new Set(inventoryNodes(own).map(({ name }) => name));
     const nodes = inventoryNodes(theirs).map(({ name }) => name);

@@ -29,7 +29,7 @@ export interface RestoreSettings extends SwapSettings {
     /** UIDs of the snapshot's namespaces, as far as they are known. */
     readonly uids: Readonly<Record<string, string>>;
     readonly isResumed: boolean;
-    /** What the phases find. */
+    /** Results that the phases fill in. */
     readonly seen: { serving: readonly string[]; stoppedAt: number; downtime: number; problems: string[] };
 }
 

@@ -44,7 +44,7 @@ export function restoreJob(cluster: SshCluster, name: string, request: RestoreRe
     return hostJob(cluster, { command: `${RESTORE.command} ${name}` }, restorePlanner(cluster, name, request));
 }
 
-/** The same for the files that `snapshot pull` wrote. @throws ConfigError when they are damaged */
+/** Restores the files that `snapshot pull` wrote. @throws ConfigError if they are damaged */
 export async function restoreFileJob(cluster: SshCluster, file: string, request: RestoreRequest): Promise<RestoreJob> {
     const snapshots = await withSnapshotFile(cluster.recovery.snapshots, file);
     return restoreJob({ ...cluster, recovery: { ...cluster.recovery, snapshots } }, snapshots.name, request);
@@ -142,8 +142,9 @@ function resultOf(
 }
 
 /**
- * Clients of a restored cluster have seen higher revisions than the previous data has, and their watches would get no events from it. So the
- * rollback is refused once that cluster serves. If no API server becomes ready, the restore cannot be finished, and the way back stays open.
+ * Clients of a restored cluster have seen higher revisions than the previous data has, and their watches would get no
+ * events from it. So the rollback is refused once that cluster serves. If no API server becomes ready, the restore
+ * cannot be finished, and the rollback stays possible.
  */
 async function planRollback(
     cluster: SshCluster,
@@ -185,8 +186,8 @@ async function planRollback(
 }
 
 /**
- * Takes a snapshot of the data that the last restore has set aside, on the member that had most, and returns its name. The data itself cannot
- * be used again: clients have seen later revisions since.
+ * Takes a snapshot of the data that the last restore has set aside, on the member with the newest data, and returns its
+ * name. The data itself cannot be reused: clients have seen later revisions since.
  */
 async function snapshotOfFormer(
     cluster: SshCluster,
@@ -224,7 +225,7 @@ function tracesOf({ traces }: LockState, host: string): RestoreTraces {
     return traces.get(host) ?? { claim: undefined, made: [], kept: [] };
 }
 
-/** A member that is left out would keep the old data, and be in the way of the new. */
+/** A skipped member would keep the old data, and conflict with the restored cluster. */
 function requireAllHosts(subject: string, { failures }: LockState, remedies: Remedies): void {
     const next = `nothing was changed; a restore needs every control plane and etcd host: bring them back, or ${remedies.replaceLostHosts}`;
     if (failures.size > 0) throw new RefusedError(subject, [...failures.values()].map(errorLine), next);

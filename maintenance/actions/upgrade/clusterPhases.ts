@@ -18,7 +18,7 @@ export function controlPlane({ inventory }: Pick<Scope, "inventory">): Inventory
     return inventoryHosts(inventory, "control-plane")[0] as InventoryHost;
 }
 
-/** The way back from a new minor version. */
+/** A snapshot is the only way to revert a new minor version. */
 export const takeSnapshot: Phase<Scope> = {
     name: "snapshot",
     purpose: "check",
@@ -42,9 +42,12 @@ export const configureCluster: Phase<Scope> = {
         ),
 };
 
-/** In the notes: an add-on's image before the run, written before anything changes. */
+/** The journal note with an add-on's image before the run, written before anything changes. */
 const previousImage = (addon: Addon): string => `previous-image-${addon}`;
-/** In the notes. A resumed run does not verify this add-on again: a later one may have broken the network. */
+/**
+ * The journal note for a verified add-on. A resumed run does not verify it again: a later add-on may have broken the
+ * network.
+ */
 const verified = (addon: Addon): string => `verified-${addon}`;
 
 /** Rolls an add-on out, a DaemonSet on one node first. If a check times out, this add-on gets its previous image back. */

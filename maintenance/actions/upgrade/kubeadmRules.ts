@@ -59,7 +59,7 @@ export function reachableEtcd(nodes: readonly NodeVersions[], tag: string): stri
     return reachableEtcd(nodes, etcdTarget(nodes, tag.startsWith("v") ? `v${needed}` : `${needed}-0`) ?? tag);
 }
 
-/** Says what is left for another run. Pure. */
+/** A warning about what is left for another run. Pure. */
 export function etcdWarnings(wantedTag: string | undefined, tag: string | undefined): string[] {
     if (wantedTag === tag) return [];
     const [wanted, reached] = [wantedTag, tag].map((each) => tagVersion(each ?? ""));

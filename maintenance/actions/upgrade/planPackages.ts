@@ -13,7 +13,7 @@ export function packageTurns({ hosts }: PackageFacts, wishes: UpgradeChoices): T
         const updates = packagesToInstall(facts, wishes);
         if (updates.length === 0 && !needsReboot) return [];
         const work: HostWork = {
-            // Both are stopped before it is known whether the host reboots.
+            // kubelet and the control plane are stopped before it is known whether the host reboots.
             restarts: host.role === "control-plane" ? ["kubelet", "control-plane"] : [],
             ...(updates.length > 0 && { packages: wishes.packages }),
             reboot: needsReboot ? "always" : (facts.reboot ?? wishes.reboot),

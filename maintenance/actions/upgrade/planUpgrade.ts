@@ -21,7 +21,7 @@ import { kubeadmWork, withStaging } from "./staging";
 import type { HostFacts, UpgradeFacts, UpgradeChoices } from "./upgradeFacts";
 import { stagingProblems, versionProblems, versionWarnings } from "./upgradeRules";
 
-/** What decides a plan besides the facts. */
+/** The options that shape a plan. */
 export interface UpgradeOptions extends UpgradeChoices {
     readonly snapshot: boolean;
     readonly maxParallelWorkers: number;
@@ -43,16 +43,16 @@ export interface UpgradePlan {
     readonly hosts: readonly {
         readonly host: string;
         readonly changes: readonly VersionChange[];
-        /** Staged fields of its KubeletConfiguration. */
+        /** The staged fields of the host's KubeletConfiguration. */
         readonly kubeletFields: readonly string[];
         readonly packages: readonly string[];
         /** Services that map a deleted library. */
         readonly staleServices: readonly string[];
         readonly reboot: HostWork["reboot"];
     }[];
-    /** Of kubeadm's configuration and the add-ons. */
+    /** The changes to kubeadm's configuration and the add-ons. */
     readonly cluster: readonly VersionChange[];
-    /** Of the first control plane whose static pods change. */
+    /** The manifest diff of the first control plane whose static pods change. */
     readonly manifestDiff: readonly string[];
     readonly surged: readonly string[];
     /** The last member to start a new minor version of etcd, which then upgrades its data. */
@@ -61,7 +61,7 @@ export interface UpgradePlan {
     readonly edits?: readonly (ManualEdit & { readonly host?: string })[];
 }
 
-/** A plan, with what the run stores to carry it out. */
+/** A plan, with the settings that the run stores to execute it. */
 export interface PlannedUpgrade extends Planned<UpgradePlan> {
     readonly upgrade: UpgradeSettings["upgrade"];
 }
@@ -73,12 +73,12 @@ const RESTARTED_BY: Readonly<Record<Service, readonly ReleaseKey[]>> = {
     etcd: ["etcd", "etcdSettings"],
     "control-plane": ["kubernetes"],
 };
-/** A node is drained for these, and for another minor version of Kubernetes. */
+/** A node is drained when one of these keys or the Kubernetes minor version changes. */
 const DRAINED_FOR: readonly ReleaseKey[] = ["containerd", "runc", "cniPlugins", "pause", "kubeletSettings"];
 
-/** What an upgrade does with one host, and in which sequence. */
+/** One host's part of an upgrade: its work, and the sequence of phases that does it. */
 export interface Turn extends HostFacts {
-    /** A role's own sequence takes the host out of service completely. */
+    /** A sequence that is named after a role takes the host out of service completely. */
     readonly sequence: InventoryHost["role"] | "control-plane-in-place" | "in-place";
     readonly work: HostWork;
 }
@@ -130,14 +130,14 @@ export function turnsOf(inventory: ClusterInventory, { to, hosts }: UpgradeFacts
     });
 }
 
-/** Names of the nodes that these turns drain. */
+/** The names of the nodes that the upgrade of these hosts drains. */
 export function drainedBy(turns: readonly Turn[]): string[] {
     return turns.filter(({ host, sequence }) => isNode(host) && sequence === host.role).map(({ host }) => host.name);
 }
 
 /**
- * Decides the order: a snapshot, external etcd, control planes, the cluster's own objects, workers, load balancers. Going back to an older
- * minor version, workers come before control planes. Pure.
+ * Plans the upgrade in this order: a snapshot, external etcd, control planes, cluster-wide objects, workers, load
+ * balancers. In a downgrade to an older minor version, workers come before control planes. Pure.
  */
 export function planUpgrade(health: DisruptionFacts, facts: UpgradeFacts, options: UpgradeOptions): PlannedUpgrade {
     const { inventory } = health;
@@ -203,7 +203,7 @@ function editsOf({ hosts, kubeadm }: UpgradeFacts): NonNullable<UpgradePlan["edi
     return [...onHosts, ...(kubeadm?.edits ?? [])];
 }
 
-/** The steps of these turns; see {@link planUpgrade}. Pure. */
+/** The steps for these hosts, in the order that {@link planUpgrade} describes. Pure. */
 export function ordered(
     turns: readonly Turn[],
     hasClusterStep: boolean,
@@ -241,7 +241,10 @@ export function ordered(
     return [...zoned(stepsOf("etcd", turns)), ...nodes, ...zoned(stepsOf("load-balancer", turns))];
 }
 
-/** Empty also while a control plane keeps another release. */
+/**
+ * The changes to kubeadm's configuration and the add-ons. Empty while an unselected control plane keeps another
+ * release.
+ */
 function clusterChanges(
     inventory: ClusterInventory,
     { to, hosts, cluster, kubeadm }: UpgradeFacts,

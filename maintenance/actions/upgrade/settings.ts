@@ -47,7 +47,7 @@ export interface UpgradeSettings extends RunSettings {
     readonly upgrade: z.output<typeof work>;
 }
 
-/** What the phases of an upgrade get. */
+/** The context of an upgrade's phases. */
 export interface UpgradeContext extends RollingContext {
     readonly settings: UpgradeSettings;
 }
@@ -58,7 +58,7 @@ export function targetRelease({ upgrade }: UpgradeSettings): Release {
     return upgrade.to;
 }
 
-/** From the journal. @throws ZodError for the settings of another version */
+/** Parses the settings from the journal. @throws ZodError for the settings of another version */
 export function readUpgradeSettings(stored: unknown): UpgradeSettings {
     return { ...readSettings(stored), ...z.object({ upgrade: work }).parse(stored) };
 }

@@ -73,7 +73,7 @@ import { deleteDownloads, stageRelease } from "./staging";
 import { gatherPackageFacts, gatherUpgradeFacts } from "./upgradeFacts";
 import { editLines, upgradeText, WORDS } from "./upgradeText";
 
-/** What the operator asks of `quorate upgrade`. */
+/** The options of `quorate upgrade`. */
 export interface UpgradeRequest extends DrainRequest, UnattendedRequest {
     /** Without a leading `v`. Only for a cluster that kubeadm has created. */
     readonly kubernetes?: string;
@@ -275,7 +275,7 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         const settings: UpgradeSettings = { ...asked, upgrade: planned.upgrade };
         const rollsOut = planned.plan.steps.some(({ sequence }) => sequence === "cluster");
         const ordered = longestWaitingFirst(planned.plan, request);
-        // Of an unreachable host, the first finding is printed, and this one has the advice.
+        // Only the first finding of an unreachable host is printed, so put the one with the advice first.
         const unreachable = evaluate([hostsReachable], { ...facts, runId, going: [] }).filter(({ subject }) =>
             planned.findings.some((finding) => finding.subject === subject),
         );

@@ -17,10 +17,10 @@ import type { Report } from "../../cluster/report";
 import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
 import type { KubeadmWork, RebootMode } from "./settings";
 
-/** Hosts that are asked at once. */
+/** How many hosts are queried concurrently. */
 const PARALLEL = 20;
 
-/** What the operator asks for besides the declared release. */
+/** The operator's options, besides the declared release. */
 export interface UpgradeChoices {
     readonly packages?: PackageScope | undefined;
     readonly reboot: RebootMode;
@@ -45,15 +45,15 @@ export interface HostFacts {
     readonly reboot?: "never";
     /** Missing unless the host is selected. */
     readonly packageState?: PackageState | undefined;
-    /** Both only with `--kubernetes`. */
+    /** `preview` and `offer` are set only with `--kubernetes`. */
     readonly preview?: NodePreview | undefined;
     readonly offer?: PackageOffer | undefined;
 }
 
-/** What the plan of an upgrade is made from, besides the cluster's health. */
+/** The inputs of an upgrade's plan, besides the cluster's health. */
 export interface UpgradeFacts {
     readonly to: Release;
-    /** Those that answered. */
+    /** The hosts that responded. */
     readonly hosts: readonly HostFacts[];
     readonly cluster: ClusterRelease | undefined;
     /** Failed queries, and what the API reports against the upgrade. */
@@ -62,13 +62,13 @@ export interface UpgradeFacts {
     readonly kubeadm?: Omit<KubeadmWork, "staged"> & {
         /** The add-ons' images that every node pulls in advance. */
         readonly pulled: readonly string[];
-        /** Of the add-ons. */
+        /** The manual edits of the add-ons. */
         readonly edits: readonly ManualEdit[];
         readonly warnings: readonly string[];
     };
 }
 
-/** The same for an upgrade that has no release. Only the selected hosts are listed. */
+/** The facts for an upgrade of packages only. Only the selected hosts are listed. */
 export type PackageFacts = Pick<UpgradeFacts, "hosts" | "findings">;
 
 /** Queries the packages of the selected hosts. A failed query becomes a finding. */
@@ -87,7 +87,7 @@ function hostFailures(failed: Readonly<Record<string, string>>): Finding[] {
     return Object.entries(failed).flatMap(([host, error]) => hostFindings("problem", host, [withoutName(error, host)]));
 }
 
-/** Asks every host and the API. A failed query becomes a finding. @throws StoredFormatError */
+/** Queries every host and the API. A failed query becomes a finding. @throws StoredFormatError */
 export async function gatherUpgradeFacts(
     inventory: ClusterInventory,
     to: Release,
@@ -113,7 +113,7 @@ export async function gatherUpgradeFacts(
     return { to, hosts, cluster, findings: [...findings, ...findingsOf("problem", found ?? [])] };
 }
 
-/** What the API says against another version of the API servers. */
+/** Queries the API for anything that blocks another version of the API servers. */
 export async function apiObstacles(
     hosts: readonly HostFacts[],
     to: Release,

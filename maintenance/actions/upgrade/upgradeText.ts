@@ -6,7 +6,7 @@ import { stepLines, hostLines, hostsText } from "../../engine/planLines";
 import { type ActionWords, MOVE, possibleSteps } from "../../rolling/planText";
 import type { UpgradePlan, VersionChange } from "./planUpgrade";
 
-/** What an upgrade's plan and summary say. */
+/** The text of an upgrade's plan and summary. */
 export const WORDS: ActionWords = {
     would: "Would upgrade",
     sequences: {

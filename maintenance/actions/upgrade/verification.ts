@@ -17,12 +17,15 @@ const CRASH_LOOP = 3;
 const STEADY = Duration.seconds(5);
 /** How long the canary may fail on a ready API server. Leaves time to finish the rollback within 2 minutes. */
 const CANARY_PATIENCE = Duration.seconds(75);
-/** In the notes: the first restart counts that were seen. A resumed run would wait for minutes of back-off to see three more. */
+/**
+ * The journal note with the first restart counts. Without it, a resumed run would wait through minutes of back-off to
+ * see three more.
+ */
 const FIRST_COUNTS = "first-restart-counts";
 
 interface Observation {
     readonly wrong: readonly string[];
-    /** Waiting any longer is of no use. */
+    /** Whether the failure is final, so that the wait can stop. */
     readonly isFinal?: boolean;
 }
 

@@ -19,7 +19,7 @@ import { NodeFiles } from "./nodeFiles";
 
 const SHORT = Duration.seconds(90);
 
-/** What the controls of a kubeadm cluster work with. */
+/** The dependencies of the adapters for a kubeadm cluster. */
 export interface KubeadmAccess {
     readonly remote: Remote;
     readonly inventory: ClusterInventory;
@@ -27,7 +27,10 @@ export interface KubeadmAccess {
     readonly packages: KubernetesPackages;
 }
 
-/** A release that consists of packages, and of manifests that kubeadm renders. @param shared has what is the same on every cluster */
+/**
+ * The ReleaseControl of a kubeadm cluster, whose release consists of packages and of manifests that kubeadm renders.
+ * @param shared provides the methods that are the same on every cluster
+ */
 export function kubeadmReleases(shared: ReleaseControl, access: KubeadmAccess): ReleaseControl {
     const { remote, inventory, packages } = access;
     const { run, at } = openHostScripts(remote, inventory, SHORT);
@@ -39,7 +42,7 @@ export function kubeadmReleases(shared: ReleaseControl, access: KubeadmAccess): 
         running: async (host) =>
             parseRunning(await run(host, scripts.showRunningScript(inventory, at(host)), "checking its components")),
         async prepare(host, change, reporter) {
-            // Only once: it compares with the previous kubeadm's rendering.
+            // Prepare only once, because the preparation compares with the previous kubeadm's rendering.
             if (!(await progress(host, change.runId, "prepared")))
                 await prepareFiles(access, at(host), change).catch((error: unknown) => {
                     if (error instanceof LockLostError) throw error;

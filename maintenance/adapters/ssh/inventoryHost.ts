@@ -1,6 +1,6 @@
 import type { ClusterInventory, InventoryHost } from "../../../model/inventory";
 
-/** A host of the inventory by its name. @throws Error when there is none */
+/** Looks up a host of the inventory by name. @throws Error if there is none */
 export function inventoryHost({ hosts }: ClusterInventory, name: string): InventoryHost {
     const found = hosts.find((host) => host.name === name);
     if (found !== undefined) return found;

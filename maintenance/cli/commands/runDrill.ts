@@ -62,7 +62,7 @@ export async function runDrill(names: readonly string[], options: DrillOptions, 
     });
 }
 
-/** Judges the trials, and adds the results to the prober's directory and page. */
+/** Evaluates the trials, and adds the results to the prober's directory and page. */
 async function conclude(
     head: Omit<DrillReport, "passed" | "drills">,
     trials: readonly Trial[],

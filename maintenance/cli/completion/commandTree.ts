@@ -18,7 +18,7 @@ export interface CompletedCommand {
     readonly options: readonly CompletedOption[];
     /** Its subcommands and the fixed choices of its arguments. */
     readonly words: readonly string[];
-    /** Its own name, or those of its subcommands, if their arguments are hosts. */
+    /** The names of this command and of its subcommands whose arguments are hosts. */
     readonly hostsAfter: readonly string[];
 }
 

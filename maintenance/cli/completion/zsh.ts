@@ -1,7 +1,7 @@
 import { shellQuote } from "../../../steps/shellQuote";
 import type { CompletedCommand, CompletedOption, Value } from "./commandTree";
 
-/** For zsh with its own completion system (compinit). */
+/** The completion script for zsh's completion system (compinit). */
 export function zshCompletions(commands: readonly CompletedCommand[]): string {
     const described = commands.map(({ name, meaning }) => `        ${shellQuote(`${name}:${meaning}`)}`);
     const cases = commands.map(({ name, options, words, hostsAfter }) => {

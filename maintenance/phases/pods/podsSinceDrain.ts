@@ -3,9 +3,9 @@ import { evictedBefore } from "./evictedPods";
 import { isBack } from "./evictPods";
 
 /**
- * Describes the pods that arrived on the host after its drain: bound just before the cordon, or after somebody
- * uncordoned it. A reboot would stop them without regard to their PDBs. Skips pods that were already reported (given up
- * on, or tolerating the cordon), and those that kubelet has not started yet.
+ * Describes the pods that arrived on the host after its drain: bound just before the cordon, or after an operator
+ * uncordoned it. A reboot would stop them without regard to their PDBs. Skips pods that were already reported
+ * (abandoned, or tolerating the cordon), and those that kubelet has not started yet.
  */
 export async function podsSinceDrain(scope: HostScope): Promise<string[]> {
     const { host, ports } = scope;

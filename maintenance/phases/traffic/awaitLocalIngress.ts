@@ -9,8 +9,9 @@ import { unscheduledBefore } from "../workloadRecord";
 import { CONVERGENCE } from "./entryPoint";
 
 /**
- * Prepares an uncordoned host for backends whose pods move: waits for a pod that was waiting for the node, or else until the load
- * balancers know that it has none. They must know the same of a server that was down before the run. A timeout is a warning.
+ * Prepares an uncordoned host for backends whose pods move. Waits for a pod that was waiting for the node, or else
+ * until the load balancers have detected that the node has none. They must also detect a server that was down before
+ * the run. A timeout is a warning.
  * @returns those backends
  */
 export async function awaitLocalIngress(scope: HostScope): Promise<readonly MovableIngress[]> {

@@ -8,7 +8,7 @@ import type { ClusterOptions } from "../../options/commonOptions";
 /** A cluster whose drained and fenced hosts can be looked up. */
 export type ClusterWithDrains = SnapshotCluster & Partial<Pick<RecoveryPorts, "drains">>;
 
-/** As {@link withSnapshots}. */
+/** Like {@link withSnapshots}, with a lookup of drained hosts. */
 export function withSnapshotsAndDrains<T>(
     options: ClusterOptions,
     io: Io,
