@@ -46,7 +46,7 @@ describe("the runner behind npm test", function () {
         return { status, lines: stdout.trimEnd().split("\n"), stderr };
     }
 
-    it("ends with the counts, and with 0 when nothing failed", () => {
+    it("prints the counts last, and exits with 0 if nothing failed", () => {
         const { status, lines } = run('it("good", () => {}); it("later", function () { this.skip(); });');
         assert.equal(status, 0);
         assert.deepEqual(lines.slice(-2), ["skipped: later", "1 passed, 0 failed, 1 skipped"]);
@@ -75,7 +75,7 @@ describe("the runner behind npm test", function () {
         });
     });
 
-    it("lists failures with their reasons and locations before the counts, and ends with 1", () => {
+    it("lists failures with their reasons and locations before the counts, and exits with 1", () => {
         const { status, lines } = run(`import assert from "node:assert/strict";
             it("good", () => {});
             it("bad", () => assert.ok(false, "no"));`);
@@ -212,7 +212,7 @@ describe("the runner behind npm test", function () {
         );
     });
 
-    it("says what each suite took that took long", () => {
+    it("prints the duration of each slow suite", () => {
         const slow = 'describe("slow", () => { it("waits", (done) => void setTimeout(done, 1100)); });';
         const { lines } = run(`describe("quick", () => { it("good", () => {}); });${slow}`);
         assert.equal(lines.filter((line) => /^ +1\.\d s {2}slow$/.test(line)).length, 1, lines.join("\n"));
@@ -245,7 +245,7 @@ describe("the runner behind npm test", function () {
             commit();
         });
 
-        it("lists them and ends with 2 when none is named, or an unknown one", () => {
+        it("lists them and exits with 2 if none is named, or an unknown one", () => {
             for (const words of [[], ["first", "third"]]) {
                 const { status, stderr } = long(...words);
                 assert.equal(status, 2);
@@ -260,7 +260,7 @@ describe("the runner behind npm test", function () {
             assert.match(row("second"), /not run/);
         });
 
-        it("runs the named ones, and ends with the counts", function () {
+        it("runs the named tests, and prints the counts last", function () {
             if (process.getuid?.() !== 0) return this.skip();
             const { status, lines } = long("second");
             assert.equal(status, 0, lines.join("\n"));

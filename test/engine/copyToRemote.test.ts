@@ -32,13 +32,13 @@ describe("command plugin: remote.CopyToRemote", () => {
     const copy = (name: string, source: object, remotePath: string) =>
         suite.create(urnOf(type, name), { connection: suite.connection(host), source, remotePath });
 
-    it("copies a file and makes the folders above it", async () => {
+    it("copies a file and creates its parent directories", async () => {
         const { id } = await copy("file", asset({ path: at("source", "a") }), at("new", "folders", "copy"));
         assert.match(id, /^[0-9a-f]{8}$/);
         assert.equal(readFileSync(at("new", "folders", "copy"), "utf8"), "A");
     });
 
-    it("copies a file into an existing folder", async () => {
+    it("copies a file into an existing directory", async () => {
         mkdirSync(at("existing"));
         await copy("into", asset({ path: at("source", "a") }), at("existing"));
         assert.equal(readFileSync(at("existing", "a"), "utf8"), "A");
@@ -49,7 +49,7 @@ describe("command plugin: remote.CopyToRemote", () => {
         assert.equal(readFileSync(at("text", "file"), "utf8"), "words");
     });
 
-    it("copies a folder, as itself or as what is in it", async () => {
+    it("copies a directory, or only its contents", async () => {
         await copy("folder", archive(at("source")), at("whole"));
         assert.equal(readFileSync(at("whole", "source", "deep", "b"), "utf8").length, 200_000);
         await copy("content", archive(`${at("source")}/`), at("content"));
@@ -57,7 +57,7 @@ describe("command plugin: remote.CopyToRemote", () => {
         assert.equal(readFileSync(at("content", "deep", "b"), "utf8").length, 200_000);
     });
 
-    it("copies again only for another content or destination", async () => {
+    it("copies again only if the content or destination changes", async () => {
         const urn = urnOf(type, "again");
         const { state, inputs } = await copy("again", asset({ text: "1" }), at("again"));
         const dials = host.dials;

@@ -25,7 +25,7 @@ describe("kubernetes plugin", () => {
             assert.deepEqual(cluster["metadata"], { name: "r" });
         });
 
-        it("names what has no name, once", async () => {
+        it("generates a missing name, once", async () => {
             const urn = urnOf(configMap, "auto");
             const first = await checked(urn, { data: {} });
             const metadata = first["metadata"] as { name: string; annotations: PropertyMap };
@@ -49,7 +49,7 @@ describe("kubernetes plugin", () => {
             assert.equal(always["stringData"], undefined);
         });
 
-        it("accepts what is not known yet", async () => {
+        it("accepts unknown values", async () => {
             const inputs = await checked(urnOf(configMap, "u"), { metadata: { name: unknown }, data: unknown });
             assert.equal(inputs["data"], unknown);
         });
@@ -66,12 +66,12 @@ describe("kubernetes plugin", () => {
             assert.match(String(state["__fieldManager"]), /^pulumi-kubernetes-/);
         });
 
-        it("refuses an object that is there already, and says what to do", async () => {
+        it("refuses an object that already exists, and says what to do", async () => {
             server.put({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "taken", namespace: "default" } });
             await assert.rejects(create(urnOf(configMap, "taken"), { metadata: { name: "taken" } }), /already exists/);
         });
 
-        it("waits for a namespace that comes a moment later", async () => {
+        it("waits for a namespace that is created a moment later", async () => {
             setTimeout(() => {
                 server.put({
                     apiVersion: "v1",
@@ -84,7 +84,7 @@ describe("kubernetes plugin", () => {
             assert.equal(id, "late/l");
         });
 
-        it("in a preview asks the API server and keeps nothing", async () => {
+        it("sends only a dry run to the API server in a preview", async () => {
             const urn = urnOf(deployment, "dry");
             const inputs = await checked(urn, deploymentOf("dry"));
             const { state } = await suite.plugin.create(urn, inputs, { preview: true });
@@ -93,7 +93,7 @@ describe("kubernetes plugin", () => {
             assert.ok(server.writes("POST").every(({ query }) => query.get("dryRun") === "All"));
         });
 
-        it("in a preview does without the API server for unknown values and missing namespaces", async () => {
+        it("skips the API server in a preview for unknown values and missing namespaces", async () => {
             const urn = urnOf(configMap, "gap");
             const inputs = await checked(urn, { metadata: { name: "gap", namespace: "none" }, data: { a: unknown } });
             const { state } = await suite.plugin.create(urn, inputs, { preview: true });
@@ -114,7 +114,7 @@ describe("kubernetes plugin", () => {
             assert.equal((state["status"] as PropertyMap)["availableReplicas"], 2);
         });
 
-        it("does not wait where the user says so", async () => {
+        it("does not wait if the user has disabled waiting", async () => {
             const { id } = await create(
                 urnOf(deployment, "skip"),
                 deploymentOf("skip", {}, { "pulumi.com/skipAwait": "true" }),
@@ -192,7 +192,7 @@ describe("kubernetes plugin", () => {
     });
 
     describe("delete", () => {
-        it("deletes what the object owns first and waits until it is gone", async () => {
+        it("deletes the object's dependents first, and waits until it is gone", async () => {
             const urn = urnOf(configMap, "del");
             const { id, state, inputs } = await create(urn, { metadata: { name: "del" } });
             server.existing("ConfigMap", "del").metadata["finalizers"] = ["keep"];
@@ -210,7 +210,7 @@ describe("kubernetes plugin", () => {
             await suite.plugin.delete(urn, state, inputs, id);
         });
 
-        it("gives up after the annotated time and names the finalizers", async () => {
+        it("times out after the annotated time, and names the finalizers", async () => {
             const urn = urnOf(configMap, "held");
             const annotations = { "pulumi.com/timeoutSeconds": "1" };
             const { id, state, inputs } = await create(urn, { metadata: { name: "held", annotations } });
@@ -234,14 +234,14 @@ describe("kubernetes plugin", () => {
             await away.stop();
         });
 
-        it("is forgotten when the user says so", async () => {
+        it("has its objects removed from the state if the user allows that", async () => {
             const away = await suite.startPlugin({ ...config, deleteUnreachable: "true" });
             await away.delete(urnOf(configMap, "away"), { kind: "ConfigMap" }, {}, "default/away");
             await away.stop();
         });
     });
 
-    it("says the version that the npm package pins", async () => {
+    it("reports the version that the npm package pins", async () => {
         assert.equal(await suite.plugin.version(), "4.32.0");
     });
 });

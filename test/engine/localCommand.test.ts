@@ -10,14 +10,14 @@ const type = "local:Command";
 describe("command plugin: local.Command", () => {
     const suite = commandSuite();
 
-    it("runs in the plugin's folder with sh", async () => {
+    it("runs in the plugin's directory with sh", async () => {
         const { id, state } = await suite.create(urnOf(type, "cwd"), { create: "pwd; echo e >&2" });
         assert.match(id, /^cwd[0-9a-f]{8}$/);
         assert.equal(state["stdout"], realpathSync(suite.directory));
         assert.equal(state["stderr"], "e");
     });
 
-    it("runs in another folder with another interpreter", async () => {
+    it("runs in another directory with another interpreter", async () => {
         const dir = join(suite.directory, "sub");
         mkdirSync(dir);
         const interpreter = [process.execPath, "-e"];
@@ -53,7 +53,7 @@ describe("command plugin: local.Command", () => {
         });
     });
 
-    it("fails for a folder that does not exist", async () => {
+    it("fails for a directory that does not exist", async () => {
         await assert.rejects(suite.create(urnOf(type, "nodir"), { create: "true", dir: "/does/not/exist" }));
     });
 

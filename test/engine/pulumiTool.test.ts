@@ -41,7 +41,7 @@ describe("quorate as a tool plugin of pulumi", function () {
         rmSync(folder, { recursive: true });
     });
 
-    /** Processes of quorate that Pulumi has started from the folder. */
+    /** The quorate processes that Pulumi has started from the directory. */
     const ours = () =>
         machineProcesses().filter(({ words }) => words.includes(join(folder, "bin/pulumi-tool-quorate")));
 
@@ -70,19 +70,19 @@ describe("quorate as a tool plugin of pulumi", function () {
         return { code, ...said };
     }
 
-    it("is found on the PATH, and its output comes through", async () => {
+    it("is found on the PATH, and its output is forwarded", async () => {
         const { code, stdout, stderr } = await run(["--version"]);
         assert.equal(code, 0, stderr);
         assert.equal(stdout, `${version}\n`);
     });
 
-    it("gets its arguments, and its exit status comes through", async () => {
+    it("gets its arguments, and its exit status is forwarded", async () => {
         const { code, stderr } = await run(["status", "--timeout", "1s"]);
         assert.equal(code, 2, stderr);
         assert.match(stderr, /quorate: command line: 1 problem\n {2}--outputs or --stack: one is needed/);
     });
 
-    it("is not found where Pulumi is told to leave the PATH alone", async () => {
+    it("is not found if Pulumi is configured to ignore the PATH", async () => {
         const { code, stderr } = await run(["--version"], { PULUMI_IGNORE_AMBIENT_PLUGINS: "true" });
         assert.notEqual(code, 0);
         assert.match(stderr, /pulumi-tool-quorate/);

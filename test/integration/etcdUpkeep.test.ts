@@ -57,14 +57,14 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
         }, /database space exceeded/);
     }
 
-    /** Events of 10 kB in one write; fewer as soon as there is little room, so that hardly any is left. */
+    /** Writes batches of 10 kB Events, and smaller batches near the quota, so that almost no space is left. */
     function putEvents(count: number): void {
         const events = Array.from({ length: count < 4 ? 100 : 10 }, (_, index) => `${count}-${index}`);
         const puts = events.map((name) => `put /registry/events/default/${name} ${"x".repeat(10_000)}\n`);
         etcd().etcdctl("cp1", ["txn"], `\n${puts.join("")}\n\n`);
     }
 
-    it("defragments one member after the other, the leader last, and tells what each has won", async () => {
+    it("defragments one member at a time, the leader last, and reports the space that each has freed", async () => {
         for (let count = 0; count < 6; count++) put("/registry/configmaps/default/a", large.subarray(0, 250_000));
         const leader = HOSTS.find((name) => {
             const [first] = JSON.parse(etcd().etcdctl(name, ["endpoint", "status", "-w", "json"])) as [
@@ -89,7 +89,7 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
         HOSTS.forEach((name) => assert.throws(() => readFileSync(etcd().at(name, CLAIM))));
     });
 
-    it("forgets revisions that are older than what watches may need", async () => {
+    it("compacts revisions that are older than watches may need", async () => {
         const key = "/registry/leases/kube-system/kube-controller-manager";
         for (let minute = 0; minute < 10; minute++) {
             put(key, storedLease(new Date(Date.UTC(2026, 0, 1, 0, minute))));
@@ -97,7 +97,7 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
         }
         const { code, out } = await compact();
         assert.equal(code, EXIT.ok);
-        // Revision 2 is of minute 0, and each minute has two; of minute 7 the second may be younger.
+        // Revision 2 belongs to minute 0, and each minute has two. The second revision of minute 7 may be too recent.
         assert.match(out, /^etcd is compacted to revision 16; /);
         assert.throws(() => etcd().etcdctl("cp2", ["get", key, "--rev=15"]), /has been compacted/);
         assert.equal(
@@ -113,7 +113,7 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
         const same = await said((io) => checkEtcd(etcd().cluster, OPTIONS, io));
         assert.deepEqual([same.code, same.out], [EXIT.ok, "3 of 3 members have the same data at revision 2\n"]);
 
-        // Until then the value may be in its log alone.
+        // Until then, the value may be only in the write-ahead log.
         etcd().etcdctl("cp2", ["defrag"]);
         const start = await etcd().stopMember("cp2");
         const database = etcd().at("cp2", "/var/lib/etcd/member/snap/db");
@@ -127,7 +127,7 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
         assert.match(out, /`quorate etcd replace cp2 --even-healthy`/);
     });
 
-    it("brings writes back after the quota was reached, also when it was interrupted before", async () => {
+    it("restores writes after the quota was reached, also after an interruption", async () => {
         fill(() => put("/registry/configmaps/default/a"));
         await assert.rejects(repair({ onInterrupt: (stop) => stop() }), InterruptedError);
         assert.throws(() => put("/b", "b"), /database space exceeded/);
@@ -138,7 +138,7 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
         assert.equal((await repair()).out, "etcd has no alarm, and nothing was changed\n");
     });
 
-    it("says what fills the databases where they would be full again at once, and goes on once that is deleted", async () => {
+    it("reports what fills the databases if they would be full again at once, and continues once that is deleted", async () => {
         fill(putEvents);
         await assert.rejects(repair(), (error) => {
             assert.ok(error instanceof RefusedError);
@@ -190,8 +190,8 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
     });
 
     for (const when of ["before", "after"] as const) {
-        it(`brings writes back without a member that went down ${when} they were refused, and again if it comes back full`, async () => {
-            // Writes that a leader takes with it are not refused for want of room.
+        it(`restores writes without a member that went down ${when} they were refused, and again if it comes back full`, async () => {
+            // Writes that are lost with a leader would fail for another reason than the quota.
             await ssh().recovery.etcd.moveLeaderAway("cp2");
             if (when === "after") fill(() => put("/registry/configmaps/default/a"));
             const start = await etcd().stopMember("cp2");
@@ -212,7 +212,7 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
         });
     }
 
-    it("leaves members alone while somebody else looks after etcd, and takes over from a dead process", async () => {
+    it("leaves members alone while another run maintains etcd, and takes over from a dead process", async () => {
         const claimBy = (pid: number) => {
             const holder = `ann@${machineName()} pid ${pid} run etcd-0a`;
             const claim = { id: "0a", snapshot: "quorate etcd defrag", holder, since: "2026-01-01T00:00:00.000Z" };

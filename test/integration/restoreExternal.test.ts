@@ -43,7 +43,7 @@ describe("a snapshot on external etcd", function () {
         }
     }
 
-    it("is restored by all members together, and their previous data can be put back", async () => {
+    it("is restored by all members in parallel, and can be rolled back to their previous data", async () => {
         members().etcdctl("e1", "put", "key", "then");
         makeData();
         members().etcdctl("e1", "put", "key", "now");

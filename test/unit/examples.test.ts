@@ -55,7 +55,7 @@ describe("examples", () => {
             assert.ok(example(file).hosts.length > 0);
         });
 
-        it(`${file} gives each host a key of its own to replace`, () => {
+        it(`${file} gives each host a distinct placeholder key`, () => {
             const keys = example(file).hosts.map((host) => host.hostKey);
             assert.equal(new Set(keys).size, keys.length);
         });
@@ -69,7 +69,7 @@ describe("examples", () => {
         });
     });
 
-    it("the one of three machines has load balancers and pods on its control planes", () => {
+    it("the three-machine example has load balancers and pods on its control planes", () => {
         const compact = example("Pulumi.compact.yaml");
         assert.deepEqual(counts(compact), { "load-balancer": 0, "control-plane": 3, worker: 0 });
         assert.equal(balancerHosts(compact).length, 3);

@@ -26,14 +26,14 @@ async function inputsOf(server: string, foundingId: string | undefined): Promise
     return inputs;
 }
 
-describe("the provider of what stands on a cluster", () => {
+describe("the Kubernetes provider of the workloads", () => {
     const OLD = "https://10.0.0.10:6443";
     const NEW = "https://10.0.0.99:6443";
     type Cluster = Parameters<typeof inputsOf>;
     const replacesAfter = async (before: Cluster, after: Cluster) =>
         providerDiff(await inputsOf(...before), await inputsOf(...after)).replaces;
 
-    it("stays, with all objects, when the cluster gets another address", async () => {
+    it("is kept, with all objects, when the cluster gets another address", async () => {
         assert.deepEqual(await replacesAfter([OLD, "0a"], [NEW, "0a"]), []);
         assert.deepEqual(
             await replacesAfter([OLD, undefined], [NEW, undefined]),
@@ -42,11 +42,11 @@ describe("the provider of what stands on a cluster", () => {
         );
     });
 
-    it("stays when a cluster of an earlier version gets its identifier", async () => {
+    it("is kept when a cluster of an earlier version gets its ID", async () => {
         assert.deepEqual(await replacesAfter([OLD, undefined], [OLD, "0a"]), []);
     });
 
-    it("is another one for another cluster at the same address", async () => {
+    it("is replaced for another cluster at the same address", async () => {
         assert.deepEqual(await replacesAfter([OLD, "0a"], [OLD, "0b"]), ["clusterIdentifier"]);
     });
 });

@@ -11,7 +11,10 @@ import { openHookControl } from "../../fakes/endpoint";
 
 const PAGE = "docs/reference/balancer-hook.md";
 
-/** `ssh` to a host with HAProxy 3.0's runtime socket: a file for each server that is drained. `$FOLDER/stuck` stops lb-b. */
+/**
+ * A fake `ssh` to a host with HAProxy 3.0's runtime socket. It keeps a file for each drained server. Creating
+ * `$FOLDER/stuck` makes lb-b hang.
+ */
 const SSH = `#!/bin/bash
 balancer=\${@: -2:1} && mkdir -p "$FOLDER/$balancer"
 [ "$balancer" != lb-b.example.org ] || [ ! -e "$FOLDER/stuck" ] || sleep 600
@@ -134,7 +137,7 @@ describe("the hook of an external load balancer", function () {
             assert.equal(await call("drain", [cp1, ingress]), `2,1,drain\n${fenced(PAGE, "input")}`);
         });
 
-        it("may answer as the manual shows", async () => {
+        it("may respond as the manual shows", async () => {
             const answer = program("answer", `#!/bin/bash\ncat <<'END'\n${fenced(PAGE, "output")}END`);
             const hook = inventoryWithHook(answer).balancerHook!;
             const backends = hook.backends.map((one) => ({ ...one, servers: one.servers.slice(0, 1) }));

@@ -1,11 +1,11 @@
 import { list, type Answer } from "./rebootApi";
 
-/** By the last part of the path. */
+/** The API's responses, by the last part of the path. */
 export type Answers = Readonly<Record<string, Answer>>;
 
 const MINUTE = 60_000;
 const ago = (minutes: number) => new Date(Date.now() - minutes * MINUTE).toISOString();
-/** A node as the API tells it. */
+/** A Node object, as the API returns it. */
 export const node = (name: string, change: { labels?: object; taints?: object[] } = {}) => ({
     metadata: { name, labels: { "kubernetes.io/hostname": name, ...change.labels } },
     spec: { taints: change.taints ?? [] },
@@ -38,7 +38,7 @@ const volume = (hostname: string) =>
         metadata: { name: "pv-1" },
         spec: { claimRef: { namespace: "shop", name: "data-web-1" }, nodeAffinity: { required: onlyOn(hostname) } },
     });
-/** A volume of an earlier claim of the same name, which was kept. */
+/** A retained volume of an earlier PVC with the same name. */
 const released = {
     metadata: { name: "pv-0" },
     spec: { claimRef: { namespace: "shop", name: "data-web-1" }, nodeAffinity: { required: onlyOn("w1") } },

@@ -12,7 +12,7 @@ const TRICKS = {
         process.on("SIGUSR2", () => { Date.now = () => wall() + 3600e3; os.uptime = () => uptime() + 3600; });`,
     /** NTP corrects a wrong clock. */
     corrected: `const wall = Date.now; process.on("SIGUSR2", () => { Date.now = () => wall() + 3600e3; });`,
-    /** A resolver that knows the application, until it does not. */
+    /** A resolver that stops resolving the application's name at the signal. */
     nameless: `let known = true; process.on("SIGUSR2", () => { known = false; });
         const { lookup } = dns;
         dns.lookup = (name, options, done) => name !== "shop.test" || known
@@ -74,7 +74,7 @@ describe("quorate probe is not fooled", function () {
         assert.match(stdout, /308 [\d.]+ %/);
     });
 
-    it("by one that redirects from the start: it says so at once, unless that is expected", async () => {
+    it("by an application that redirects from the start: it reports that at once, unless redirects are expected", async () => {
         cluster.web.manner = redirect;
         const args = [...cluster.ingress, "--no-api", "--duration", "1s"];
         const { code, stderr } = await cluster.probe(...args);

@@ -22,20 +22,20 @@ export interface ProbeServer {
 }
 
 export const answer: Manner = ({ response }) => void response.end("Hostname: web-1\n");
-/** Takes the request and never answers. */
+/** Accepts the request and never responds. */
 export const hang: Manner = () => undefined;
-/** Closes with RST before any byte of an answer. */
+/** Closes with RST before any byte of a response. */
 export const reset: Manner = ({ socket }) => void socket.resetAndDestroy();
 export const badGateway: Manner = ({ response }) => void response.writeHead(502).end("no server\nsecond line");
 /** Responds with a redirect. */
 export const redirect: Manner = ({ response }) =>
     void response.writeHead(308, { location: "https://shop.test/" }).end("Permanent Redirect\n");
-/** Answers after so many milliseconds. */
+/** Responds after this many milliseconds. */
 export const late =
     (milliseconds: number): Manner =>
     (exchange) =>
         void setTimeout(() => answer(exchange), milliseconds);
-/** Promises more than it sends. */
+/** Sends a shorter body than its Content-Length. */
 export const cut: Manner = ({ response, socket }) => {
     response.writeHead(200, { "content-length": "100" });
     response.write("part", () => socket.destroy());

@@ -51,7 +51,7 @@ describe("the prober's WebSocket sessions", function () {
         assert.deepEqual(await result(), { ...NONE, closed: 3, reset: 3 });
     });
 
-    it("finds the session that has gone silent, and keeps those that answer pings", async () => {
+    it("detects an unresponsive session, and keeps those that respond to pings", async () => {
         [...web.webSockets.clients][0].pause();
         await opened(4);
         assert.deepEqual(await result(), { ...NONE, silent: 1 });

@@ -119,7 +119,7 @@ describe("the prober of a run", function () {
         assert.deepEqual([...seen], ["PUT text/plain order"]);
     });
 
-    it("passes on each URL with its host name, and a CA that the run has read from a pipe", async () => {
+    it("forwards each URL with its host name, and a CA that the run has read from a pipe", async () => {
         const { folder, outputs } = cluster;
         const secure = await startTlsServer(authority.issue("shop.test", TOMORROW));
         const pipe = join(folder, "ca.pipe");
@@ -169,7 +169,7 @@ describe("the prober of a run", function () {
         assert.match((await prober.stop()).summary, new RegExp(`^Application: ${failed} of `));
     });
 
-    it("is given up, and then killed, if it hangs", async () => {
+    it("is abandoned, and then killed, if it hangs", async () => {
         const { mock: spawned } = mock.method(childProcess, "spawn");
         const prober = await started(40).finally(() => spawned.restore());
         const [child] = spawned.calls.map(({ result }) => result);

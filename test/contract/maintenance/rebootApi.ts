@@ -24,11 +24,11 @@ export interface Answer {
     readonly status?: number;
     /** Bytes are sent as they are. */
     readonly body: object | Buffer;
-    /** How long it takes; no time when left out. */
+    /** The delay of the response; none by default. */
     readonly milliseconds?: number;
 }
 
-/** An API server that responds by a function of the request, and records its requests. */
+/** An API server that computes each response with a function, and records its requests. */
 export interface RebootApi {
     readonly api: ApiCaller;
     readonly asked: readonly Asked[];
@@ -48,8 +48,8 @@ export function list(...items: readonly object[]): Answer {
 const authority = testAuthority();
 
 /**
- * @param deadServersFirst servers that refuse connections, listed before the one that answers
- * @param timeout of a question
+ * @param deadServersFirst servers that refuse connections, listed before the working one
+ * @param timeout the timeout of each request
  */
 export async function startRebootApi(
     answer: (asked: Asked) => Answer,
@@ -97,7 +97,7 @@ async function readRequest(request: IncomingMessage): Promise<Asked> {
     };
 }
 
-/** Access to a test server that has its certificate from this authority. */
+/** A kubeconfig for a test server whose certificate this CA has signed. */
 export function kubeconfigFor(server: string, authorityPem: string): string {
     return JSON.stringify({
         apiVersion: "v1",

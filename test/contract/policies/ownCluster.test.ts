@@ -22,7 +22,7 @@ const outputs = {
     "sample-control-plane-initialise": { stdout: framed("a3ViZWNvbmZpZw==") },
 };
 
-/** The resources of a cluster as rules read them. */
+/** The resources of a cluster, as the policy rules see them. */
 async function cluster(change?: (input: ClusterConfigInput) => void): Promise<readonly GraphResource[]> {
     const config = configWith(change);
     const [first] = hostsWithRole(config, "control-plane");
@@ -47,7 +47,7 @@ function findings(resources: readonly GraphResource[]): readonly string[] {
     return RULES.flatMap((rule) => findingsOf(rule, resources).map(({ message }) => `${rule.name}: ${message}`));
 }
 
-/** The cluster with replacements in the texts that its hosts get. */
+/** The resources, with a string replaced in the scripts for their hosts. */
 function rewritten(resources: readonly GraphResource[], from: string, to: string): readonly GraphResource[] {
     const text = (value: Value): Value => (typeof value === "string" ? value.replaceAll(from, to) : value);
     return resources.map((resource) => {
@@ -67,11 +67,11 @@ describe("policy rules on quorate's own cluster", () => {
                 resources = await cluster(change);
             });
 
-            it("find nothing", () => {
+            it("report no finding", () => {
                 assert.deepEqual(findings(resources), []);
             });
 
-            it("read its members, load balancers and times from the hosts' scripts", () => {
+            it("read the etcd members, load balancer backends and timings from the hosts' scripts", () => {
                 const texts = resources.flatMap(hostTexts);
                 const members = texts.map(foundingMembers).filter((names) => names.length > 0);
                 const delays = texts.map(shutdownDelay).filter((delay) => delay !== undefined);
@@ -87,7 +87,7 @@ describe("policy rules on quorate's own cluster", () => {
                 );
             });
 
-            it("find what would be wrong in it", () => {
+            it("report faults that are planted in the scripts", () => {
                 const found = (from: string, to: string) =>
                     new Set(findings(rewritten(resources, from, to)).map((finding) => finding.split(":")[0]));
                 assert.deepEqual(found("GET /readyz", "GET /livez"), new Set(["api-readiness-check"]));
@@ -97,7 +97,7 @@ describe("policy rules on quorate's own cluster", () => {
         });
     }
 
-    it("find nothing in one that notices failures fast, because its kubelets do, too", async () => {
+    it("report no finding with fast failure detection, because the kubelets' timeouts match", async () => {
         const fast = await cluster((input) => (input.failureDetection = { preset: "fast" }));
         assert.deepEqual(findings(fast), []);
         const kubeletsAsUsual = rewritten(fast, "HTTP2_", "OTHER_");
@@ -107,7 +107,7 @@ describe("policy rules on quorate's own cluster", () => {
         );
     });
 
-    it("find nothing in one with external etcd, and count its members there", async () => {
+    it("report no finding with external etcd, and count the members on the etcd hosts", async () => {
         const external = await cluster(withExternalEtcd);
         assert.deepEqual(findings(external), []);
         const even = findings(rewritten(external, "e3=https://10.89.0.17:2380", ""));
@@ -115,21 +115,21 @@ describe("policy rules on quorate's own cluster", () => {
         assert.match(even[0] ?? "", /^odd-etcd: .* bootstraps etcd with 2 members \(e1, e2\)/);
     });
 
-    it("find nothing in one that balances on its control planes, and read the checks there", async () => {
+    it("report no finding with load balancers on the control planes, and read their health checks", async () => {
         const compact = await cluster(onControlPlanes);
         assert.deepEqual(findings(compact), []);
         assert.equal(apiBackends(compact).length, 3);
     });
 
-    it("find nothing in one with node-local load balancers", async () => {
+    it("report no finding with node-local load balancers", async () => {
         assert.deepEqual(findings(await cluster((input) => (input.endpoint.localBalancer = true))), []);
     });
 
-    it("find nothing in one behind Pound", async () => {
+    it("report no finding with Pound", async () => {
         assert.deepEqual(findings(await cluster((input) => (input.endpoint.kind = "pound"))), []);
     });
 
-    it("find an unprotected identity", async () => {
+    it("report an unprotected PKI resource", async () => {
         const unprotected = await cluster((input) => (input.protect = false));
         assert.equal(findings(unprotected).length, 1);
         assert.match(findings(unprotected)[0] ?? "", /^etcd-protected: Command sample-control-plane-pki: creates the/);

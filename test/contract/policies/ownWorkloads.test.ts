@@ -13,7 +13,7 @@ import { RecordedProgram } from "../components/support/recordedProgram";
 import { registrations } from "../components/support/registrations";
 import { graphResources } from "./graphResources";
 
-/** All of quorate's components for workloads in one stack, with only what must be said. */
+/** One stack with all of quorate's workload components, with only their required arguments. */
 function workloads(options: pulumi.ComponentResourceOptions): void {
     new HaWorkload("shop", { ...workloadArgs(), ingress: { host: "shop.example" } }, options);
     new HaWorkload("cart", { ...workloadArgs(), autoscaling: { min: 2, max: 9 } }, options);

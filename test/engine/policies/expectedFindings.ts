@@ -1,4 +1,6 @@
-/** Everything that the pack finds in programs/bad.ts: level, rule, and the resource and what is wrong with it in words. */
+/**
+ * Every finding of the pack for programs/bad.ts: its level, its rule, and a pattern for the resource and the problem.
+ */
 export const EXPECTED_FINDINGS: readonly (readonly [level: string, rule: string, words: RegExp])[] = [
     ["mandatory", "host-key-pinned", /^Command lb1: connection to 192\.0\.2\.11 has no hostKey/],
     ["mandatory", "host-key-pinned", /^Command cp1: connection\.proxy to bastion\.example has no hostKey/],

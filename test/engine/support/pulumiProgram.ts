@@ -4,15 +4,14 @@ import { ensurePulumi } from "../../../lab/artifacts/bundle";
 import { LabError } from "../../../lab/errors";
 import { Progress } from "../../../lab/progress";
 
-/** The `pulumi` to test with, or why none can be had here. */
+/** The `pulumi` to test with, or why none is available. */
 export type PulumiProgram = { readonly path: string } | { readonly missing: string };
 
 let asked: Promise<PulumiProgram> | undefined;
 
 /**
- * The `pulumi` that QUORATE_PULUMI names, else the one on the PATH, else the lab's, which is downloaded or built when the
- * cache is empty; looked for once.
- * @throws when QUORATE_PULUMI names no file
+ * Finds `pulumi` once: at QUORATE_PULUMI, on the PATH, or else in the lab's cache, which downloads or builds it.
+ * @throws if QUORATE_PULUMI names no file
  */
 export function pulumiProgram(): Promise<PulumiProgram> {
     return (asked ??= find());

@@ -16,7 +16,7 @@ export const JAVASCRIPT: Readonly<Record<string, string>> = {
     "package.json": JSON.stringify({ name: "contract", version: "0.0.1", main: "index.js" }),
 };
 
-/** How a `pulumi` command ended. */
+/** The result of a `pulumi` command. */
 export interface PulumiEnd {
     readonly code: number | null;
     /** Standard output and error together. */
@@ -29,7 +29,7 @@ class PulumiProject {
 
     private constructor(readonly directory: string) {}
 
-    /** Builds the stand-ins, lays out an engine and makes a project of the given files. */
+    /** Builds the stand-in plugins, installs an engine, and creates a project from the given files. */
     static async create(
         pulumi: string,
         files: Readonly<Record<string, string>>,
@@ -65,7 +65,7 @@ class PulumiProject {
         return project;
     }
 
-    /** The plugins named by variables take the places of the stand-ins. */
+    /** Replaces the stand-ins with the real plugins that environment variables name. */
     private replaceByReal(home: string): void {
         const places = {
             QUORATE_COMMAND_PLUGIN: pluginProgram(home, { name: "command", version: "1.2.1" }),
@@ -80,12 +80,12 @@ class PulumiProject {
         }
     }
 
-    /** Folder of the program. */
+    /** The program's directory. */
     get program(): string {
         return join(this.directory, "program");
     }
 
-    /** Folder of the state. */
+    /** The state backend's directory. */
     get backend(): string {
         return join(this.directory, "state");
     }
@@ -113,12 +113,12 @@ class PulumiProject {
         return { child, end, soFar: () => output };
     }
 
-    /** Runs `pulumi` to its end. */
+    /** Runs `pulumi` until it exits. */
     run(...args: string[]): Promise<PulumiEnd> {
         return this.start(...args).end;
     }
 
-    /** Runs `pulumi`. @throws with everything it said when it fails. */
+    /** Runs `pulumi`. @throws with its whole output if it fails */
     async succeed(...args: string[]): Promise<string> {
         const { code, output } = await this.run(...args);
         if (code !== 0) throw new Error(`pulumi ${args.join(" ")} ended with ${code}:\n${output}`);
@@ -131,7 +131,7 @@ class PulumiProject {
         return files.map((name) => join(this.backend, name)).filter((path) => statSync(path).isFile());
     }
 
-    /** The text of them all. */
+    /** The contents of all state files. */
     stateText(): string {
         return this.stateFiles()
             .map((path) => readFileSync(path, "utf8"))
@@ -159,8 +159,8 @@ class PulumiProject {
 }
 
 /**
- * A project for all tests of a suite, with a stack `dev` and more variables for `pulumi` where it needs them. The tests
- * are skipped, with the reason, where no `pulumi` can be had.
+ * Creates one project for all tests of a suite, with a stack `dev` and optional environment variables for `pulumi`.
+ * Skips the tests if `pulumi` is not available.
  * @param instantCommands no command runs, and each responds at once
  */
 export function pulumiProject(

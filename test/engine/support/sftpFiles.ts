@@ -4,7 +4,7 @@ import type { SFTPWrapper } from "ssh2";
 
 const { STATUS_CODE, flagsToString } = utils.sftp;
 
-/** Serves the machine's own files over SFTP: as much of the protocol as copying to a host needs. */
+/** Serves local files over SFTP, with only the part of the protocol that copying to a host needs. */
 export function serveFiles(sftp: SFTPWrapper): void {
     const done = (request: number, act: () => void): void => {
         try {
@@ -40,7 +40,7 @@ export function serveFiles(sftp: SFTPWrapper): void {
     sftp.on("SETSTAT", (request) => sftp.status(request, STATUS_CODE.OK));
     sftp.on("FSETSTAT", (request) => sftp.status(request, STATUS_CODE.OK));
     sftp.on("MKDIR", (request, path) => done(request, () => mkdirSync(path)));
-    // As a file server does, it ends when its client has said everything.
+    // Closes when the client has closed its side, like a real server.
     sftp.on("end", () => sftp.end());
     sftp.on("CLOSE", (request, handle) => done(request, () => closeSync(handle.readUInt32BE())));
 }

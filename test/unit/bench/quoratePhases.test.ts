@@ -39,7 +39,7 @@ describe("bench phases of quorate", () => {
         );
     });
 
-    it("show a step they do not know by its own name", () => {
+    it("show an unknown step by its name", () => {
         const [, , phase] = quoratePhases([step("lab-something", 4, 5)], 6);
         assert.deepEqual(phase, { name: "lab-something", start: 4, end: 5 });
     });

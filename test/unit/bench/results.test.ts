@@ -33,7 +33,7 @@ describe("bench results", () => {
         assert.equal(targetRatio, 0.5);
     });
 
-    it("hold every round of every phase, in the order in which they begin", () => {
+    it("list every round of every phase, in the order in which they start", () => {
         const { phases } = evaluate(three).kubeadm;
         assert.deepEqual(
             phases.map(({ name, startsAt, seconds }) => ({ name, startsAt, seconds })),
@@ -44,7 +44,7 @@ describe("bench results", () => {
         );
     });
 
-    it("say where a phase did not happen", () => {
+    it("show where a phase did not occur", () => {
         const without = { ...three[0]!, quorate: { ...three[0]!.quorate, phases: [] } };
         const pki = evaluate([without, ...three.slice(1)]).quorate.phases.find(({ name }) => name === "pki")!;
         assert.deepEqual(pki.seconds, [null, 32, 56]);

@@ -49,7 +49,7 @@ describe("the guide to workloads", () => {
     });
 
     for (const page of [PAGE, "README.md"])
-        it(`shows a program whose arguments are accepted and whose imports are there, in ${page}`, () => {
+        it(`shows a program with valid arguments and imports, in ${page}`, () => {
             const made: string[] = [];
             const modules = {
                 HaWorkload: function (name: string, args: PlainWorkloadArgs) {

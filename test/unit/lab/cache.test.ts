@@ -23,7 +23,7 @@ describe("lab cache", () => {
         assert.ok(existsSync(path.join(first, "file")));
     });
 
-    it("lets everyone read an entry, because it may become a host's root folder", async () => {
+    it("lets everyone read an entry, because it may become a host's root directory", async () => {
         const entry = await ensureCached("image-1", async () => undefined);
         assert.equal(statSync(entry).mode & 0o777, 0o755);
     });

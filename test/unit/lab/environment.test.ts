@@ -7,7 +7,7 @@ import { temporaryLab } from "./support";
 describe("lab environment", () => {
     const lab = temporaryLab();
 
-    it("puts the lab's programs before the shell's own and keeps those", async () => {
+    it("puts the lab's binaries first in PATH, and keeps the shell's own", async () => {
         const script = `${renderExports(labEnvironment("/b", { PATH: "/engine" }))}printf %s "$PATH"`;
         const path = await run("/bin/sh", ["-c", script], { env: { PATH: "/own one:/own two" } });
         assert.equal(path, "/engine:/b/bin:/own one:/own two");

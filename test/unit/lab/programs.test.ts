@@ -10,7 +10,7 @@ describe("lab programs", () => {
         process.env["PATH"] = searchPath;
     });
 
-    it("are left alone when they are there", async () => {
+    it("are not installed again if they exist", async () => {
         await ensurePrograms(["sh"], silent);
     });
 
@@ -18,7 +18,7 @@ describe("lab programs", () => {
         assert.ok(!hostPrograms.some((program) => program.startsWith("qemu")));
     });
 
-    it("are named, with the packages that bring them, where they cannot be installed", async () => {
+    it("are listed with their packages if they cannot be installed", async () => {
         process.env["PATH"] = "/nowhere";
         await assert.rejects(ensurePrograms(["unshare", "mmdebstrap"], silent), (error: LabError) =>
             /not installed: unshare, mmdebstrap; .*util-linux, mmdebstrap, debian-archive-keyring/.test(error.message),

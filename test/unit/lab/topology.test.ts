@@ -8,13 +8,13 @@ describe("lab topology", () => {
         assert.deepEqual(defaultHostNames, ["lb1", "lb2", "cp1", "cp2", "cp3", "w1", "w2", "w3"]);
     });
 
-    it("gives every host a name and an address of its own", () => {
+    it("gives every host a unique name and address", () => {
         for (const key of ["name", "address"] as const) {
             assert.equal(new Set(labHosts.map((host) => host[key])).size, labHosts.length);
         }
     });
 
-    it("keeps all addresses inside its network, away from the gateway and the virtual address", () => {
+    it("keeps all addresses inside its network, apart from the gateway and the VIP", () => {
         const [base, prefix] = labNetwork.cidr.split("/");
         const network = new net.BlockList();
         network.addSubnet(base!, Number(prefix));

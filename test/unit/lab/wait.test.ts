@@ -16,7 +16,7 @@ describe("lab wait", () => {
         assert.equal(await wait([1, 2, 3], 5_000), 3);
     });
 
-    it("says at the deadline what was waited for and what was seen last", async () => {
+    it("reports at the deadline what it waited for, and the last observation", async () => {
         await assert.rejects(wait([7], 0), /timed out after 0 s waiting for three; last seen: 7/);
     });
 });

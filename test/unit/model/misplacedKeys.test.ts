@@ -19,7 +19,7 @@ describe("a key in the wrong place", () => {
         [{ ssh: { privateKey: "hunter2" } }, /quorate:sshPrivateKey/],
         [{ snapshots: { webhook: "hunter2" } }, /quorate:snapshotSecrets/],
     ] as const) {
-        it(`is told where it belongs: ${JSON.stringify(settings)}`, () => assert.match(messageFor(settings), says));
+        it(`gets a hint where it belongs: ${JSON.stringify(settings)}`, () => assert.match(messageFor(settings), says));
     }
 
     it("gets no suggestion if it fits nowhere, in many places, or only another variant of its section", () => {

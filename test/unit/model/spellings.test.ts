@@ -70,7 +70,7 @@ describe("a configuration as people write it", () => {
         });
     }
 
-    it("never gets the validation library's own words, at any key @slow", function () {
+    it("never gets the validation library's default messages, at any key @slow", function () {
         this.timeout(0);
         const paths = (value: unknown): string[] =>
             typeof value !== "object" || value === null

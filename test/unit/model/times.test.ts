@@ -19,7 +19,7 @@ describe("times", () => {
         );
     });
 
-    it("leave ordinary pods their grace period at shutdown, before the critical ones", () => {
+    it("leave ordinary pods their grace period at shutdown, before the critical pods", () => {
         for (const shutdownGracePeriod of ["60s", "90s", "107999ms"]) {
             refuses(
                 (input) => (input.kubelet = { shutdownGracePeriod }),
@@ -30,7 +30,7 @@ describe("times", () => {
         configWith((input) => (input.kubelet = { shutdownGracePeriod: "108s" }));
     });
 
-    it("leave an API server its own time when its host shuts down", () => {
+    it("leave an API server its shutdown delay when its host shuts down", () => {
         refuses(
             (input) => (input.apiServer = { terminationGracePeriod: "81s" }),
             ["kubelet.shutdownGracePeriodCriticalPods"],
@@ -40,7 +40,7 @@ describe("times", () => {
         configWith((input) => Object.assign(input, { apiServer: { terminationGracePeriod: "90s" }, kubelet: longer }));
     });
 
-    it("of leader election are those that client-go accepts", () => {
+    it("for leader election are valid for client-go", () => {
         refuses(
             (input) => (input.leaderElection = { leaseDuration: "10s" }),
             ["leaderElection.leaseDuration"],
@@ -53,11 +53,11 @@ describe("times", () => {
         );
     });
 
-    it("of etcd are those that etcd accepts: an election of five heartbeats", () => {
+    it("for etcd are valid: the election timeout is at least five heartbeats", () => {
         refuses((input) => (input.etcd = { heartbeatInterval: "300ms" }), ["etcd.electionTimeout"]);
     });
 
-    it("of etcd are no longer than etcd accepts, and heartbeats leave room for an election", () => {
+    it("for etcd stay within etcd's limits, and heartbeats leave time for an election", () => {
         refuses(
             (input) => (input.etcd = { electionTimeout: "60s" }),
             ["etcd.electionTimeout"],
@@ -71,7 +71,7 @@ describe("times", () => {
         configWith((input) => (input.etcd = { heartbeatInterval: "10s", electionTimeout: "50s" }));
     });
 
-    it("of Leases are whole seconds", () => {
+    it("for Leases are whole seconds", () => {
         for (const leaseDuration of ["900ms", "1500ms"]) {
             refuses(
                 (input) => (input.leaderElection = { leaseDuration, renewDeadline: "500ms", retryPeriod: "200ms" }),

@@ -4,7 +4,7 @@ import path from "node:path";
 import { abandonedLabs, newLabDirectory } from "../../runner/abandonedLabs";
 
 describe("abandoned labs", () => {
-    it("are those of a process that has exited, and nothing else in the temporary directory", () => {
+    it("are only those whose process has exited, and nothing else in the temporary directory", () => {
         const directory = newLabDirectory();
         rmSync(directory, { recursive: true });
         const entry = path.basename(directory);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { SuiteTimes } from "../../runner/suiteTimes";
 
 describe("times of suites", () => {
-    it("are those of files from a second, and of their parts from ten seconds on, in the order of the run", () => {
+    it("are listed for files from 1 s and for nested suites from 10 s, in the order of the run", () => {
         let clock = 0;
         const times = new SuiteTimes(() => clock);
         const suite = (title: string, seconds: number, inside: () => void = () => undefined): void => {

@@ -12,14 +12,14 @@ const { defaultErrorMessage } = sdkErrors as unknown as { defaultErrorMessage(er
 const SDK_FRAME = "    at async Stack.initializeAndRegisterOutputs (/site/node_modules/@pulumi/resource.ts:1598:22)";
 
 describe("an error that ends the program", () => {
-    it("is its message alone when it is about the configuration", () => {
+    it("prints only its message for a configuration error", () => {
         const shown = programError(new ConfigError("quorate:cluster", [{ path: "name", message: "is missing" }]));
         assert.ok(pulumi.RunError.isInstance(shown));
         assert.equal(shown.message, "quorate:cluster: 1 problem\n  name: is missing");
         assert.equal(defaultErrorMessage(shown), shown.message);
     });
 
-    it("is its message alone when it is a refusal", () => {
+    it("prints only its message for a refusal", () => {
         assert.equal(defaultErrorMessage(programError(new pulumi.RunError("no such layer"))), "no such layer");
     });
 
@@ -33,5 +33,5 @@ describe("an error that ends the program", () => {
         assert.equal(error.stack, ["Error: unforeseen", own, deep].join("\n"));
     });
 
-    it("may be anything", () => assert.equal(programError("thrown text"), "thrown text"));
+    it("may be any thrown value", () => assert.equal(programError("thrown text"), "thrown text"));
 });

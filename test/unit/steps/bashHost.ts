@@ -17,7 +17,7 @@ import os from "node:os";
 import path from "node:path";
 import { type HostScript, renderHostScript } from "../../../steps/hostScript";
 
-/** Absolute paths of a host that a step writes to; in tests they lie in a folder of their own. */
+/** The absolute paths that steps write to. Tests move them into a temporary directory. */
 const HOST_PATHS = /(?<![\w./}])\/(etc|opt|root|run|sys\/fs\/cgroup(?=\/\*)|usr\/local|var)(?=\/)/g;
 
 /**
@@ -29,7 +29,7 @@ const ENVIRONMENT = {
     "BASH_FUNC_sync%%": "() { local file; for file; do [[ $file == -* || -e $file ]] || return; done; }",
 };
 
-/** Links stay what they are. */
+/** Copies symbolic links unchanged. */
 const COPIED = { recursive: true, verbatimSymlinks: true } as const;
 
 export interface Finished {
@@ -38,7 +38,10 @@ export interface Finished {
     readonly stderr: string;
 }
 
-/** A host made of a folder and the real bash: scripts run as they are, with their paths moved into the folder. */
+/**
+ * A fake host made of a directory and the real bash. Scripts run unchanged, except that their paths are moved into the
+ * directory.
+ */
 export class BashHost {
     private readonly root = mkdtempSync(path.join(os.tmpdir(), "quorate-host-"));
     private readonly copies: string[] = [];
@@ -47,7 +50,7 @@ export class BashHost {
         for (const folder of [this.root, ...this.copies]) rmSync(folder, { recursive: true, force: true });
     }
 
-    /** Keeps the host as it is now; what is returned brings it back to this, as often as wanted. */
+    /** Saves the host's current state. Returns a function that restores it, and that can be called repeatedly. */
     save(): () => void {
         const copy = mkdtempSync(path.join(os.tmpdir(), "quorate-saved-"));
         this.copies.push(copy);
@@ -58,7 +61,7 @@ export class BashHost {
         };
     }
 
-    /** Where a host's path lies on this machine. */
+    /** The local path of a host's path. */
     at(hostPath: string): string {
         return path.join(this.root, hostPath);
     }
@@ -71,7 +74,7 @@ export class BashHost {
         );
     }
 
-    /** Every file with its mode and content, and every folder, by path. */
+    /** Every file with its mode and content, and every directory, by path. */
     tree(): ReadonlyMap<string, string> {
         const found = new Map<string, string>();
         for (const entry of readdirSync(this.root, { recursive: true, withFileTypes: true })) {
@@ -83,17 +86,17 @@ export class BashHost {
         return found;
     }
 
-    /** What stood in a file before quorate's. */
+    /** A file's content before quorate replaced it. */
     original(hostPath: string): string {
         return this.read(`/var/lib/quorate/originals${this.at(hostPath)}`);
     }
 
-    /** Runs text as sshd hands it to a shell; without the tester's own .bashrc. */
+    /** Runs a command as sshd passes it to a shell, without the developer's .bashrc. */
     run(text: string, stdin: string | Buffer = ""): Finished {
         return this.bash(text, process.env["PATH"] ?? "", stdin);
     }
 
-    /** The same without blocking, for scripts that wait for each other. */
+    /** Like `run`, but in the background, for scripts that wait for each other. */
     start(text: string, stdin = ""): Promise<Finished> {
         mkdirSync(this.at("/run"), { recursive: true });
         const env = { PATH: `${this.at("/fakes")}:${process.env["PATH"] ?? ""}`, ...ENVIRONMENT };
@@ -106,7 +109,9 @@ export class BashHost {
         });
     }
 
-    /** The same, with no other programs than fakes and the named ones: what it must not touch is out of its reach. */
+    /**
+     * Like `run`, with only the fakes and the named programs in PATH, so that the script cannot change this machine.
+     */
     runWith(programs: readonly string[], text: string): Finished {
         mkdirSync(this.at("/programs"), { recursive: true });
         for (const name of programs) {
@@ -128,19 +133,19 @@ export class BashHost {
         return { code: status, stdout: this.hostView(stdout), stderr: this.hostView(stderr) };
     }
 
-    /** Runs a step that brings its own functions. */
+    /** Runs a step with its shell library included. */
     step(script: Partial<HostScript>, stdin?: string): Finished {
         return this.run(renderHostScript({ step: "test", body: "", bringsLibrary: true, ...script }), stdin);
     }
 
-    /** What a step says it changed. @throws Error when it failed */
+    /** Runs a step, and returns the changes that it reports. @throws Error if it fails */
     changes(script: Partial<HostScript>, stdin?: string): readonly string[] {
         const { code, stdout, stderr } = this.step(script, stdin);
         if (code !== 0) throw new Error(`exit code ${code}: ${stderr}`);
         return (JSON.parse(stdout) as { changed: string[] }).changed;
     }
 
-    /** Puts a program in front of the machine's own; `body` is bash. What it is called with goes to `calls`. */
+    /** Installs a fake program that shadows the real one. `body` is bash. Its arguments are recorded for `calls`. */
     fake(name: string, body = ""): void {
         this.write(`/fakes/${name}`, `#!/bin/bash\necho "${name} $*" >>"${this.at("/calls")}"\n${body}\n`);
         chmodSync(this.at(`/fakes/${name}`), 0o755);
@@ -174,7 +179,7 @@ export class BashHost {
     }
 }
 
-/** A host for each test of a suite; the suite is skipped where there are no Linux tools. */
+/** Creates a host for each test of a suite. Skips the suite without the Linux tools. */
 export function bashHost(): () => BashHost {
     let host: BashHost | undefined;
     before(function () {

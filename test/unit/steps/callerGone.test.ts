@@ -32,7 +32,7 @@ describe("a step that waits when its SSH session ends", () => {
 
     for (const user of ["root", "deploy"]) {
         for (const shell of LOGIN_SHELLS.slice(0, 2)) {
-            it(`gives up, started by ${user} in ${shell}`, async function () {
+            it(`exits, when started by ${user} in ${shell}`, async function () {
                 needs(this, shell);
                 const [input, output] = ["input", "output"].map((name) => path.join(host.home, name));
                 assert.ok(input && output);

@@ -17,7 +17,7 @@ describe("lab hosts: files of one host", () => {
         }
     });
 
-    it("give it a machine id of its own that stays the same", () => {
+    it("give it a unique machine ID that stays the same", () => {
         const id = files["etc/machine-id"]!;
         assert.match(id, /^[0-9a-f]{32}\n$/);
         assert.equal(renderHostFiles(findHost("cp2"), "")["etc/machine-id"], id);

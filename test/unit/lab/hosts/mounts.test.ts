@@ -8,11 +8,11 @@ describe("lab hosts: mounts", () => {
         .map(line)
         .join("\n");
 
-    it("are listed deepest first, the folder itself last, neighbours not at all", () => {
+    it("are listed deepest first, the directory itself last, and without its siblings", () => {
         assert.deepEqual(mountsBelow(mountinfo, "/lab"), ["/lab/root/proc", "/lab/root", "/lab"]);
     });
 
-    it("are found in folders with spaces", () => {
+    it("are found in directories with spaces", () => {
         assert.deepEqual(mountsBelow(mountinfo, "/lab two"), ["/lab two/x"]);
     });
 });

@@ -48,7 +48,7 @@ describe("lab hosts: container arguments", () => {
 describe("lab hosts: supervisor", () => {
     const lab = temporaryLab();
 
-    /** Runs the real script with a container program that ends with the given statuses, one per boot. */
+    /** Runs the real script with a fake container program that exits with the given statuses, one per boot. */
     async function supervise(version: 1 | 2, statuses: readonly number[]): Promise<string[]> {
         const folders = hostFolders("w1");
         for (const folder of [folders.directory, lab.path("bin"), lab.path("group")])
@@ -76,11 +76,11 @@ status=$(head -1 ${lab.path("statuses")}); sed -i 1d ${lab.path("statuses")}; ex
         for (const boot of await supervise(1, [133, 133, 1])) assert.match(boot, /groups= /);
     });
 
-    it("asks for the legacy hierarchy on cgroup version 1 only", async () => {
+    it("requests the legacy hierarchy only on cgroup v1", async () => {
         assert.match((await supervise(1, [0]))[0]!, /legacy=0$/);
     });
 
-    it("notes on the console how the host ended", async () => {
+    it("logs the host's exit to the console", async () => {
         await supervise(1, [1]);
         assert.match(readFileSync(hostFolders("w1").consoleLog, "utf8"), /w1 ended with status 1/);
     });

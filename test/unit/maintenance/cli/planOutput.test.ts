@@ -48,7 +48,7 @@ describe("the plan of a rolling run", function () {
         assert.equal(out, "");
     });
 
-    it("has words for every sequence that a host can go through", () => {
+    it("has a description for every sequence of phases", () => {
         for (const { name, sequences, words } of ROLLING_ACTIONS) {
             const ofHosts = Object.keys(sequences).filter((key) => !sequences[key].lockstep);
             assert.deepEqual(Object.keys(words.sequences).sort(), ofHosts.sort(), name);

@@ -26,7 +26,7 @@ export interface Change {
     readonly cluster?: Partial<MaintenanceCluster>;
 }
 
-/** A simulated cluster that is open. */
+/** A connected simulated cluster. */
 export function simCluster(world: World, ports: ClusterPorts): MaintenanceCluster {
     return {
         inventory: world.inventory,
@@ -37,7 +37,10 @@ export function simCluster(world: World, ports: ClusterPorts): MaintenanceCluste
     };
 }
 
-/** A run of a plan on a simulated cluster, whose lock was just taken. @param folder of the run, with its journal if any */
+/**
+ * A run of a plan on a simulated cluster, whose lock was just taken.
+ * @param folder the run's directory, which may have a journal
+ */
 export async function simExecution(world: World, folder: string, plan: RunPlan, change: Change = {}) {
     const { io, printed } = fakeIo({ onInterrupt: (stop) => change.interrupt && stop() });
     const ports = simPorts(world, random(1), () => undefined);

@@ -13,7 +13,7 @@ describe("a stack file that gets a cluster", () => {
         ["with an empty configuration", "config: {}\n"],
         ["with a configuration of nothing", "config:\n"],
     ] as const) {
-        it(`${name}, holds it`, () => {
+        it(`${name}, contains the cluster`, () => {
             assert.deepEqual(parse(written(text)), { config: { "quorate:cluster": sampleInput() } });
         });
     }
@@ -75,7 +75,7 @@ describe("a stack file that gets a cluster", () => {
         "  config:\n    a: 007\n",
         "# 007\n---\n",
     ]) {
-        it(`gets it in ${JSON.stringify(text)}`, () => {
+        it(`gets the cluster in ${JSON.stringify(text)}`, () => {
             assert.deepEqual(parse(written(text)).config["quorate:cluster"], sampleInput());
             assert.match(written(text), /007/);
         });
@@ -102,12 +102,12 @@ describe("a stack file that gets a cluster", () => {
         assert.ok(!written("# ours\n\nconfig: {}\n").includes(line));
     });
 
-    it("says whether it has one already", () => {
+    it("reports whether it already has a cluster", () => {
         assert.equal(new StackFile("Pulumi.prod.yaml", "config: {}\n").hasCluster, false);
         assert.equal(new StackFile("Pulumi.prod.yaml", written("")).hasCluster, true);
     });
 
-    it("is refused when it is no YAML", () => {
+    it("is refused if it is not YAML", () => {
         assert.throws(() => new StackFile("Pulumi.prod.yaml", "config: [\n"), ConfigError);
         const levels = [..."12345678"].map((n) => `a${n}: &a${n} [${Array(9).fill(`*a${n - 1}`)}]`);
         for (const text of [["a0: &a0 x", ...levels].join("\n"), "a: *missing"])

@@ -13,7 +13,10 @@ import { Duration } from "../../../../model/duration";
 import { fakeClock } from "../../../fakes/fakeClock";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 
-/** One host in the middle of a reboot, with ports that answer from public fields and remember what was done. */
+/**
+ * A fake host during a reboot. Its ports respond from public fields, and record each call. A field that lists responses
+ * is consumed from the front, and its last value repeats.
+ */
 export class RebootingHost {
     readonly done: string[] = [];
     readonly warnings: string[] = [];
@@ -21,48 +24,48 @@ export class RebootingHost {
     readonly notes = new Map<string, string>();
     clock: Clock = fakeClock();
     policy: DrainPolicy = "block";
-    /** Shared with hosts that go at the same time. */
+    /** Shared with the hosts of the same batch. */
     ownerTurns = new EvictionQueues();
     takeAddressBack = false;
     isOut = true;
-    /** Whether it says that it has taken the next orders to reboot; the last stays. An error stands for an order that fails. */
+    /** Whether the host acknowledges each reboot command. An error makes the command fail. */
     orders: (boolean | Error)[] = [true];
-    /** Answers to the next questions for the boot id; the last stays. Undefined: no answer. */
+    /** The responses to successive boot ID queries. Undefined means no response. */
     bootIds: (string | undefined)[] = ["b-1"];
-    /** Sessions seen by the next questions; the last stays. */
+    /** The session counts at successive queries. */
     sessions = [0];
-    /** Without a quiet moment. */
+    /** The API connections that never become idle. */
     apiConnections = 0;
     pods: EvictablePod[] = [];
-    /** Of the next questions for its pods. */
+    /** Errors for the next queries of its pods. */
     readonly podFailures: Error[] = [];
-    /** An error stands for an attempt that fails. */
+    /** The result of each eviction attempt. An error makes it fail. */
     evictions: (pod: EvictablePod, attempt: number) => EvictionResult | Error = () => ({ kind: "evicted" });
     /** Why a pod cannot be deleted, if so. */
     deletions: (pod: EvictablePod) => Error | undefined = () => undefined;
-    /** Uids of pods that stay where they are, though their eviction was granted. */
+    /** The UIDs of pods that never terminate, although their eviction was granted. */
     readonly endless = new Set<string>();
-    /** What a pod's owner lacks at this moment. */
+    /** The replicas that a pod's owner currently lacks. */
     lacking: (pod: Pick<EvictablePod, "owner">) => string[] = () => [];
     unsettled: string[][] = [[]];
-    /** Claims with an attached volume, at the next looks; the last stay. */
+    /** The PVCs with an attached volume, at successive polls. */
     volumes: string[][] = [[]];
     nodeBootId = "b-1";
     nodeReady = true;
-    /** Taints at the next looks at the node; the last stay. */
+    /** The node's taints, at successive polls. */
     taints: string[][] = [[]];
-    /** DaemonSet pods that the shutdown has ended, at the next looks; the last stay. An error stands for a look that fails. */
+    /** The DaemonSet pods that the shutdown has terminated, at successive polls. An error makes the poll fail. */
     ended: (string[] | Error)[] = [[]];
-    /** What ran before and does not, at the next looks; the last stay. */
+    /** The pods that ran before the reboot and are still missing, at successive polls. */
     absent: string[][] = [[]];
     nodeLocalPods: NodeLocalPods = { daemonSets: [], staticPods: [], containers: [] };
-    /** What was to be there again, by the last question for what is not ready. */
+    /** The expected pods that were passed to the last query for unready pods. */
     askedFor: NodeLocalPods | undefined;
     unready: string[][] = [[]];
-    /** Of the next questions to etcd about its leader. */
+    /** Errors for the next queries of etcd's leader. */
     readonly etcdFailures: Error[] = [];
     memberUnhealthy: string[] = [""];
-    /** Answers to the next questions for the address's owner, undefined for nobody; the last stays. */
+    /** The VIP's owner at successive queries. Undefined means none. */
     owners: (string | undefined)[] = ["lb1"];
     unserved: string[][] = [[]];
     proofs = [true];
@@ -129,7 +132,7 @@ export class RebootingHost {
         return Promise.resolve();
     }
 
-    /** The same, seen by whoever wants to be told while it lasts. */
+    /** Records an action, and also reports it as progress. */
     private tell(report: Report | undefined, what: string): Promise<void> {
         report?.(what);
         return this.act(what);
@@ -273,7 +276,7 @@ export class RebootingHost {
     }
 }
 
-/** Takes answers from the front; the last one stays. */
+/** Takes the first value of a list. The last one repeats. */
 function next<T>(answers: T[]): T | undefined {
     return answers.length > 1 ? answers.shift() : answers[0];
 }

@@ -36,7 +36,7 @@ describe("node remediation in the preflight", function () {
             assert.match(await exits(0, line), /warning: NodeHealthCheck workers watches w1; the run excludes/);
     });
 
-    it("is silent about nodes that the run does not cordon, or that an operator has excluded", async () => {
+    it("does not mention nodes that the run does not cordon, or that an operator has excluded", async () => {
         plant({}, { healthChecks: [check({ nodes: [{ name: "w1" }, { name: "w2", exclusion: "true" }] })] });
         for (const line of ["certs renew --host w1", "reboot --host w2 --host cp1"])
             assert.doesNotMatch(await exits(0, line), /NodeHealthCheck/);

@@ -83,7 +83,7 @@ describe("the phase that a failure is blamed on", () => {
     const spans = [span("w1", "drain", 1000, 4000), span("w2", "reboot", 3000, 6000)];
     const at = (planned: number, end = planned) => suspectPhases({ planned, end }, spans);
 
-    it("is the one that started last among those that ran", () => {
+    it("is the running phase that started last", () => {
         assert.deepEqual(at(3500), [
             { host: "w2", phase: "reboot", relation: "during", milliseconds: 500 },
             { host: "w1", phase: "drain", relation: "during", milliseconds: 2500 },
@@ -99,12 +99,12 @@ describe("the phase that a failure is blamed on", () => {
         assert.deepEqual(at(500, 1500), [{ host: "w1", phase: "drain", relation: "during", milliseconds: 0 }]);
     });
 
-    it("is the last one that ended when none ran, for ten seconds", () => {
+    it("is the last finished phase if none was running, for up to ten seconds", () => {
         assert.deepEqual(at(7000), [{ host: "w2", phase: "reboot", relation: "after", milliseconds: 1000 }]);
         assert.deepEqual(at(16_001), []);
     });
 
-    it("is none before anything was done", () => assert.deepEqual(at(100), []));
+    it("is none before the first phase", () => assert.deepEqual(at(100), []));
 
     it("never started after the failure was over", () => {
         const anySpans = fc.array(fc.tuple(fc.nat(10_000), fc.nat(5000)));

@@ -29,7 +29,7 @@ describe("a prober that is starved of CPU", () => {
         );
     });
 
-    it("counts every request that the cluster did not answer, despite its own stalls", () => {
+    it("counts every request that got no response, despite its own stalls", () => {
         const outages = fc.tuple(fc.nat(15_000), fc.nat(5000)).map(([from, length]): Span => [from, from + length]);
         fc.assert(
             fc.property(stallsUpTo(PATIENCE / 10), outages, (stalls, outage) => {

@@ -9,16 +9,16 @@ export type Span = readonly [number, number];
 /** A cluster, and a machine that stalls the prober now and then. Times are in milliseconds. */
 export interface World {
     readonly stalls: readonly Span[];
-    /** Requests that reach the cluster then are never answered. */
+    /** Requests that arrive during this span get no response. */
     readonly outage: Span;
-    /** How long the cluster takes for all others. */
+    /** The cluster's latency for all other requests. */
     readonly latency: number;
 }
 
-/** What the prober has found in 20 s, and what is true. */
+/** What the prober has measured in 20 s, and the true figures. */
 export interface Found {
     readonly samples: readonly Sample[];
-    /** Requests that the cluster has not answered. */
+    /** Requests that got no response. */
     readonly unanswered: number;
     readonly missed: number;
 }

@@ -35,7 +35,7 @@ describe("the lock while etcd refuses writes", () => {
         assert.equal(holder(), "");
     });
 
-    it("is refused while a run has it, and lent by one that has stopped", async () => {
+    it("is refused while a live run holds it, and borrowed from a stopped run", async () => {
         const { holder, options, full, mend } = fullCluster();
         await RunLock.acquire(options(BOB));
         await assert.rejects(RunLock.acquire(options(ANN, { store: full })), /under maintenance by bob/);

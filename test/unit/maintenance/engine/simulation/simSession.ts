@@ -36,13 +36,13 @@ export const SETTINGS: DisruptionSettings = {
     },
 };
 
-/** When one quorate process is killed. */
+/** When to kill a simulated quorate process. */
 export interface Fate {
-    /** Killed before (or after) this entry of its own reaches the disk, counted from 0. */
+    /** Killed before (or after) its journal entry with this index reaches the disk, counted from 0. */
     readonly killedAt?: { readonly entry: number; readonly written: boolean };
-    /** Killed right after this entry of its own. */
+    /** Killed right after it writes a matching journal entry. */
     readonly killedAfter?: (entry: JournalEntry) => boolean;
-    /** Killed right after this change of its own, counted from 0. */
+    /** Killed right after its change with this index, counted from 0. */
     readonly killedAfterChange?: number;
     /** Called after each entry. */
     readonly onEntry?: (entry: JournalEntry, count: number, stop: StopRequest) => void;

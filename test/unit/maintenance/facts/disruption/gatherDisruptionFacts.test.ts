@@ -104,7 +104,7 @@ describe("the facts before a reboot", () => {
         assert.deepEqual([blocked, faults], [[], []]);
     });
 
-    it("distinguish a host that needs no reboot from one that cannot tell or is unreachable", async () => {
+    it("distinguish a host that needs no reboot from one whose state is unknown or that is unreachable", async () => {
         const { ports, gather } = setUp();
         const answers: Record<string, boolean | undefined> = { w1: true, w2: false, cp1: undefined };
         ports.hosts.rebootRequired = (name) =>
