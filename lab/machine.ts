@@ -20,7 +20,7 @@ export interface MachineFacts {
     readonly freeBytes: { readonly cache: number; readonly state: number };
     /** The size of the state's file system, which every host sees as its disk. */
     readonly stateDiskBytes: number;
-    /** Whether the state folder is itself on an overlay, over which the kernel layers no other. */
+    /** Whether the state directory is itself on an overlay, on which the kernel cannot mount another. */
     readonly stateOnOverlay: boolean;
     /** Whether the cache is filled already, so that little space is needed. */
     readonly cacheFilled: boolean;

@@ -11,7 +11,7 @@ export interface Profile {
     readonly hosts: readonly string[];
     /** Changes the default profile's configuration. */
     readonly configure?: (cluster: ClusterConfigInput) => ClusterConfigInput;
-    /** Of the reference application's PodDisruptionBudget, which limits batches; 1 by default. */
+    /** The `maxUnavailable` of the reference application's PDB, which limits batches; 1 by default. */
     readonly maxUnavailable?: number;
     /** Leaves more CPU time to the control planes than the defaults in `lab/hosts` do. */
     readonly workerCpu?: { readonly weight: number; readonly timerSlackNs: number };

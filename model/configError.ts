@@ -2,7 +2,7 @@ import { groupBy } from "./groupBy";
 
 /** One thing that is wrong in a configuration: where, what, and what to write instead. */
 export interface ConfigProblem {
-    /** Key path as a person would write it, for example `hosts[3].address`. */
+    /** The key path as a user would write it, for example `hosts[3].address`. */
     readonly path: string;
     readonly message: string;
 }

@@ -18,7 +18,7 @@ export const QUORATE_REMEDIES = {
     replaceHost: (_host: string) => "replace it in `hosts` and run `pulumi up`",
     /** After a recovery. It may end with numbered steps, each on its own lines. */
     replaceLostControlPlanes: reinstallHosts,
-    /** The same if not all of the lost hosts are control planes. */
+    /** The remedy if not all of the lost hosts are control planes. */
     replaceLostMembers: reinstallHosts,
     rejoinHost: "update its hostKey and run `pulumi up`",
     registerNode:

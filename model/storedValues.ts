@@ -43,7 +43,7 @@ export const storedMachine = matching("the name or address of a host", /^[\w:][\
 /** Includes directory accounts such as `CORP\ann`. It goes to the SSH client, never to a shell. */
 export const storedUser = matching("the name of a user", /^[\p{L}\p{N}_][\p{L}\p{N}_.@\\$+-]*$/u);
 export const storedHostKey = matching("an SSH host key", /^[a-z0-9-]+ [A-Za-z0-9+/=]{40,}( [^\r\n]*)?$/);
-/** Of a frontend, backend or server, in the characters that HAProxy allows. */
+/** The name of a frontend, backend or server, in the characters that HAProxy allows. */
 export const storedProxyName = matching("a name in HAProxy's configuration", /^\w[\w.:-]*$/);
 /** Without `.service`. */
 export const storedUnit = matching("the name of a systemd unit", /^\w[\w.@-]*$/);

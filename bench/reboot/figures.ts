@@ -8,7 +8,7 @@ import { movedTwice } from "./podMoves";
 /** The raw measurement of one run of a method. */
 export interface Measured {
     readonly report: ProbeReport;
-    /** Of the prober that measured the ordinary application at the same time. */
+    /** The report of the prober that measured the ordinary application at the same time. */
     readonly ordinary: ProbeReport;
     readonly phases: readonly PhaseEvent[];
     /** From the start of the work to its end. The prober ran longer. */

@@ -125,7 +125,7 @@ function probeOrdinary(out: string, rate: number, stop: AbortSignal): Promise<{ 
     });
 }
 
-/** @returns when the work began and ended */
+/** @returns when the work started and ended */
 async function work({
     name,
     cluster,

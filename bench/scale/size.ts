@@ -4,7 +4,7 @@ export const SIZE = {
     workers: 297,
     namespaces: 100,
     deployments: 1500,
-    /** Of each Deployment: the present one and old ones, which are kept for a rollback. */
+    /** The ReplicaSets of each Deployment: the current one, and old ones that are kept for a rollback. */
     replicaSets: 4,
     /** Pods of each Deployment. */
     replicas: 5,

@@ -30,7 +30,7 @@ export const CONFIGURATION = {
     "quorate:workloads": jsonSchema(workloadsSchema),
 } as const;
 
-/** The same for the cluster file. */
+/** The JSON schema of the cluster file. */
 export const CLUSTER_FILE = jsonSchema(clusterFileSchema);
 
 function jsonSchema(schema: z.ZodType, override?: (schema: Record<string, unknown>) => void): JsonSchema {

@@ -26,7 +26,10 @@ interface Downloads {
     readonly directory: string;
 }
 
-/** Unpacks Debian packages and all they need into an empty folder. @throws LabError with the end of the output */
+/**
+ * Unpacks Debian packages and their dependencies into an empty directory.
+ * @throws LabError with the end of the output
+ */
 export async function unpackDebian(request: DebianRequest, directory: string, detail: Detail): Promise<void> {
     const mirror = await machineDebianMirror();
     const options = ["--mode=root", `--variant=${request.variant}`, "--skip=output/dev"];
@@ -46,7 +49,7 @@ APT_CONFIG="$MMDEBSTRAP_APT_CONFIG" apt-get --yes -o Dir::Cache::Archives=${arch
 rm -rf ${archives}/partial ${archives}/lock`;
 }
 
-/** The unpacked files of Debian packages and of what they need, as a folder in the cache. */
+/** A directory in the cache with the unpacked files of Debian packages and their dependencies. */
 export async function ensureDebianFiles(
     name: string,
     packages: readonly string[],

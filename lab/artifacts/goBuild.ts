@@ -46,7 +46,10 @@ export async function goRecipe(build: GoBuild): Promise<unknown[]> {
     ];
 }
 
-/** Builds an artifact's programs into a folder. @throws LabError when Go is missing or too old, or the build fails */
+/**
+ * Builds an artifact's binaries into a directory.
+ * @throws LabError when Go is missing or too old, or the build fails
+ */
 export async function buildWithGo(
     build: GoBuild,
     programs: readonly string[],

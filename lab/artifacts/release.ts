@@ -21,7 +21,7 @@ export function releaseIsReachable(artifact: Artifact): Promise<boolean> {
     return known;
 }
 
-/** Downloads an artifact's programs into a folder and checks each file. @throws LabError on a wrong checksum */
+/** Downloads an artifact's binaries into a directory, and verifies each file. @throws LabError on a wrong checksum */
 export async function downloadRelease(artifact: Artifact, directory: string, detail: Detail): Promise<void> {
     for (const file of artifact.release?.files ?? []) {
         detail(`downloading ${file.url}`);

@@ -8,7 +8,7 @@ import { ensureCertificate, TLS_SECRET, tlsSecret } from "./tls";
 /** A Deployment that is served through the VIP. */
 export interface Application {
     readonly namespace: string;
-    /** Of its Deployment. */
+    /** The name of its Deployment. */
     readonly name: string;
     /** The Host header that selects it. */
     readonly host: string;

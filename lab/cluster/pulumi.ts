@@ -10,7 +10,7 @@ import { claimState } from "../hosts/claim";
 import { type Finished, finish } from "../process";
 import { labProfile } from "../profiles";
 
-/** The checkout: Pulumi's project folder. */
+/** Pulumi's project directory, which is the checkout. */
 export const projectDirectory = path.resolve(__dirname, "../..");
 
 /** The name of the lab's stack: `lab`, or a unique name for a lab with another state directory. */

@@ -61,8 +61,10 @@ export async function awaitHealthy(deadlineMs: number): Promise<Finished> {
 }
 
 /**
- * `quorate reboot` of the lab's hosts under GETs and POSTs over HTTPS to the ordinary application, beside reads, writes
- * and a watch of the API. @param options more of its options @returns its exit code
+ * Runs `quorate reboot` on the lab's hosts, with HTTPS GETs and POSTs to the ordinary application, and reads, writes
+ * and a watch of the API.
+ * @param options further options for the command
+ * @returns its exit code
  */
 export async function rebootCluster(options: readonly string[]): Promise<number> {
     return underLoad("reboot", options);

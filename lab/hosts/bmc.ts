@@ -81,8 +81,8 @@ user 2 true "${BMC_USER}" "${password}" admin 16 md5
 }
 
 /**
- * `ipmi_sim` responds to nobody while this script runs, so the power is switched in the background. Meanwhile the status is on: off
- * has to mean that nothing runs any more.
+ * `ipmi_sim` does not respond while this script runs, so the power is switched in the background. Meanwhile the status
+ * is on, because off must mean that nothing runs any more.
  */
 function chassisScript({ isOn, switchPower }: Bmc): string {
     return `#!/bin/sh

@@ -9,7 +9,9 @@ export interface HostFolders {
     readonly root: string;
     readonly upper: string;
     readonly work: string;
-    /** Real folders behind the host's /var/lib/containerd, kubelet and etcd: overlays cannot hold overlays. */
+    /**
+     * The real directories behind the host's /var/lib/containerd, kubelet and etcd, because overlays cannot be nested.
+     */
     readonly data: Readonly<Record<DataFolder, string>>;
     /** Mounted on `data.etcd` of a host with the trait `etcd-disk`. */
     readonly etcdDisk: string;
@@ -18,7 +20,7 @@ export interface HostFolders {
     readonly consoleLog: string;
     readonly supervisor: string;
     readonly supervisorPid: string;
-    /** Colon-separated image folders below the overlay, as mounted at first. */
+    /** The overlay's lower directories at its first mount, separated by colons. */
     readonly lower: string;
     /** Created once the host's own files are written. Lists its traits. */
     readonly prepared: string;
@@ -31,7 +33,7 @@ export function hostFolders(name: string): HostFolders {
     return foldersIn(statePath("hosts", name));
 }
 
-/** The same layout in any directory. */
+/** A host's directory layout, below any directory. */
 export function foldersIn(directory: string): HostFolders {
     const inside = (entry: string): string => path.join(directory, entry);
     return {

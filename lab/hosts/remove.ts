@@ -63,7 +63,9 @@ function strayProcesses(): number[] {
     return ours.map(({ pid }) => pid);
 }
 
-/** Whether a command line is one of a supervisor, a container or a virtual machine whose files are below that folder. */
+/**
+ * Whether a command line belongs to a supervisor, container or virtual machine whose files are below that directory.
+ */
 export function belongsToLab(words: readonly string[], hosts: string): boolean {
     const [program = "", ...args] = words;
     const runs = (name: string): boolean => program === name || program.endsWith(`/${name}`);

@@ -12,7 +12,7 @@ import { ensureContainerdStore } from "./containerdStore";
 export interface HostImage {
     /** The lower directories of every host's overlay, uppermost first. */
     readonly lower: readonly string[];
-    /** A containerd data folder in which the bundle's images are imported already. */
+    /** A containerd data directory with the bundle's images already imported. */
     readonly containerdStore: string;
 }
 

@@ -6,7 +6,7 @@ export interface ComponentReadings {
     version(): Promise<string>;
     /** Nodes that are out of service need no ready pod. */
     daemonSets(): Promise<readonly ReplicaCount[]>;
-    /** Those in kube-system. */
+    /** The Deployments in kube-system. */
     deployments(): Promise<readonly ReplicaCount[]>;
     backupSchedules(): Promise<readonly BackupSchedule[]>;
     crashes(): Promise<readonly ComponentCrash[]>;
@@ -85,7 +85,7 @@ export interface SandboxFailure {
     readonly node: string;
     /** When the kubelet accepted the pod. */
     readonly since: Date;
-    /** Of the pod's last FailedCreatePodSandBox event. */
+    /** The time of the pod's last FailedCreatePodSandBox event. */
     readonly failedAt: Date;
     readonly message: string;
 }

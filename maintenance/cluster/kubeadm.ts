@@ -43,7 +43,7 @@ export interface NodePreview {
     readonly edits: readonly ManualEdit[];
     /** kubeadm's own changes. Each line has a manifest's name, then the field. */
     readonly manifestDiff: readonly string[];
-    /** Of the manifests that change. */
+    /** The images of the manifests that change. */
     readonly images: readonly string[];
     readonly changesEtcd: boolean;
     readonly objections: readonly string[];

@@ -2,7 +2,7 @@ import type { Report } from "./report";
 
 /** What a node's repository offers of a Kubernetes version. */
 export interface PackageOffer {
-    /** Those of kubeadm, kubelet and kubectl that are installed, with exact revisions such as `1.36.3-1.1`. */
+    /** The installed packages among kubeadm, kubelet and kubectl, with exact revisions such as `1.36.3-1.1`. */
     readonly packages: readonly { readonly name: string; readonly installed: string; readonly target: string }[];
     /** The file that names the repository. */
     readonly source: string;

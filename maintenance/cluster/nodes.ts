@@ -24,9 +24,9 @@ export const OUT_OF_SERVICE_TAINT = {
 
 /** The unfinished pods of a node whose host has died. Names are `namespace/name`. */
 export interface StrandedPods {
-    /** Those that the out-of-service taint deletes, apart from DaemonSet pods. */
+    /** The pods that the out-of-service taint deletes, except DaemonSet pods. */
     readonly leaving: readonly string[];
-    /** Those that tolerate it, apart from DaemonSet and static pods. */
+    /** The pods that tolerate the taint, except DaemonSet and static pods. */
     readonly tolerating: readonly string[];
     /** The PVCs of the former. */
     readonly claims: readonly string[];

@@ -102,7 +102,7 @@ export interface BudgetView {
     readonly isManaged?: true;
     /** Uids of the pods that it selects. */
     readonly pods: readonly string[];
-    /** Those that are on a node and are not ready, and so count against it. */
+    /** The pods that are on a node and are not ready, and so count against it. */
     readonly unready?: readonly Pick<EvictablePod, "name" | "node">[];
     /**
      * Names of pods whose eviction was granted, but which are not deleted yet. If the request was interrupted, they count against

@@ -24,7 +24,7 @@ export interface HostReleases {
     /** Paths of staged binaries that do not have their checksum. */
     readonly damaged: readonly string[];
     readonly missingImages: readonly string[];
-    /** Of the binaries that would run after the activation. */
+    /** The versions of the binaries that would run after the activation. */
     readonly binaries: readonly ReportedVersion[];
     /** Each line starts with a manifest's name, then `-` or `+`. */
     readonly manifestDiff: readonly string[];

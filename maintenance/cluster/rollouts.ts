@@ -24,7 +24,7 @@ export interface RolloutReadings {
      * counts as complete.
      */
     unfinished(pods: readonly EvictedPod[]): Promise<readonly string[]>;
-    /** Those of these pods that are not terminating, although their Deployment's rollout is complete or paused. */
+    /** The given pods that are not terminating, although their Deployment's rollout is complete or paused. */
     abandoned(pods: readonly Omit<SinglePod, "obstacle">[]): Promise<readonly AbandonedPod[]>;
 }
 

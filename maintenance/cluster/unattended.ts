@@ -1,6 +1,6 @@
 import { z } from "zod";
 
-/** Of a stored reason. A ConfigMap holds 1 MiB, and a refusal can name hundreds of hosts. */
+/** The maximum length of a stored reason. A ConfigMap holds 1 MiB, and a refusal can name hundreds of hosts. */
 export const MAX_REASON = 2000;
 
 const time = z.iso.datetime();
@@ -8,7 +8,7 @@ const time = z.iso.datetime();
 const schedule = z.object({
     /** When an invocation last reported. */
     seenAt: time,
-    /** Until an invocation succeeds. `runId` is the run that stopped, which accounts for the refusals after it. */
+    /** Set until an invocation succeeds. `runId` is the run that stopped, which accounts for the refusals after it. */
     blocked: z.object({ since: time, reason: z.string(), runId: z.string().optional() }).optional(),
     /** Hosts that a run has planned and not finished, with the start of the first such run. */
     waitingSince: z.record(z.string(), time),

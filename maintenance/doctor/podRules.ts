@@ -6,7 +6,7 @@ import { type Cause, kubectl, POD_SECURITY_REFUSAL } from "./diagnosis";
 export interface PodCase {
     readonly pod: V1Pod;
     readonly events: readonly CoreV1Event[];
-    /** The same for the PersistentVolumeClaims of its namespace. */
+    /** The events of the PersistentVolumeClaims in its namespace. */
     readonly claimEvents: readonly CoreV1Event[];
     /** Milliseconds since 1970. */
     readonly now: number;
@@ -151,7 +151,7 @@ const waiting: Rule = (podCase) => {
     return undefined;
 };
 
-/** Until a sandbox and the volumes are there, only events say why. */
+/** Until the sandbox and the volumes exist, only events show why a pod has not started. */
 const notStarted: Rule = (podCase) => {
     const { pod } = podCase;
     if (pod.status?.phase !== "Pending" || statuses(pod).some(({ containerID }) => containerID)) return undefined;

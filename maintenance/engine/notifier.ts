@@ -22,7 +22,7 @@ const WARNING_LINES = /\n {2}warning: .*/g;
 
 /** One command line. */
 interface Invocation {
-    /** Of the webhook; without it, nothing is sent. */
+    /** The webhook's URL; without it, nothing is sent. */
     readonly url: string | undefined;
     readonly command: string;
     /** The file or stack of the cluster. */

@@ -54,7 +54,7 @@ export interface Proposal<C extends Context> {
     readonly heading?: string;
     /** Follows the text. */
     readonly notice?: string;
-    /** The same for `-o json`; by default a {@link PlanSummary}. */
+    /** The plan for `-o json`; by default a {@link PlanSummary}. */
     readonly data?: object;
     /** For an action that takes the host lock. */
     readonly hostLock?: HostLockRequest;

@@ -67,7 +67,7 @@ export interface ClusterFacts {
     readonly dnsFailures: ByHost<string>;
     /** Of nodes and etcd hosts; undefined where none is recorded. */
     readonly activeReleases: ByHost<Release | undefined>;
-    /** Of the same hosts: the kubelet fields that wait for a drain. */
+    /** By host, the kubelet fields that wait for a drain. */
     readonly stagedKubeletFields: ByHost<readonly string[]>;
     readonly packages: ByHost<PackageState>;
     readonly drains?: QueryResult<DrainRecord>;

@@ -14,7 +14,7 @@ const IMPORT_MANAGER = "quorate-import";
 export interface ApplyOptions {
     /** Overwrites fields that other managers own. */
     readonly force: boolean;
-    /** Has the API server validate the change without storing it. */
+    /** Whether the API server only validates the change, without storing it. */
     readonly dryRun: boolean;
 }
 

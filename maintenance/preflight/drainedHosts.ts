@@ -7,7 +7,7 @@ import type { PreflightCheck } from "./check";
 /** The cluster can afford the plan while the hosts that `quorate drain` has taken out of service are away. */
 export const drainedHosts: PreflightCheck = { name: "the drained hosts", evaluate: drainedPeerFindings };
 
-/** The same for any plan. Pure. */
+/** The findings about drained hosts, for any plan. Pure. */
 export function drainedPeerFindings({
     plan,
     inventory,

@@ -42,7 +42,7 @@ export interface DrillResult {
 interface DrillFigures {
     /** ISO 8601, UTC. */
     readonly injectedAt: string;
-    /** Until the cluster reacted; null if it did not, or does not have to. */
+    /** The time until the cluster reacted; null if it did not, or does not have to. */
     readonly detectSeconds: number | null;
     /** The longer outage of the API and the application. */
     readonly recoverSeconds: number;

@@ -12,7 +12,7 @@ export interface ValueType {
     readonly mismatch?: string;
     readonly is: (value: unknown) => boolean;
     readonly convert?: (value: unknown) => unknown;
-    /** Of a map: the type of every entry, or of each known field. */
+    /** For a map: the type of every entry, or of each known field. */
     readonly entries?: ValueType;
     readonly fields?: ReadonlyMap<string, ValueType>;
 }

@@ -61,7 +61,7 @@ export function countedOf(resources: readonly GraphResource[]): readonly Counted
 
 /** The workloads that one Service or PDB selects, such as a stable one and its canary. */
 export interface Selected {
-    /** Those with replicas, in the order of their names. */
+    /** The workloads that have replicas, sorted by name. */
     readonly workloads: readonly Workload[];
     /** Their total minimum replicas; undefined while unknown. */
     readonly least: number | undefined;

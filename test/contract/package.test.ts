@@ -9,7 +9,7 @@ import { installPackage, type InstalledPackage } from "./support/installedPackag
 const checkout = resolve(__dirname, "../..");
 const { version } = JSON.parse(readFileSync(join(checkout, "package.json"), "utf8")) as { version: string };
 
-/** The program that the guide shows to somebody who has only the package. */
+/** The guide's program for users who have only the package. */
 function guidesProgram(): string {
     const guide = readFileSync(join(checkout, "docs/guide/package.md"), "utf8");
     const [, program] = /<!-- test: program -->\s+```ts\n([^]*?)```/.exec(guide) ?? [];

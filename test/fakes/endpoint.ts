@@ -37,7 +37,7 @@ export function inventoryBehind(balancers: unknown): ClusterInventory {
     return parseInventory({ ...sample, ...rest, hosts, endpoint: { ...sample.endpoint, ...endpoint } });
 }
 
-/** The same with keepalived on its control planes. */
+/** The sample inventory with keepalived on its control planes. */
 export function keepalivedInventory(entry: Partial<FileKeepalived> = {}): ClusterInventory {
     return inventoryBehind({
         keepalived: [{ hosts: ["cp1", "cp2", "cp3"], unit: "keepalived", advertIntervalMs: 1000, ...entry }],

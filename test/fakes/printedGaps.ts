@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { GapEdit } from "../../maintenance/cluster/gaps";
 
-/** What an operator is told to do for one gap. */
+/** The printed advice for one availability gap. */
 export interface PrintedGap {
     readonly id: string;
     readonly hosts: readonly string[];

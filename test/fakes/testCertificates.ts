@@ -4,7 +4,7 @@ import { isIP } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** A certificate authority for tests, and what it has signed. */
+/** A CA for tests, and the certificates that it has signed. */
 export interface TestAuthority {
     readonly pem: string;
     readonly key: string;

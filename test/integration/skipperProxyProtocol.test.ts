@@ -77,7 +77,7 @@ describe("Skipper with proxyProtocolFrom", function () {
         if (folder !== undefined) rmSync(folder, { recursive: true });
     });
 
-    it("passes on the client's address from a load balancer's header", async () => {
+    it("forwards the client's address from a load balancer's header", async () => {
         assert.equal(await seen(BALANCER, "192.0.2.7"), "https 192.0.2.7");
     });
 

@@ -95,7 +95,7 @@ describe("a snapshot of which only the pulled files are left", function () {
         await cluster.ports.makeData("cp1", source, ignore);
         assert.deepEqual([host().exists("/var/lib/etcd/restored-0a"), uploads()], [true, []]);
 
-        // The same way leads from one control plane's disk to another's.
+        // A copy between two control planes' disks uses the same code.
         onHeader = () => assert.equal(uploads().length, 1);
         const place = { name: "cp1", host: "cp1", store: "own disk" };
         await cluster.ports.makeData("cp2", { ...source, id: "0b", place }, ignore);

@@ -86,7 +86,7 @@ describe("an SFTP store on stock OpenSSH", function () {
         assert.deepEqual([stored(), proxy.drops], [FILES, { up: 0, down: 0 }]);
     });
 
-    it("gives back exactly the requested part of a file when the connection drops during the read", async () => {
+    it("returns exactly the requested part of a file when the connection drops during the read", async () => {
         host().fake("sleep");
         const store = pinned();
         assert.deepEqual(await store.deliver(3 * MEBI), OK);

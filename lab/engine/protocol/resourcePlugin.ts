@@ -40,7 +40,7 @@ export interface Change {
     readonly newInputs: PropertyMap;
 }
 
-/** What an existing resource looks like now; null when it is gone. */
+/** The current state of an existing resource; null if it is gone. */
 export interface ReadResult {
     readonly id: string;
     readonly state: PropertyMap;

@@ -51,7 +51,7 @@ export function isAsset(value: unknown): value is PropertyMap {
     return isObject(value) && value[specialSigKey] === specialAssetSig;
 }
 
-/** True for an archive: a file or folder by path, or a set of assets. */
+/** Whether a value is an archive: a file or directory by path, or a set of assets. */
 export function isArchive(value: unknown): value is PropertyMap {
     return isObject(value) && value[specialSigKey] === specialArchiveSig;
 }

@@ -40,7 +40,10 @@ async function renewHost(scope: Scope<RenewalContext>, host: string): Promise<vo
     });
 }
 
-/** `quorate certs renew` when no API server responds: all hosts with expired certificates are renewed at once, since they serve nobody. */
+/**
+ * `quorate certs renew` when no API server responds. All hosts with expired certificates are renewed at once, since
+ * they serve no clients.
+ */
 export const RENEW_EXPIRED: Action<RenewalContext> = {
     name: "certs-expired",
     noun: SUBJECT,

@@ -164,8 +164,9 @@ async function skipReasons(scenarios: readonly Scenario[], facts: DrillFacts, co
 }
 
 /**
- * A killed run leaves its fault until that expires, and a full disk, for one, looks healthy for a while.
- * @returns why some hosts could not be asked
+ * A killed run leaves its fault in place until it expires, and some faults, such as a full disk, look healthy for a
+ * while.
+ * @returns why some hosts could not be queried
  */
 async function refuseActiveFaults({ inventory, ports }: DrillContext): Promise<string[]> {
     const ask = async (host: string) => ({ host, answer: await ports.faults.isActive(host).catch(errorLine) });

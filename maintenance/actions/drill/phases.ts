@@ -26,9 +26,9 @@ export interface DrillContext {
     readonly ports: DrillPorts;
     readonly settings: {
         readonly seed: number;
-        /** Of the application that the prober measures. */
+        /** The route of the application that the prober measures. */
         readonly route: { readonly host: string; readonly path: string } | undefined;
-        /** Until the cluster is healthy after a fault was cleared. */
+        /** The timeout for the cluster to become healthy after a fault was cleared. */
         readonly recoverTimeout: Duration;
         /** How long a fault is held for a new alert; undefined if none is required. */
         readonly requireAlert: Duration | undefined;

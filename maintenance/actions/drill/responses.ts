@@ -24,7 +24,7 @@ export interface Response {
     hasHappened(incident: Incident, cluster: LaneSources & LeaderReadings): Promise<boolean>;
     /** The likeliest reason that it took longer than `limit` seconds. */
     cause(incident: Incident, limit: number): string;
-    /** The same for a cluster whose settings are not in a stack. */
+    /** The likely cause, for a cluster whose settings are not in a stack. */
     causeWithoutStack(inventory: ClusterInventory): string;
     /** False where quorate cannot observe it. */
     isVisible?(before: DrillFacts): boolean;

@@ -37,7 +37,7 @@ export interface Trial {
     error?: string;
 }
 
-/** Below this share of judged requests, the prober was too busy to measure. */
+/** Below this share of conclusive requests, the prober was too busy to measure. */
 const MIN_JUDGED = 0.9;
 
 /** Whether a gap can explain a fault's outage, or a reaction that never came. The other gaps affect only planned maintenance. */
@@ -53,7 +53,7 @@ const CAUSES: Readonly<Record<string, (fault: PlacedFault) => boolean>> = {
 };
 
 /**
- * Judges a trial by what the prober's clients saw from the injection until the cluster was healthy. Pure.
+ * Evaluates a trial by what the prober's clients saw from the injection until the cluster was healthy. Pure.
  * @param nextFault until then, a lost write counts against this trial
  */
 export function judgeTrial(trial: Trial, samples: readonly Sample[], nextFault = Infinity): DrillResult {

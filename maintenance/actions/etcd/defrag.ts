@@ -46,7 +46,7 @@ export interface CompactResult {
 
 type MemberScope = HostScope<RecoveryContext<DefragResult>>;
 
-/** Until a member has caught up after its defragmentation. */
+/** The timeout for a member to catch up after its defragmentation. */
 const HEALTHY_DEADLINE = Duration.seconds(60);
 
 /** All members are healthy, and no alarm forbids it (TRAPS 8). */

@@ -19,7 +19,7 @@ export function leavingInventory(
     return {
         ...recorded,
         ...(recorded.outOfService && { outOfService: recorded.outOfService.filter((name) => name !== host.name) }),
-        // Taken from the request: the ownership markers of earlier versions have no founding ID.
+        // Taken from the request: the ownership markers of earlier versions have no cluster ID.
         foundingId: cluster?.foundingId,
         hosts: [...recorded.hosts.filter(({ name }) => name !== host.name), { ...host, ingress }],
         loadBalancers: [

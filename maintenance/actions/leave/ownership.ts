@@ -36,7 +36,7 @@ export function ownership(
     if (mark.host !== host.name || (cluster !== undefined && mark.cluster !== cluster.name))
         return { kind: "foreign", what };
     if (cluster === undefined) return { kind: "unproved", what };
-    // A different founding ID means another cluster, since two clusters may have the same name (TRAPS 71).
+    // A different cluster ID means another cluster, since two clusters may have the same name (TRAPS 71).
     if (mark.founding !== "" && mark.founding === cluster.foundingId) return { kind: "ours" };
     return { kind: "foreign", what: `${what}, founded as ${mark.founding || "(no id)"} and not as this one` };
 }

@@ -9,7 +9,7 @@ const ELECTED = ["kube-controller-manager", "kube-scheduler"];
 const DELAY_MS = 10_000;
 /** Success, SIGKILL and SIGTERM. */
 const STOPPED = [0, 137, 143];
-/** Of a Go panic, and of a container's first process after a signal that it does not handle. */
+/** The exit code of a Go panic, and of a container's first process after a signal that it does not handle. */
 const PANIC_OR_SIGNAL = 2;
 /** What a component logs when it exits because it was asked to, or because the API was unavailable. */
 const NO_CRASH =

@@ -69,7 +69,7 @@ export class CredentialPlugin {
         }
     }
 
-    /** Has the next request get a new credential. */
+    /** Discards the credential, so that the next request gets a new one. */
     drop(): void {
         if (Date.now() - this.droppedAt < RETRY_MS) return;
         this.droppedAt = Date.now();

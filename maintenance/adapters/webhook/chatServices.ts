@@ -7,7 +7,7 @@ export interface Message {
 /** A service whose webhooks need their own JSON format. */
 export interface ChatService {
     readonly name: string;
-    /** Of its webhook URLs. Host names vary with the region, and behind a relay. */
+    /** The path of its webhook URLs. Host names vary with the region, and behind a relay. */
     readonly path: RegExp;
     /** Whether users' workflows may read a notification's own fields there. */
     readonly keepsFields?: boolean;

@@ -23,7 +23,7 @@ export interface Section {
     readonly name: string;
     readonly header: ConfigLine;
     readonly own: readonly Directive[];
-    /** Those of its `defaults` section, then its own. */
+    /** The directives of its `defaults` section, then its own. */
     readonly effective: readonly Directive[];
     /** What the running HAProxy reports. Undefined without a socket to query. */
     readonly servers?: readonly RunningServer[] | undefined;
@@ -190,7 +190,7 @@ export interface ConfiguredServer extends Socket {
     /** For a template, the prefix of its servers' names. */
     readonly name: string;
     readonly isTemplate: boolean;
-    /** Those of `default-server`, then its own. */
+    /** The options of `default-server`, then its own. */
     readonly options: readonly string[];
 }
 

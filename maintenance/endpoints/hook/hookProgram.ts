@@ -4,10 +4,10 @@ import { errorLine } from "../../base/errorLine";
 import { runProgram } from "../../base/localProgram";
 import type { Server } from "./hookOutput";
 
-/** Of the contract in docs/reference/balancer-hook.md; raised when what it says changes its meaning. */
+/** The version of the contract in docs/reference/balancer-hook.md. Raise it when the contract's meaning changes. */
 const CONTRACT_VERSION = "1";
 
-/** What the program is told to do, and how long it may take. */
+/** The hook's commands, and the timeout of each. */
 const LIMITS = {
     state: Duration.seconds(10),
     drain: Duration.seconds(60),

@@ -41,7 +41,9 @@ async function awaitServiceLeases(
     }
 }
 
-/** Has other nodes take over the Service addresses that a node announces, so that no Lease has to expire. Idempotent. */
+/**
+ * Makes other nodes take over the Service addresses that a node announces, so that no Lease has to expire. Idempotent.
+ */
 export async function moveServiceAddresses(context: EndpointContext, host: string, report: Report): Promise<void> {
     // Without the API, no node keeps a Lease.
     if (inventoryHosts(context.inventory, "control-plane").every(({ name }) => name === host)) return;

@@ -10,7 +10,7 @@ export interface HostRecord {
     readonly isRollingBack?: true;
     /** Phases that were started and neither undone nor superseded, in order. */
     readonly begun: readonly string[];
-    /** Those of `begun` that have finished at least once. */
+    /** The phases in `begun` that have finished at least once. */
     readonly finished: readonly string[];
     /** The last phase entry, for messages. */
     readonly last: string;

@@ -33,7 +33,7 @@ interface SupervisedRun {
 export class Supervisor {
     /** Shared by the rollback of the previous run and the new run, so that a signal stops both. */
     readonly stop = new StopRequest();
-    /** Of this or an earlier invocation. */
+    /** The fault of this or an earlier invocation. */
     fault: RunFault | undefined;
     private unpublished: RunFault | undefined;
     private run: (SupervisedRun & { readonly startedAt: string }) | undefined;

@@ -29,7 +29,7 @@ const BOOT_ID_TIMEOUT = Duration.seconds(10);
 const VERIFICATION = Duration.seconds(25);
 /** Short, because the last health gate ages meanwhile. */
 const INHIBITORS = Duration.seconds(60);
-/** Until a worker reconnects its kubelet, less the time for the shutdown to start. */
+/** The time until a worker reconnects its kubelet, minus the time for the shutdown to start. */
 const DISCONNECTED = Duration.seconds(RECONNECT_SECONDS - 15);
 /** Only a gate or a host that is slow every time reaches these limits. */
 const LEAVE = { attempts: 15, failures: 3 } as const;

@@ -31,7 +31,7 @@ describe("connections to hosts", () => {
         }
     });
 
-    it("never wait for ever (TRAPS 61)", async () => {
+    it("always have a timeout (TRAPS 61)", async () => {
         const { program } = await usual();
         for (const { dialErrorLimit, perDialTimeout } of connections(program)) {
             assert.ok(dialErrorLimit > 0 && perDialTimeout > 0);

@@ -115,7 +115,7 @@ describe("the order in which external etcd is created", () => {
         for (const host of ["cp1", "cp2", "cp3"]) assert.ok(program.inTurn(`${host}-member`, `${host}-etcd-watchdog`));
     });
 
-    it("joins later members one at a time, before any API server is told of them", async () => {
+    it("joins later members one at a time, before any API server is configured with them", async () => {
         const recorded = clusterInventory(configWith(external("e1", "e2", "e3")), "sha256:0a", FOUNDING);
         const joining = ["e4", "e5"];
         const { program } = await record(external("e1", "e2", "e3", ...joining), { joining, recorded });

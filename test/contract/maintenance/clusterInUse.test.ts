@@ -403,7 +403,7 @@ describe("maintenance of a cluster that is in use", () => {
             expect(await cluster.reboot({ host: ["w3"] }), 2, [1, 1, 0], /is out of service/);
         });
 
-        it("stops if a worker fails during the run, until resume is told to skip it", async () => {
+        it("stops if a worker fails during the run, until resume skips it explicitly", async () => {
             cluster.operator = () => cluster.boots()[0] > 0 && (cluster.world.hosts.get("w3").upAt = Infinity);
             expect(await cluster.reboot(), 4, [1, 0, 0]);
             expect(await cluster.resume(), 4, [1, 0, 0]);

@@ -5,7 +5,7 @@ import { quietWorld } from "../../unit/maintenance/engine/simulation/world";
 import { ClusterInUse, WORKERS } from "./clusterInUse";
 
 export const NODE_PORT = 30080;
-/** Until a health check, or a speaker, notices a change. */
+/** The time until a health check, or a speaker, detects a change. */
 const LAG_MS = 3000;
 
 /** The sample cluster, with its ingress backend at a port of the workers. */

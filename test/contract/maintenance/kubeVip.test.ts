@@ -12,7 +12,10 @@ import { skipWithoutRoot } from "../steps/startedForEachTest";
 import { KubeVipHosts } from "./kubeVipHosts";
 
 const SERVER = `http.createServer((_, response) => response.end(process.env.HOST)).listen(6443, "0.0.0.0")`;
-/** Until the file `done` exists, sends requests on new connections and on a kept one. Prints each distinct result. */
+/**
+ * Until the file `done` exists, sends requests on new connections and on a keep-alive connection. Prints each distinct
+ * result.
+ */
 const CLIENT = `const seen = new Set();
 const get = (agent) => http.get("http://${VIP}:6443", { agent, signal: AbortSignal.timeout(5000) })
     .on("response", (response) => response.on("data", (host) => seen.add(String(host))))

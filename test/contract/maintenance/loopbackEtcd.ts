@@ -89,7 +89,7 @@ export class LoopbackEtcd {
         return started;
     }
 
-    /** Where a host's path lies on this machine. */
+    /** The local path of a host's path. */
     at(name: string, hostPath: string): string {
         return this.member(name).host.at(hostPath);
     }

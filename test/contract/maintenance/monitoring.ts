@@ -22,7 +22,10 @@ const ALERTMANAGER = {
     inhibit_rules: [{ source_matchers: ["alertname=InfoInhibitor"], target_matchers: ["severity=info"] }],
 };
 
-/** Both on loopback. Prometheus scrapes nothing, and Alertmanager has no peers and notifies nobody. */
+/**
+ * Prometheus and Alertmanager on loopback. Prometheus scrapes nothing, and Alertmanager has no peers and sends no
+ * notifications.
+ */
 export class Monitoring {
     readonly urls = { prometheus: "", alertmanager: "" };
     private readonly directory = mkdtempSync(path.join(tmpdir(), "quorate-monitoring-"));

@@ -110,7 +110,7 @@ function serve(state: ApiState, request: IncomingMessage, response: ServerRespon
     state.onAnswered((state.answered += 1));
 }
 
-/** Starts it with a certificate of the authority. */
+/** Starts the API server with a certificate from this CA. */
 export async function startProbeApi(authority: TestAuthority): Promise<ProbeApi> {
     const state = new ApiState();
     const credentials = authority.issue("127.0.0.1", new Date(Date.now() + 3600_000));

@@ -70,7 +70,7 @@ describe("a recovery command on a cluster whose API server is ready and broken",
         assert.doesNotMatch(warning, /c2VjcmV0/);
     });
 
-    it("runs beside a stopped run whose Lease nobody can release", async () => {
+    it("runs despite a stopped run whose Lease cannot be released", async () => {
         api = await leaseServer(`ann@${machineName()} pid 999999999 run 20261121-220000-9f3a`, onWrites(500, WEBHOOK));
         assert.match(await recover(), /failed calling webhook/);
     });

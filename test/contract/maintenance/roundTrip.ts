@@ -9,7 +9,7 @@ import { fakeIo } from "../../fakes/fakeIo";
 import type { KubeApiServer } from "./kubeApiServer";
 import { manyObjects } from "./manyObjects";
 
-/** An API server with objects, another one for them, and a folder for exports. */
+/** A source API server with objects, a target API server, and a directory for exports. */
 export interface RoundTrip {
     readonly from: KubeApiServer;
     readonly to: KubeApiServer;
@@ -21,7 +21,7 @@ export function quorate(server: KubeApiServer, ...words: readonly string[]): Pro
     return quorateExiting(EXIT.ok, server, ...words);
 }
 
-/** The same for another exit code. */
+/** Runs quorate, and asserts the given exit code. */
 export async function quorateExiting(
     expected: number,
     { kubeconfig }: KubeApiServer,

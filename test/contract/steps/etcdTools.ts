@@ -14,7 +14,7 @@ export async function etcdTools(): Promise<ReadonlyMap<string, string>> {
     return found;
 }
 
-/** The same for etcd 3.5, which Debian packages. */
+/** The binaries of etcd 3.5, from Debian's packages. */
 export async function debianEtcdTools(): Promise<ReadonlyMap<string, string>> {
     await ensurePrograms(["mmdebstrap", "unshare"], new Progress());
     const root = await ensureDebianFiles("etcd-debian", ["etcd-server", "etcd-client"], new Progress());

@@ -6,7 +6,7 @@ import { createServer } from "node:net";
 const PORTS = [15_000, 30_000] as const;
 const ATTEMPTS = 100;
 
-/** A TCP port that nobody listens on, and that no other test process is given while this one runs. */
+/** A free TCP port that no other test process gets while this one runs. */
 export async function freePort(): Promise<number> {
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
         const port = randomInt(...PORTS);

@@ -41,7 +41,7 @@ describe("HAProxy in front of the API", function () {
     this.timeout(2 * DEADLINE_MS);
     const folder = mkdtempSync(path.join(tmpdir(), "haproxy-"));
     const agents: Agent[] = [];
-    /** Those whose checks fail. */
+    /** The servers whose health checks fail. */
     const unready = new Set<string>();
     /** The health check delays of slow servers, in milliseconds. */
     const delays = new Map<string, number>();

@@ -57,7 +57,7 @@ describe("POSTs on keep-alive connections through HAProxy", function () {
             }).listen(80, `${NETWORK}${host}`),
         );
         await Promise.all(servers.map((server) => once(server, "listening")));
-        // Their clock stands still, so that they keep their connections on a slow machine, too.
+        // Their clock is frozen, so that they keep their connections on a slow machine, too.
         const start = unwatched();
         const clock = () => ({ ...unwatched(), at: start.at });
         clients = Array.from({ length: 6 }, () => new NaiveClient(() => new Agent({ keepAlive: true }), clock));

@@ -9,7 +9,7 @@ import { killAndWait } from "./killAndWait";
 
 /** Of `daemon`. sshd refuses `nobody`, whose account is locked. */
 const USER_ID = 1;
-/** Those that a distribution generates, as `ssh-keygen -A` does. */
+/** The key types that a distribution generates, as `ssh-keygen -A` does. */
 export const HOST_KEY_TYPES = ["rsa", "ecdsa", "ed25519"] as const;
 
 /** The root below which the machine's distribution has sshd. The package is unpacked, because installing it would open port 22. */

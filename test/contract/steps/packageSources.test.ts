@@ -210,7 +210,7 @@ for (const format of ["deb", "rpm"] as const) {
 
         if (format === "rpm") return;
 
-        it("is told from the other suites of its stanza in a .sources file", () => {
+        it("is distinguished from the other suites of its stanza in a .sources file", () => {
             const stanza = (name: Repository, suites: string) =>
                 `Types: deb\nURIs: http://${ADDRESSES[name]}/${name}\nSuites: ${suites}\n# Comment\nComponents: main\nArchitectures: all\nSigned-By: /srv/keys.asc\n`;
             const stanzas = [

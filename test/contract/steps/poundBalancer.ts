@@ -115,7 +115,7 @@ export class PoundBalancer {
         return path.join(this.folder, hostPath);
     }
 
-    /** What the API server saw of a request through the endpoint. @throws where it was not answered with 200 */
+    /** What the API server saw of a request through the endpoint. @throws unless the status is 200 */
     async ask(headers: http.OutgoingHttpHeaders = {}, client?: Certificate): Promise<Seen> {
         const { status, text } = await this.request({ headers, ...client });
         if (status !== 200) throw new Error(`${status} ${text}`);

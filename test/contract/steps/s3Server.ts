@@ -59,7 +59,7 @@ export class S3Server {
         return `http://127.0.0.1:${this.port}`;
     }
 
-    /** Where its objects lie as files. */
+    /** The directory in which its objects are stored as files. */
     get bucket(): string {
         return path.join(this.folder, "snapshots");
     }

@@ -30,7 +30,7 @@ import { startedForEachTest } from "./startedForEachTest";
 const FOUNDING = "0f1e2d3c4b5a6978";
 const START_MS = 60_000;
 const LOCAL = "https://127.0.0.1:2379";
-/** Of the hosts in `externalEtcd`; only the last one has a member that answers. */
+/** The addresses of the hosts in `externalEtcd`. Only the last one has a member that responds. */
 const ETCD_ADDRESSES = ["10.89.0.15", "10.89.0.16", "10.89.0.17"];
 const ETCD_URLS = ETCD_ADDRESSES.map((address) => `https://${address}:2379`);
 

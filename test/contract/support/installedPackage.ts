@@ -10,7 +10,7 @@ export interface InstalledPackage {
     readonly folder: string;
     /** Files of the package, by their paths in it. */
     readonly files: readonly string[];
-    /** Writes files into the folder. */
+    /** Writes files into the directory. */
     write(files: Readonly<Record<string, string>>): void;
     remove(): void;
 }
@@ -74,7 +74,8 @@ function borrow(installed: string, place: string): void {
 
 /** Without scripts, which would build the checkout again, and what it depends on. */
 function npm(cwd: string, ...words: readonly string[]): string {
-    // `npm test` tells its children about the folder that it runs in. The offline installation needs the cache that `npm ci` has filled.
+    // `npm test` passes its own directory to child processes. The offline installation needs the cache that `npm ci`
+    // has filled.
     const own = Object.entries(process.env).filter(([name]) => !/^npm_(?!config_cache$)/i.test(name));
     return execFileSync("npm", [...words, "--ignore-scripts", "--loglevel", "error"], {
         cwd,

@@ -10,7 +10,7 @@ import { pulumiProject } from "../support/pulumiProject";
 const root = resolve(__dirname, "../../..");
 const own = (name: string) => readFileSync(join(root, name), "utf8");
 
-/** A folder that Pulumi takes for a checkout. */
+/** A directory that Pulumi treats as a checkout. */
 const CHECKOUT = {
     "Pulumi.yaml": own("Pulumi.yaml"),
     "package.json": own("package.json"),

@@ -11,7 +11,7 @@ export function urnOf(type: "remote:Command" | "local:Command" | "remote:CopyToR
     return `urn:pulumi:contract::quorate::command:${type}::${name}`;
 }
 
-/** A command plugin with the engine it talks to, a folder to work in and SSH hosts; one for a whole suite. */
+/** A command plugin with its engine, a working directory and SSH hosts, shared by a whole suite. */
 class CommandSuite {
     readonly engine = new FakeEngine();
     readonly key: KeyPair = newKeyPair();

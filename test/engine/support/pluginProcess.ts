@@ -47,7 +47,7 @@ export class PluginProcess {
         private readonly client: ResourceProviderClient,
     ) {}
 
-    /** Starts a plugin in a folder and waits until it serves. */
+    /** Starts a plugin in a directory, and waits until it serves. */
     static async start(
         command: PluginCommand,
         options: { engine: string; cwd: string; env?: NodeJS.ProcessEnv; config?: PropertyMap },

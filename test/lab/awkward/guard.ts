@@ -6,7 +6,7 @@ import { Beside } from "../cluster/beside";
 import { kubectlOk } from "../cluster/pods";
 import type { ClusterLab } from "../clusterLab";
 
-/** Why it denies. */
+/** The reason that the webhook gives for a denial. */
 export const DENIAL = "not before the month's accounts are closed";
 
 const SERVER = `
@@ -20,7 +20,10 @@ const server = require("node:https").createServer(identity, async (request, answ
 server.listen(0, "${labNetwork.gateway}", () => console.log("listening on " + server.address().port));
 `;
 
-/** Starts an admission webhook beside the cluster that denies every eviction in a namespace. @returns it, to be ended */
+/**
+ * Starts an admission webhook outside the cluster that denies every eviction in a namespace.
+ * @returns the webhook, which the caller must stop
+ */
 export async function startGuard(lab: ClusterLab, namespace: string, code = 403): Promise<Beside> {
     const authority = testAuthority();
     const identity = path.join(lab.state, "guard-identity.json");

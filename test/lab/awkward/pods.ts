@@ -5,7 +5,7 @@ import { untilPrinted, type ClusterLab } from "../clusterLab";
 import { blockingBudget, kubectlOk, startIdle } from "../cluster/pods";
 import { DENIAL } from "./guard";
 
-/** What awkward pods are held by, or lose, and how a plan names each of them with its reason. */
+/** The pods that are hard to drain, and the reason that a plan must give for each. */
 export const NAMED: Readonly<Record<string, RegExp>> = {
     "a webhook that denies its eviction": new RegExp(
         `guarded/locked on w1 cannot be evicted .*denied the request: ${DENIAL}`,
@@ -21,9 +21,9 @@ export const NAMED: Readonly<Record<string, RegExp>> = {
 const FINALIZER = "quorate.test/kept";
 
 /**
- * w1 has the pods that cannot be evicted, w2 one that can run nowhere else, and w3 those that go at a price. There, too, is
- * one that has ended and holds up its namespace's end by a finalizer, which is no reason against a reboot. All have a pod of
- * a DaemonSet with a volume that is attached and stays so.
+ * w1 has the pods that cannot be evicted, w2 a pod that can run nowhere else, and w3 the pods whose eviction loses
+ * something. w3 also has a finished pod whose finalizer blocks the deletion of its namespace, which must not block a
+ * reboot. Every worker has a DaemonSet pod with a volume that stays attached.
  */
 export async function startAwkwardPods(lab: ClusterLab): Promise<void> {
     for (const namespace of ["guarded", "kept", "leaving"]) {
@@ -54,7 +54,7 @@ export async function startAwkwardPods(lab: ClusterLab): Promise<void> {
     await untilPrinted("the budget to count its pod", 20_000, () => lab.kubectl(...counted), /^1$/);
 }
 
-/** A database on the disk of one node. */
+/** A database on one node's local disk. */
 function ledger(node: string): readonly object[] {
     const place = { key: "kubernetes.io/hostname", operator: "In", values: [node] };
     const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions: [place] }] } };
@@ -66,7 +66,7 @@ function ledger(node: string): readonly object[] {
     ];
 }
 
-/** Work that fails for good when its pod ends. */
+/** A Job that fails permanently if its pod is terminated. */
 function errand(node: string): object {
     const { template } = running("errand");
     const place = { restartPolicy: "Never", nodeSelector: { "kubernetes.io/hostname": node } };
@@ -74,7 +74,7 @@ function errand(node: string): object {
     return { apiVersion: "batch/v1", kind: "Job", metadata: named("errand"), spec };
 }
 
-/** No driver attaches the volume: the cluster says that it is attached to these nodes, and goes on saying so. */
+/** No CSI driver attaches this volume: its objects only declare it attached to these nodes. */
 function scribe(nodes: readonly string[]): readonly object[] {
     const source = { hostPath: { path: "/var/lib/scribe", type: "DirectoryOrCreate" } };
     return [
@@ -89,7 +89,7 @@ function scribe(nodes: readonly string[]): readonly object[] {
     ];
 }
 
-/** A volume and the claim that is bound to it. */
+/** A PersistentVolume and its bound PVC. */
 function volume(name: string, mode: string, source: object): readonly object[] {
     const size = { storage: "1Mi" };
     const common = { accessModes: [mode], storageClassName: "" };
@@ -110,7 +110,7 @@ function volume(name: string, mode: string, source: object): readonly object[] {
     ];
 }
 
-/** Selector and template of pods that do nothing. @param claim mounted, if given */
+/** The selector and template of idle pods. @param claim a PVC to mount */
 function running(app: string, claim?: string) {
     const mounts = claim === undefined ? {} : { volumeMounts: [{ name: "data", mountPath: "/data" }] };
     const volumes = claim === undefined ? [] : [{ name: "data", persistentVolumeClaim: { claimName: claim } }];

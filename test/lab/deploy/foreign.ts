@@ -8,23 +8,28 @@ import { FOREIGN, makeForeign } from "./foreignHosts";
 
 const NAMES = FOREIGN.map(({ name }) => name);
 
-/** Hosts of somebody else that are offered to a cluster, and what they held and ran before. */
+/**
+ * Hosts that are already in use, and that a test adds to a cluster's configuration. Records their files and processes
+ * beforehand.
+ */
 export class Offer {
     private before = new Map<string, Fingerprint>();
 
     constructor(private readonly lab: ClusterLab) {}
 
-    /** Starts them and makes them what they are. */
+    /** Starts the hosts, and sets up their existing software. */
     async prepare(): Promise<void> {
         await startHosts(this.lab, Object.fromEntries(NAMES.map((name) => [name, "deploy,bastioned,dash"])));
         await makeForeign(this.lab);
         for (const name of NAMES) this.before.set(name, await fingerprint(this.lab, name));
     }
 
-    /** `pulumi up` with them: refused, each by name and with everything that speaks against it, and nothing is touched. */
+    /**
+     * Runs `pulumi up` with these hosts. Asserts that each is refused by name with all its findings, and is unchanged.
+     */
     async refused(): Promise<void> {
         addHosts(this.lab, NAMES);
-        // Pulumi begins no other step after a failure, also not the question to the next host.
+        // After a failure, Pulumi starts no other step, not even the next host's preflight checks.
         const options = ["--yes", "--skip-preview", "--continue-on-error"];
         const { status, stdout, stderr } = await this.lab.pulumi("up", ...options);
         const said = stderr + stdout;
@@ -36,7 +41,7 @@ export class Offer {
         await this.untouched();
     }
 
-    /** `pulumi up` without them again. */
+    /** Runs `pulumi up` with these hosts removed from the configuration again. */
     async takenBack(): Promise<void> {
         removeHosts(this.lab, NAMES);
         await applied(this.lab);
@@ -49,7 +54,7 @@ export class Offer {
     }
 }
 
-/** What a host's refusal says, line by line among what other steps say; nothing when it was not refused. */
+/** The lines of a host's refusal, from the output of all steps; empty if it was not refused. */
 function refusalOf(name: string, said: string): string {
     const lines = said.split("\n").filter((line) => line.includes(`${name}-accept`));
     return lines.some((line) => line.includes(`${name} (${name}): preflight checks failed`)) ? lines.join("\n") : "";

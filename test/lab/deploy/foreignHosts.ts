@@ -1,7 +1,7 @@
 import { imageReference } from "../../../lab/artifacts/imageCatalogue";
 import type { ClusterLab } from "../clusterLab";
 
-/** A host that belongs to somebody else, and what a refusal of it has to say. */
+/** A host that is already in use, and the findings that its refusal must contain. */
 export interface ForeignHost {
     readonly name: string;
     /** Makes it that, as root. */

@@ -4,7 +4,7 @@ import type { HostTraits } from "../preparedCluster";
 
 const ALL = "deploy,bastioned";
 
-/** Hosts that only the user `deploy` can reach, and only through the bastion; each is strange in another way. */
+/** Hosts that only the user `deploy` can reach, and only through the bastion. Each has another unusual trait. */
 export const STRANGE: HostTraits = {
     bastion: "deploy",
     lb1: `${ALL},fish,noisy`,
@@ -17,7 +17,7 @@ export const STRANGE: HostTraits = {
     w3: `${ALL},noisy`,
 };
 
-/** Has the cluster's configuration say how its hosts are reached. */
+/** Sets the SSH user and the bastion in the cluster's configuration. */
 export function throughBastion(lab: ClusterLab): void {
     const { address, hostKey } = hostEntry(lab, "bastion");
     const proxy = { host: address, user: "deploy", hostKey };

@@ -89,7 +89,7 @@ export class Operator {
         return this.lab.inNamespace(this.quorateWords(words));
     }
 
-    /** The same, for a command that must succeed. */
+    /** Runs a command that must succeed. */
     async succeeds(...words: readonly string[]): Promise<Finished> {
         const result = await this.quorate(...words);
         assert.equal(result.status, 0, result.stderr + result.stdout);

@@ -64,7 +64,7 @@ systemctl daemon-reload`);
         return stdout.trim();
     }
 
-    /** The same as the user, in the home directory. */
+    /** Runs commands as the unprivileged user, in the home directory. */
     user(commands: string): Promise<string> {
         return this.root(
             `cd ${HOME}; runuser -u quorate -- env -i HOME=${HOME} PATH=/usr/local/bin:/usr/bin QUORATE_CLUSTER=cluster.yaml bash -ec ${shellQuote(commands)}`,

@@ -1,21 +1,21 @@
-/** What is new with every creation, wherever it stands in a text. */
+/** Patterns for the values that differ in every creation of a cluster. */
 const NEW_EACH_TIME: readonly (readonly [RegExp, string])[] = [
     [/-----BEGIN [A-Z ]+-----[^-]+-----END [A-Z ]+-----(\\n|\n)?/g, "(PEM)"],
     [/[A-Za-z0-9+/]{80,}={0,2}/g, "(base64)"],
-    // Another one for each creation, so that no member of an earlier one is taken for its own (TRAPS 5).
+    // Unique to each creation, so that members of an earlier cluster cannot join (TRAPS 5).
     [/--initial-cluster-token=\S+/g, "(etcd's token)"],
     // In the inventory, which is JSON in a file and in a ConfigMap.
     [/\b(caHash|foundingId)\\?": \\?"[\w:]+/g, "($1)"],
-    // Nodes get their pod networks in the order in which they come.
+    // Nodes get their pod subnets in the order in which they register.
     [/\b10\.244\.\d+\.\d+/g, "(pod network)"],
 ];
 
-/** The text without what is new with every creation. */
+/** Replaces the values that differ in every creation with placeholders. */
 export function withoutNew(text: string): string {
     return NEW_EACH_TIME.reduce((rest, [pattern, stands]) => rest.replace(pattern, stands), text);
 }
 
-/** JSON whose keys are in order: the same value, the same text. */
+/** JSON with sorted keys, so that equal values give equal text. */
 export function canonicalJson(value: unknown): string {
     return JSON.stringify(value, (_, item: unknown) => {
         if (item === null || typeof item !== "object" || Array.isArray(item)) return item;
@@ -23,7 +23,7 @@ export function canonicalJson(value: unknown): string {
     });
 }
 
-/** Lines of which one list has others than the other: `-` for those that are gone, `+` for new ones. */
+/** The differences between two lists of lines: `-` for removed lines, `+` for added ones. */
 export function difference(before: readonly string[], after: readonly string[]): string[] {
     const [old, now] = [new Set(before), new Set(after)];
     const gone = before.filter((line) => !now.has(line)).map((line) => `- ${line}`);

@@ -2,7 +2,7 @@ import { kubectlOk } from "../cluster/pods";
 import type { ClusterLab } from "../clusterLab";
 import { canonicalJson, withoutNew } from "./canonical";
 
-/** What somebody declares; the rest is made of it by controllers. */
+/** The kinds that are declared. Controllers derive the other objects from them. */
 const KINDS = [
     ...["namespaces", "nodes", "priorityclasses", "ingressclasses", "storageclasses", "runtimeclasses"],
     ...["clusterroles", "clusterrolebindings", "roles", "rolebindings", "serviceaccounts"],

@@ -4,12 +4,12 @@ import path from "node:path";
 import type { HostsLab } from "../hostsLab";
 import { withoutNew } from "./canonical";
 
-/** Not looked at: what a running system writes by itself, and what etcd, containerd and kubelet keep. */
+/** Ignored: the files that a running system writes by itself, and the data of etcd, containerd and kubelet. */
 const LEFT_OUT =
     /^\/(var\/(log|cache|tmp)|var\/lib\/(systemd|containerd|etcd|cni)|root|home|run|tmp|etc\/\.pwd\.lock)(\/|$)/;
-/** Of what kubelet keeps, its settings and certificates. */
+/** The kubelet files that are still compared: its settings and certificates. */
 const OF_KUBELET = /^\/var\/lib\/kubelet(\/(config\.yaml|kubeadm-flags\.env|instance-config\.yaml|pki(\/.*)?))?$/;
-/** Of these only name, mode and owner are alike in two creations: keys, certificates, credentials, tokens, ids. */
+/** For keys, certificates, credentials, tokens and IDs, only name, mode and owner are compared. */
 const ONLY_PRESENT = [
     /\.(key|crt|pem|pub)$/,
     /^\/etc\/kubernetes\/[a-z-]+\.conf$/,
@@ -18,10 +18,10 @@ const ONLY_PRESENT = [
 ];
 /** Its lines are in the order in which steps got the host's lock, and Pulumi starts some of them concurrently. */
 const UNORDERED = "/var/lib/quorate/files";
-/** A file's name in which the time stands at which it was made. */
+/** The creation time in a file's name. */
 const DATED = /-\d{4}-\d\d-\d\d-\d\d-\d\d-\d\d/;
 
-/** A line for each file that lies on a host beyond its image: path, kind, mode, owner, and a hash of what it says. */
+/** One line for each file that a host has in addition to its image: path, type, mode, owner and content hash. */
 export function hostFiles(lab: HostsLab, host: string): string[] {
     const directory = path.join(lab.state, "hosts", host);
     const own = walk(path.join(directory, "upper"), "").filter(([name]) => !LEFT_OUT.test(name));
@@ -30,7 +30,7 @@ export function hostFiles(lab: HostsLab, host: string): string[] {
     return [...new Set(lines)].sort();
 }
 
-/** Every file below a folder of the machine, by its path on the host. */
+/** Every file below a local directory, by its path on the host. */
 function walk(folder: string, place: string): (readonly [name: string, file: string])[] {
     return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
         const [name, file] = [`${place}/${entry.name}`, path.join(folder, entry.name)];

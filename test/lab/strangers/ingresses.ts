@@ -4,11 +4,11 @@ import type { Finished } from "../../../lab/process";
 import { labNetwork } from "../../../lab/topology";
 import type { ClusterLab } from "../clusterLab";
 
-/** Somewhere outside of the cluster, where a proxy should send nothing. */
+/** A port outside the cluster, to which the ingress controller must send nothing. */
 export const OUTSIDE_PORT = 9999;
 export const outside = `http://${labNetwork.gateway}:${OUTSIDE_PORT}`;
 
-/** What an author of Ingresses may try, by what it would do: annotations of Skipper's. */
+/** Skipper annotations that the author of an Ingress may try, by their effect. */
 export const TRIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "serve the proxy's files": { "zalando.org/skipper-filter": 'static("/", "/etc")' },
     "run code in the proxy": {
@@ -27,7 +27,7 @@ export const TRIES: Readonly<Record<string, Readonly<Record<string, string>>>> =
     },
 };
 
-/** Makes an Ingress of the reference application with these annotations under a name that stands for its host, too. */
+/** Creates an Ingress for the reference application with these annotations. Its name also determines its host name. */
 export function apply(lab: ClusterLab, name: string, annotations: Readonly<Record<string, string>>): Promise<Finished> {
     const file = path.join(lab.state, `${name}.json`);
     const backend = { service: { name: "web", port: { name: "http" } } };
@@ -40,7 +40,7 @@ export function apply(lab: ClusterLab, name: string, annotations: Readonly<Recor
     return lab.program("kubectl", "apply", "-f", file);
 }
 
-/** What is answered to a request for a path at that Ingress's host: status, then the body. */
+/** The response to a request for a path of that Ingress: the status, then the body. */
 export async function ask(lab: ClusterLab, name: string, pathname: string): Promise<string> {
     const url = `http://${labNetwork.virtualAddress}${pathname}`;
     const shown = ["-sS", "--max-time", "5", "-w", "\\n%{http_code}", "-H", `Host: ${hostOf(name)}`];

@@ -4,7 +4,7 @@ import type { ClusterLab } from "../clusterLab";
 import { crash } from "../killed";
 
 const HOST = "cp1";
-/** Answers every request with 200, and says its path. */
+/** A server that responds to every request with 200, and prints its path. */
 const SERVER = `
 import http.server, sys
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -20,8 +20,8 @@ http.server.ThreadingHTTPServer((sys.argv[1], int(sys.argv[2])), Handler).serve_
 `;
 
 /**
- * Listens outside of the cluster at the gateway while something is done; a control plane can reach it, which is tried first.
- * @returns the paths that it was asked for meanwhile
+ * Listens at the gateway, outside the cluster, during some work. First verifies that a control plane can reach it.
+ * @returns the paths that were requested meanwhile
  */
 export async function heardOutside(lab: ClusterLab, port: number, work: () => Promise<void>): Promise<string[]> {
     const server = lab.startProgram("python3", "-c", SERVER, labNetwork.gateway, String(port));

@@ -5,14 +5,14 @@ import { type Finished, finish } from "../../../lab/process";
 import { findHost, labNetwork } from "../../../lab/topology";
 import type { ClusterLab } from "../clusterLab";
 
-/** Of the lab's cluster, which keeps the default. */
+/** The default VRRP router ID, which the lab's cluster uses. */
 const ROUTER_ID = 51;
 const SECONDS = 12;
 const BALANCERS = ["lb1", "lb2"];
 
 /**
- * Says to both balancers, and to all of its network, that the sender is the owner of the virtual address: VRRP 3, priority
- * 255, ten times as often as they do. Arguments: source address or `-`, virtual address, router id, seconds, balancers.
+ * Sends VRRP 3 advertisements with priority 255 to both load balancers and to its whole network, ten times as often as
+ * they do. Arguments: source address or `-`, VIP, router ID, seconds, load balancers.
  */
 const SENDER = `
 import socket, struct, sys, time
@@ -48,15 +48,15 @@ while time.monotonic() < end:
 print(sent)
 `;
 
-/** From where such packets come. */
+/** The sender of such packets. */
 export interface Stranger {
-    /** Words before a program that put it into the stranger's network. */
+    /** The command prefix that runs a program in the sender's network. */
     readonly enter: readonly string[];
-    /** The source address written into the packets; its own when left out. */
+    /** The source address in the packets; by default, the sender's own. */
     readonly forged?: string;
 }
 
-/** A pod on a worker: its network is another than the host's. */
+/** A pod on a worker, which has another network namespace than the host. */
 export function podOn(lab: ClusterLab, host: string): readonly string[] {
     const processes = hostProcesses(machineCgroups(), host, lab.state);
     const network = (pid: number) => readlinkSync(`/proc/${pid}/ns/net`);
@@ -67,7 +67,10 @@ export function podOn(lab: ClusterLab, host: string): readonly string[] {
     return ["nsenter", `--net=/proc/${pod}/ns/net`];
 }
 
-/** Sends for a while, and looks at both balancers meanwhile. @returns for each balancer whether it had the address, ten times a second */
+/**
+ * Sends packets for a while, and polls both load balancers ten times a second.
+ * @returns for each load balancer, whether it had the VIP at each poll
+ */
 export async function sendVrrp(lab: ClusterLab, { enter, forged }: Stranger): Promise<readonly string[]> {
     const targets = [...BALANCERS.map((name) => findHost(name).address), "224.0.0.18"];
     const words = [forged ?? "-", labNetwork.virtualAddress, String(ROUTER_ID), String(SECONDS), ...targets];
@@ -82,7 +85,7 @@ export async function sendVrrp(lab: ClusterLab, { enter, forged }: Stranger): Pr
     return seen;
 }
 
-/** A stranger that has a network of its own needs no way into the lab's. */
+/** A sender with its own network namespace need not enter the lab's. */
 function run(lab: ClusterLab, [program = "", ...words]: readonly string[], ownNetwork: boolean): Promise<Finished> {
     return ownNetwork ? finish(program, words) : lab.inNamespace([program, ...words]);
 }

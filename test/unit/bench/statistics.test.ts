@@ -22,7 +22,7 @@ describe("bench statistics", () => {
         assert.throws(() => summarise([]), RangeError);
     });
 
-    it("give the smallest and the largest beside the median", () => {
+    it("give the minimum and the maximum with the median", () => {
         assert.deepEqual(summarise([41.2, 38.9, 40]), { median: 40, min: 38.9, max: 41.2 });
     });
 });

@@ -51,7 +51,7 @@ function isBroken({ file, anchor }: ReturnType<typeof links>[number]): boolean {
 }
 
 describe("the manual", () => {
-    it("begins with a README of at most 12 KB", () => {
+    it("starts with a README of at most 12 KB", () => {
         assert.ok(statSync(path.join(root, "README.md")).size <= README_LIMIT);
     });
 

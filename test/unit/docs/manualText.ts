@@ -19,7 +19,7 @@ export const USERS_PAGES: readonly string[] = DOCUMENTS.filter(
     (page) => !/^(CONTRIBUTING|docs\/development\/(?!measurements))/.test(page),
 );
 
-/** The text of all programs and scripts in these folders. */
+/** The text of all programs and scripts in these directories. */
 export function sources(...folders: readonly string[]): string {
     return folders
         .flatMap((folder) =>

@@ -6,7 +6,7 @@ const CERTIFICATE = /-----BEGIN CERTIFICATE-----[\w+/=\n]+-----END CERTIFICATE--
 /** Marks that end a word, a text, a block or a line in one of the formats that are written line by line. */
 const OTHERS = /[^"'`#\\{}[\]]/g;
 
-/** In a unit systemd also puts something else in place of `%n` and `$NAME`, and `;` begins another command. */
+/** In a unit, systemd also expands `%n` and `$NAME`, and `;` starts another command. */
 const OTHERS_IN_UNIT = /[^"'`#\\{}[\]%$;]/g;
 
 /** A health check's expression or query may be any text, as long as it is one JSON string. */

@@ -30,7 +30,7 @@ describe("times", () => {
         configWith((input) => (input.kubelet = { shutdownGracePeriod: "108s" }));
     });
 
-    it("leave an API server its shutdown delay when its host shuts down", () => {
+    it("leave an API server its grace period when its host shuts down", () => {
         refuses(
             (input) => (input.apiServer = { terminationGracePeriod: "81s" }),
             ["kubelet.shutdownGracePeriodCriticalPods"],

@@ -98,7 +98,7 @@ describe("Skipper behind the load balancers", () => {
             assert.deepEqual(trusting(undefined, [HTTP], true), []);
         });
 
-        it("is told how to write one address", () => {
+        it("gets a hint on how to write one address", () => {
             assert.throws(() => trusting(["10.89.0.11"]), /proxyProtocolFrom\[0]: .*write 10.89.0.11\/32/);
         });
 

@@ -74,7 +74,7 @@ describe("the description of another installer's host", () => {
         ["still has --force-new-cluster", ["--force-new-cluster"], {}, /drops all other members/],
     ];
     for (const [what, flags, variables, expected] of BOOTSTRAPS) {
-        it(`lets doctor judge an etcd member that ${what}`, async () => {
+        it(`lets doctor evaluate an etcd member that ${what}`, async () => {
             await start("etcd", STATIC_POD, flags, variables);
             const remote = { exec: async (_, command) => host().run(command) };
             const warnings = await etcdWarnings(

@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import type { BashHost } from "./bashHost";
 
-/** A service by the name of its unit, with the files that it reads when it starts or is told to reload. */
+/** By unit name, the files that a service reads when it starts or reloads. */
 export type FakeServices = Readonly<Record<string, readonly string[]>>;
 
 const UNITS = "/etc/systemd/system";

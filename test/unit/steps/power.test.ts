@@ -40,7 +40,7 @@ describe("the previous boot", () => {
         assert.deepEqual(log(), [`from ${DUMP}:`, panic, ...numbered(30).slice(15)]);
     });
 
-    it("has not ended abruptly after a shutdown, or for all that a volatile journal knows", () => {
+    it("is not reported as a crash after a shutdown, or with a volatile journal", () => {
         journal("Journal stopped");
         assert.equal(isAbrupt(), false);
         host().fake("journalctl", "exit 1");

@@ -11,7 +11,7 @@ export const LOGIN_SHELLS = ["bash", "dash", "sh", "zsh", "fish", "csh", "tcsh",
 
 const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/** What a login shell's own files print, and set, before a command begins. */
+/** A login shell's startup files, which print and set things before a command starts. */
 const RC_FILES = [".bashrc", ".profile", ".zshenv", ".cshrc", ".tcshrc", ".config/fish/config.fish"];
 
 /** The programs of a host; `/usr/bin/env` and the like are taken from the machine, sudo is faked. */

@@ -11,7 +11,7 @@ export function runSnapshotList(options: ClusterOptions, io: Io): Promise<number
     return withSnapshotsAndDrains(options, io, (cluster) => listSnapshots(cluster, options, io));
 }
 
-/** The same on a cluster that is open. */
+/** Lists the snapshots of a cluster that is already connected. */
 export async function listSnapshots(cluster: ClusterWithDrains, options: ClusterOptions, io: Io): Promise<number> {
     const list = snapshotList(cluster.inventory, await cluster.snapshots.contents());
     const format = dataFormat(options);

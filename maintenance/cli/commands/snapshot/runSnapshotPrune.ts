@@ -11,7 +11,7 @@ export function runSnapshotPrune(options: PruneSnapshotsOptions, io: Io): Promis
     return withSnapshotsAndDrains(options, io, (cluster) => pruneSnapshots(cluster, options, io));
 }
 
-/** The same on a cluster that is open. */
+/** Prunes the snapshots of a cluster that is already connected. */
 export async function pruneSnapshots(
     cluster: ClusterWithDrains,
     options: PruneSnapshotsOptions,

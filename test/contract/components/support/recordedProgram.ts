@@ -77,7 +77,7 @@ export class RecordedProgram {
                     return { id: args.name, state: { name: args.name, outputs: outputs[args.type] ?? {} } };
                 this.registered.set(args.name, args);
                 this.moments.push(`begin ${args.name}`);
-                // Long enough for everything that does not wait for this one to begin.
+                // Long enough for every step that does not depend on this one to start.
                 await new Promise((resolve) => setTimeout(resolve, 5));
                 this.moments.push(`end ${args.name}`);
                 const known = preview ? {} : { stdout: framed(""), stderr: "", ...outputs[args.name] };

@@ -89,7 +89,7 @@ new k8s.policy.v1.PodDisruptionBudget("web", {
     spec: { minAvailable: 1, selector: { matchLabels: web } },
 });
 
-// Four replicas that stop at once, may share a node, and stand under two budgets; another set under none.
+// Four replicas that stop at once, may share a node, and are selected by two PDBs; and another workload without a PDB.
 const resources = { requests: { cpu: "100m", memory: "64Mi" }, limits: { memory: "64Mi" } };
 const cart = { app: "cart" };
 new k8s.apps.v1.Deployment("cart", {

@@ -48,7 +48,7 @@ const MANAGED_ONLY = [
     /\/(quorate|gatherDrift|mergeKubeconfig|snapshotAge|pulumiActivity)\.ts/,
 ];
 
-/** The same for single lines: each needs a stack's output, lock, load balancer or pod network. */
+/** Single lines that may be skipped too: each needs a stack's output, lock, load balancer or pod network. */
 const MANAGED_LINES =
     /isUpRun\(|"pulumi up"|is in progress there|Pulumi's placeholder|has injected a fault|if they change nothing|\/`\(/;
 

@@ -155,7 +155,7 @@ describe("quorate doctor", () => {
         assert.deepEqual([rule, log, affects, others], ["out-of-memory", ["the last line"], ["pod shop/web-1"], []]);
     });
 
-    it("reports a node's problem that no rule explains, beside other findings and for that node alone", async () => {
+    it("reports a node's problem that no rule explains, along with other findings and only for that node", async () => {
         const problem = { severity: "problem", causedBy: null, found: "", expected: "", next: "" };
         const status = [
             { ...problem, check: "nodes", subject: "w2" },

@@ -149,7 +149,7 @@ describe("a host that is rolled back after its API server was stopped", () => {
 });
 
 describe("a host that gets pods again after its drain", () => {
-    it("is rolled back, not rebooted, if somebody has uncordoned it", async () => {
+    it("is rolled back, not rebooted, if an operator has uncordoned it", async () => {
         const turn = new Turn("w1");
         const session = await turn.session({
             onEntry(entry) {

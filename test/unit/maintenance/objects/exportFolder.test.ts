@@ -47,7 +47,7 @@ describe("an export's directory", () => {
         assert.deepEqual(readdirSync(parent), ["objects"]);
     });
 
-    it("lets nobody else read Secrets", async () => {
+    it("makes Secrets readable only by their owner", async () => {
         await write({ "shop/secrets/a.yaml": "1", "shop/pods/a.yaml": "1" });
         const mode = (name: string) => statSync(path.join(folder(), name)).mode & 0o777;
         assert.equal(mode("shop/secrets/a.yaml"), 0o600);

@@ -9,7 +9,7 @@ const schedules = fc.record({
 });
 
 describe("the schedule of requests", () => {
-    it("keeps order and rate: every request lies within 40 % of the middle of its own slot", () => {
+    it("keeps order and rate: every request is within 40 % of the middle of its slot", () => {
         fc.assert(
             fc.property(schedules, fc.nat(10_000_000), (schedule, index) => {
                 const interval = 1000 / schedule.rate;

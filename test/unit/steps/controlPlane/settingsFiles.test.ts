@@ -28,7 +28,7 @@ interface PodPatch {
     readonly containers: readonly { readonly name: string; readonly startupProbe: StartupProbe }[];
 }
 
-/** What kubeadm is told to change in a static pod's manifest. */
+/** The kubeadm patch for a static pod's manifest. */
 function patch(pod: string, change?: (input: ClusterConfigInput) => void): PodPatch {
     return (content(`${pod}0+strategic.yaml`, change) as { spec: PodPatch }).spec;
 }

@@ -184,7 +184,7 @@ describe("the manifests of a control plane with external etcd @simulation", func
         assert.equal(host.read(SERVER), manifest());
     });
 
-    it("are changed without a warning if nobody has edited them", () => {
+    it("are changed without a warning if they have not been edited", () => {
         assert.doesNotMatch(run(...up(AFTER), PREPARE, ACTIVATE, ABORT, RECOVER, RECONCILE), /warning/);
     });
 

@@ -4,8 +4,9 @@ export const COMPONENTS = ["kube-apiserver", "kube-controller-manager", "kube-sc
 export const MANIFESTS = "/etc/kubernetes/manifests";
 
 /**
- * A kubelet that restarts a component when it is looked for the second time after its manifest has changed, and prefers a `.bak` copy.
- * /running/COMPONENT has the manifest that it runs, and stands in for its directory in /proc. Call it after any other fake of kubectl.
+ * A fake kubelet that restarts a component at the second poll after its manifest has changed, and prefers a `.bak`
+ * copy. /running/COMPONENT has the manifest that it runs, and stands in for its directory in /proc. Call it after any
+ * other fake of kubectl.
  */
 export function fakeKubelet(host: BashHost): void {
     host.fake(

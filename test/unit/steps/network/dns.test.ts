@@ -47,7 +47,7 @@ describe("the dns keys", () => {
         ]);
     });
 
-    it("answer for static hosts, and pass other names on", () => {
+    it("respond for static hosts, and forward other names", () => {
         const text = corefile(withDns({ hosts: [{ ip: "10.0.0.9", hostnames: ["nas.corp.example", "nas"] }] }));
         assert.match(text, /hosts \/dev\/null \{\n +10\.0\.0\.9 nas\.corp\.example nas\n +fallthrough\n +\}/);
     });

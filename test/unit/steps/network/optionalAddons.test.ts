@@ -30,7 +30,7 @@ describe("the optional add-ons", () => {
         );
     });
 
-    it("are skipped with a warning where their image is missing, unless they are asked for", () => {
+    it("are skipped with a warning if their image is missing, unless they are explicitly enabled", () => {
         const { code, stderr, applied } = run({}, { hasImages: false });
         assert.deepEqual([code, applied], [0, []]);
         assert.match(stderr, /warning: kube-network-policies was not installed: the bundle or mirror has no/);

@@ -29,7 +29,7 @@ describe("whether a host needs a reboot", () => {
         put(`/programs/${name}`, `#!/bin/sh\n${body}\n`);
         chmodSync(path.join(root, "programs", name), 0o755);
     };
-    /** What the host's script prints, with the host's folders in one of the test's. */
+    /** The output of the host's script, with the host's paths moved into a temporary directory. */
     const answer = () => {
         const moved = REBOOT_REQUIRED.replaceAll(/(?<![\w/])\/(boot|lib|proc|run|var)(?=\/)/g, `${root}/$1`);
         const env = { PATH: `${path.join(root, "programs")}:/usr/bin:/bin` };
@@ -38,7 +38,7 @@ describe("whether a host needs a reboot", () => {
         return stdout.trim();
     };
 
-    it("is yes when packages have asked for it", () => {
+    it("is yes if packages have requested a reboot", () => {
         put("/run/reboot-required");
         assert.equal(answer(), "yes");
     });

@@ -39,7 +39,7 @@ describe("a member whose data is swapped", function () {
         });
     });
 
-    it("gets its own back, wherever that was interrupted @simulation", () => {
+    it("gets its previous data back, wherever the rollback was interrupted @simulation", () => {
         assert.equal(host().run(exchangeDataScript(sampleInventory(), "0a")).code, 0);
         assertSameEndWhenKilled(host(), giveDataBackScript(sampleInventory(), "0a"), {
             check: () => assert.equal(serves(), "today"),
@@ -48,7 +48,7 @@ describe("a member whose data is swapped", function () {
         assert.equal(host().read(MANIFEST), "kind: Pod\n");
     });
 
-    it("gets its own back, wherever the exchange was interrupted @simulation", () => {
+    it("gets its previous data back, wherever the swap was interrupted @simulation", () => {
         assertSameEndWhenKilled(host(), exchangeDataScript(sampleInventory(), "0a"), {
             between: () => {
                 assert.equal(host().run(giveDataBackScript(sampleInventory(), "0a")).code, 0);
@@ -59,7 +59,7 @@ describe("a member whose data is swapped", function () {
         });
     });
 
-    it("has API servers read another cluster's Secrets, until they forget its keys or the member gets its own data back @simulation", () => {
+    it("lets API servers read another cluster's Secrets, until its keys are removed or the swap is rolled back @simulation", () => {
         const restore = host().save();
         for (const end of [FORGET_KEYS, giveDataBackScript(sampleInventory(), "0a")]) {
             restore();

@@ -52,7 +52,7 @@ describe("a restore on another installer's control plane", function () {
         assert.equal(serves(), "today");
     });
 
-    it("keeps the parked manifest if the one that was put back is cut short", () => {
+    it("keeps the parked manifest if the restored copy is truncated", () => {
         host().write("/var/lib/quorate/etcd-manifest.yaml", POD);
         host().write(MANIFEST, "");
         assert.equal(host().run(exchange).code, 0);

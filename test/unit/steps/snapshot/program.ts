@@ -5,7 +5,7 @@ import { renderSnapshots, SNAPSHOT_PROGRAM } from "../../../../steps/snapshot/sn
 import { RECIPIENTS } from "../../../fakes/ageKeys";
 import { configWith } from "../../model/sampleConfig";
 
-/** What the names of the sample cluster's snapshots begin with. */
+/** The prefix of the sample cluster's snapshot names. */
 export const SERIES = "sample-0f1e2d3c";
 const FOUNDING = "0f1e2d3c4b5a6978";
 

@@ -319,7 +319,7 @@ describe("a drill with an Alertmanager gate", () => {
     const requireAlert = Duration.parse("10m");
     const alert = (alertname, more = {}) => ({ name: `alert ${alertname}`, labels: { alertname, ...more } });
 
-    /** @param firing takes the seconds since the fault began, until 20 s after its end; otherwise -1 */
+    /** @param firing takes the seconds since the fault started, until 20 s after its end; otherwise -1 */
     function gated(firing) {
         const healthChecks = [{ name: "alerts", alertmanager: { url: "http://127.0.0.1:9093" } }];
         const sim = simDrill({ ...sampleInventory(), allowDrills: true, healthChecks });

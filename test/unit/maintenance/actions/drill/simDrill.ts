@@ -47,7 +47,7 @@ export function simDrill(inventory = { ...sampleInventory(), allowDrills: true }
         const state = (environment["XDG_STATE_HOME"] = mkdtempSync(path.join(os.tmpdir(), "quorate-drill-")));
         return run(job, { io, stop, yes: true, ...session }).finally(() => rmSync(state, { recursive: true }));
     };
-    /** Of the last run, if every request has succeeded. */
+    /** The results of the last run, if every request has succeeded. */
     const results = () =>
         job.trials.map((trial) => {
             const start = trial.injectedAt;

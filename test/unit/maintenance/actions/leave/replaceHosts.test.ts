@@ -18,7 +18,7 @@ describe("the removal of replaced machines", () => {
     });
     const inPlace = (name: string) => ({ host: cluster.host(name), successor: cluster.host(name) });
 
-    /** @param state of each successor, beside its ownership marker */
+    /** @param state the state of each successor, apart from its ownership marker */
     function replace(replacements: ReturnType<typeof moved>[], state: Partial<HostTraces> = {}, status = 0) {
         const traces = async (host: LeavingHost): Promise<HostTraces> => {
             if (!replacements.some(({ successor }) => successor === host)) return cluster.looks.traces(host);

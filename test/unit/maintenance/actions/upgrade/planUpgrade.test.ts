@@ -60,7 +60,7 @@ describe("the plan of an upgrade after earlier package updates", () => {
         assert.match(warnings.join(), /^lb1: a deleted library is still mapped by haproxy/);
     });
 
-    it("passes on why a host may miss updates, also when there is nothing to upgrade", async () => {
+    it("reports why a host may miss updates, also when there is nothing to upgrade", async () => {
         const { warnings } = await plan({ edit: onHost("w1", () => ({ updateWarnings: ["no advisories"] })) });
         assert.deepEqual(warnings, ["w1: no advisories"]);
     });

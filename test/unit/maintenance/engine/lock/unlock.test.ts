@@ -58,7 +58,7 @@ describe("unlocking", () => {
         assert.equal(store.record?.holder, holderText(ANN));
     });
 
-    it("has nothing to do when nobody has the lock", async () => {
+    it("has nothing to do if the lock is free", async () => {
         const { store, clock } = setUp();
         assert.equal(await unlock({ store, clock, runId: "run-1", isDead, report }), undefined);
     });

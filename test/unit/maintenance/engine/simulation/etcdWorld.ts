@@ -88,12 +88,12 @@ export class EtcdWorld {
     readonly apiLost = new Set<string>();
     /** The invariants that were violated. */
     readonly violations: string[] = [];
-    /** Of all processes so far, without those of the lock. */
+    /** The changes of all processes so far, except those of the lock. */
     readonly changes: string[] = [];
     leader: string;
     /** The share of the quota that a defragmented database uses. */
     usedShare = 0.1;
-    /** Of the snapshot's cluster. */
+    /** The ID of the snapshot's cluster. */
     founding: string;
     /** The Kubernetes version in the snapshot's manifest. */
     snapshotVersion = "v1.36.3";

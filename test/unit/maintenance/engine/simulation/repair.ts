@@ -37,7 +37,7 @@ export function kills(dice: Random) {
     };
 }
 
-/** The same, after the host's drain. */
+/** A simulated repair of a host that was drained first. */
 export async function drainedRepair(seed: number) {
     const repair = randomRepair(seed);
     const { world, dice, plan } = repair;

@@ -44,7 +44,7 @@ export interface SimInstallation {
     hasKernelUpdate: boolean;
     needsReboot: boolean;
     cordons: number;
-    /** Of its API server. */
+    /** When its API server started. */
     startedAt: number;
     /** How the staged release fails there. */
     fault?:
@@ -93,7 +93,7 @@ export function clusterObjects({ inventory }: World, release: Release) {
     };
 }
 
-/** Has every host run one release, with another one staged. */
+/** Makes every host run one release, with another one staged. */
 export function stage(world: World, active: Release, staged: Release): SimReleases {
     const installation = ({ host, isMember }: SimHost): SimInstallation => ({
         files: active,

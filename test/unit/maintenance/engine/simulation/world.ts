@@ -13,7 +13,7 @@ import type { Random } from "./random";
 import type { SimReleases } from "./simReleases";
 import type { SimRook } from "./simRook";
 
-/** What goes wrong with a host when it is told to reboot. */
+/** How a host's reboot fails. */
 export type BootTrouble = "none" | "never-back" | "same-boot-id" | "not-ready";
 
 export interface SimHost {
@@ -35,7 +35,7 @@ export interface SimHost {
     /** Since when its node has the out-of-service taint. */
     taintedAt?: number;
     kernelLog?: string[];
-    /** Run, `human`, or nobody. */
+    /** A run's ID, `human`, or undefined. */
     cordonedBy: string | undefined;
     avoided: boolean;
     /** When its kubelet and API server were stopped, until something starts them. */
@@ -79,7 +79,7 @@ export interface SimBudget {
     readonly minAvailable: number;
 }
 
-/** A cluster in memory. Time passes only when somebody waits. */
+/** An in-memory cluster. Simulated time advances only during a wait. */
 export interface World {
     /** Evaluates a gate of the inventory. */
     blockers?: (gate: object, world: World) => readonly object[] | Promise<readonly object[]>;
@@ -87,7 +87,7 @@ export interface World {
     readonly hosts: Map<string, SimHost>;
     readonly pods: Map<string, SimPod>;
     readonly budgets: readonly SimBudget[];
-    /** Whether runs are told to surge. */
+    /** Whether runs surge single-replica pods. */
     readonly surge: boolean;
     /** Whether each node runs a DaemonSet's pod behind one Service. */
     readonly hasDaemonSet?: boolean;
@@ -220,7 +220,7 @@ export function randomWorld(random: Random): World {
     return { ...world, budgets, surge, singles, leader, addressOwner, hasDaemonSet: hosts.length % 3 > 0 };
 }
 
-/** The same behind a hand-written HAProxy and keepalived. */
+/** A simulated cluster behind a hand-written HAProxy and keepalived. */
 export function handWrittenWorld(random: Random): World {
     const world = randomWorld(random);
     const loadBalancers = world.inventory.loadBalancers.map(({ host, frontends, backends }) => ({

@@ -127,7 +127,7 @@ describe("the gate after a host's drain", () => {
         }
     });
 
-    it("refuses when somebody has uncordoned the node meanwhile, also with policy force", async () => {
+    it("refuses if an operator has uncordoned the node meanwhile, also with policy force", async () => {
         for (const policy of ["block", "skip", "force"] as const) {
             const { world, scope } = drained("cp1", policy);
             world.hosts.get("cp1")!.cordonedBy = undefined;
