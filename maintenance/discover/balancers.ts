@@ -47,7 +47,8 @@ export interface Endpoint {
 type Host = RemoteHost & { readonly role?: string };
 
 /**
- * Finds each HAProxy that serves the endpoint, and the keepalived on its host; without one, keepalived by itself. Changes nothing.
+ * Finds each HAProxy that serves the endpoint, and the keepalived on its host. If there is no HAProxy, looks for a
+ * standalone keepalived. Changes nothing.
  * @param hosts the nodes, with their node addresses, and any separate load balancer hosts
  * @returns the `balancers` of a cluster file; `haproxy` is empty if there is none
  * @throws RemoteError if a host cannot be inspected; ConfigError for a name that is not safe to use
@@ -120,7 +121,7 @@ async function fileBackends(
         return { section, ports, servers: enabledServers(section, resolve) };
     });
     const nodes = await cluster.findNodes(all.flatMap(({ servers }) => servers.map(({ address }) => address)));
-    // Without a socket, a variable can hide which frontend has the endpoint's port.
+    // Without an admin socket, only the configuration file is known, where a variable may hide a frontend's port.
     const hidden = all.some(({ ports }) => ports.includes(cluster.endpoint.port)) ? [] : [cluster.endpoint.port];
     return all.flatMap(({ section, ports, servers }): FileBackend[] => {
         const own = servers.flatMap(({ port = ports[0], ...server }): NodeServer[] => {
@@ -129,7 +130,7 @@ async function fileBackends(
             return node === undefined || port === undefined ? [] : [{ ...server, node, port }];
         });
         const apiPorts = ports.length === 0 ? hidden : ports;
-        // Its servers are known once the gap admin-socket is closed.
+        // Some servers of this backend cannot be read until the operator gives HAProxy an admin socket.
         const isUnread = section.servers === undefined && servers.length < configuredServers(section).length;
         if (own.length === 0 && !(isUnread && apiPorts.includes(cluster.endpoint.port))) return [];
         const [{ name }, listed] = [section, serverEntries(own, cluster)];
@@ -154,7 +155,7 @@ function serverEntries(servers: readonly NodeServer[], { nodes }: Cluster): Pick
     };
 }
 
-/** On other ports than those of the web, a backend may lead to anything, such as a database. */
+/** How to probe a backend. Only ports 80 and 443 are probed: any other may lead to anything, such as a database. */
 function probeOf(backend: Section, ports: readonly number[], options: readonly string[]): FileBackend["probe"] {
     if (options.some((option) => option.startsWith("send-proxy"))) return undefined;
     if (!ports.includes(80) && !ports.includes(443)) return undefined;

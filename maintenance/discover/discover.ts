@@ -209,7 +209,10 @@ export async function endpointOf(
     return { address: on.entry.address, ...withPort(apiPort) };
 }
 
-/** Asks each host for its member, as every run will. @throws RefusedError unless hosts and members match one to one */
+/**
+ * Queries each host for its etcd member, as every run will.
+ * @throws RefusedError unless hosts and members match one to one
+ */
 async function readMembers(remote: Remote, inventory: ClusterInventory) {
     const etcd = openClusterEtcd(remote, inventory);
     const results = await Promise.all(

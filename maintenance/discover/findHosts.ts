@@ -117,7 +117,10 @@ function allFound(results: readonly (FoundHost | string)[], next = FIX_SSH): Fou
     return results.filter((result) => typeof result !== "string");
 }
 
-/** The source of its route to the nodes. A VIP with a longer prefix takes that place; the host's nearest address is then its own. */
+/**
+ * The source address of the host's route to the nodes. A VIP with a longer prefix would be that source; the host's
+ * nearest address is then used instead.
+ */
 async function ownAddress(login: Login, reached: Reached): Promise<string | undefined> {
     const { source, addresses = "" } = reached.found;
     if (source === undefined) return undefined;

@@ -9,7 +9,10 @@ export function withDestinations(file: File): File {
     return { ...file, hosts: file.hosts.map((host) => ({ ...host, ssh: { address: host.name, ...host.ssh } })) };
 }
 
-/** The reverse. A new file gets `ssh.useNames` if SSH reaches most hosts by name; an existing file keeps its choice. */
+/**
+ * Collapses destinations into `ssh.useNames`. A new file gets it if SSH reaches most hosts by name; an existing file
+ * keeps its choice.
+ */
 export function withoutRepeatedNames(file: ClusterFileInput, previous: File): ClusterFileInput {
     const named = file.hosts.filter(({ name, ssh }) => ssh?.address === name);
     const useNames = previous.ssh?.useNames ?? (previous.hosts === undefined && named.length * 2 > file.hosts.length);

@@ -26,7 +26,7 @@ export interface ChangedCluster {
 
 /** Read-only queries that precede any change. */
 export interface ChangeReadings extends ServingReadings {
-    /** The files that restores have left on an etcd host or a control plane. */
+    /** Reads the files that restores have left on an etcd host or a control plane. */
     readonly restores: (host: LeavingHost) => Promise<RestoreTraces>;
     reach(serving: readonly [LeavingHost, ...LeavingHost[]]): Promise<ChangedCluster>;
 }
@@ -66,7 +66,10 @@ export async function admitChange(
     });
 }
 
-/** The steps would start its services, or restart another member while it is off. Removing or replacing it stays possible. */
+/**
+ * Refuses while a control plane or etcd host is drained: `pulumi up` would start its services, or restart another etcd
+ * member while it is off. Removing or replacing the drained host is still allowed.
+ */
 function refuseDrainedServers(
     hosts: readonly LeavingHost[],
     recorded: ClusterInventory | undefined,

@@ -22,13 +22,16 @@ import { withdrawIngress } from "../../phases/traffic/withdrawIngress";
 /** What still exists of a host that is being removed. */
 export interface Remains {
     readonly role: InventoryHost["role"];
-    /** The host is reachable and belongs to this cluster. Otherwise nothing is run on it. */
+    /** Whether the host is reachable and belongs to this cluster. Otherwise nothing is run on it. */
     readonly onHost: boolean;
     readonly node: boolean;
-    /** Its node is Ready. Otherwise evicted pods would never terminate; they are replaced once the node is deleted. */
+    /**
+     * Whether its node is Ready. Otherwise evicted pods would never terminate; they are replaced once the node is
+     * deleted.
+     */
     readonly nodeReady: boolean;
     readonly member: boolean;
-    /** It runs a load balancer, on a dedicated host or not. */
+    /** Whether it runs a load balancer, on a dedicated host or not. */
     readonly balances: boolean;
     /** The load balancers still have it in their backends: it is removed before they are reconfigured. */
     readonly inRotation?: boolean;

@@ -108,7 +108,7 @@ export function destroy(
     );
 }
 
-/** `pulumi destroy` */
+/** The action that `pulumi destroy` runs. */
 export const DESTROY: Action<DestroyContext> = {
     name: "destroy",
     noun: "destruction",

@@ -12,7 +12,7 @@ import type { HostState, Traces } from "./hostState";
 export interface Serving {
     readonly serving: readonly LeavingHost[];
     readonly seen: readonly string[];
-    /** All are reachable and none belongs to a cluster, so the cluster does not exist yet. */
+    /** Whether the cluster does not exist yet: all control planes are reachable, and none belongs to a cluster. */
     readonly isNew: boolean;
     /** A reachable control plane of this cluster is not ready, but may be soon. */
     readonly mayServe: boolean;
@@ -100,8 +100,9 @@ async function servingControlPlanes(
 }
 
 /**
- * Whether the cluster is already destroyed: control planes respond, and none has anything of it. One with another
- * cluster's marker counts too, unless the host itself is still ours, which suggests a wrong address.
+ * Whether the cluster is already destroyed: control planes respond, and none has any of its state. A control plane with
+ * another cluster's marker counts too, unless the host that is being removed still belongs to this cluster, which
+ * suggests a wrong address.
  */
 export async function clusterIsGone(
     { host, cluster, controlPlanes }: HostLeaveRequest,

@@ -15,17 +15,20 @@ import { keepRenewing, seemsLive, takeLock, lockForPulumiStep } from "./lease";
 import { takeLocalLock } from "./localLock";
 import { RunLock } from "./runLock";
 
-/** Which parts of the cluster lock a run takes. Every kind but `none` is refused while another run holds either part. */
+/**
+ * Which parts of the cluster lock a run takes: the Lease, the host lock (a file on control planes and etcd hosts), or
+ * neither. Every kind but `none` is refused while another run holds either part.
+ */
 export type LockRequest =
     /**
-     * `lease`: the Lease, which a failed run keeps. `up`: the same for a part of `pulumi up`, which waits for the other parts, borrows the
-     * Lease from a stopped run, and always releases it. `transient`: the Lease of a run that leaves nothing to resume, so the next run
-     * takes it from a dead holder.
+     * These kinds take only the Lease. `lease` keeps it after a failure, for a resume. `up` is for a step of `pulumi
+     * up`: it waits for the other steps, borrows the Lease from a stopped run, and always releases it. `transient` is
+     * for a run that leaves nothing to resume, so the next run may take the Lease from a dead holder.
      */
     | {
           readonly kind: "lease" | "up" | "transient";
           readonly lease: RunLease;
-          /** Whether it borrows the Lease from a stopped run. */
+          /** Whether it may borrow the Lease from a run that has stopped half-way. */
           readonly borrows?: true;
           /** @throws LockHeldError while a host has a host lock */
           refuseHostLock(): Promise<void>;
@@ -35,7 +38,7 @@ export type LockRequest =
     /** The cluster is destroyed, and its locks with it. */
     | { readonly kind: "none" };
 
-/** The Lease of a cluster whose API is reached through these ports. */
+/** The request for a cluster's Lease, through these ports. */
 export function leaseRequest(
     kind: "lease" | "up" | "transient",
     { inventory, ports }: Omit<RollingContext, "settings">,
@@ -51,7 +54,10 @@ interface Holder {
     readonly isNew: boolean;
 }
 
-/** The one lock of a cluster: a Lease in its API, and a file on its control planes and etcd hosts for when the API is what is broken. */
+/**
+ * The cluster lock has two parts: a Lease in the API, and a file on the control planes and etcd hosts (the host lock),
+ * which works while the API is down.
+ */
 export class ClusterLock {
     private lease: RunLock | undefined;
     private hostLock: HostLock | undefined;
@@ -77,7 +83,8 @@ export class ClusterLock {
     }
 
     /**
-     * Plans without the lock, and names a live run that holds it. That run's hosts look broken, so no advice about them applies.
+     * Plans without taking the lock, and warns if a live run holds it. That run's hosts look broken, so a refusal then
+     * names the run instead of them.
      * @throws RefusedError
      */
     async planUnlocked<T>(plan: () => Promise<T>): Promise<T> {
@@ -120,7 +127,10 @@ export class ClusterLock {
         }
     }
 
-    /** Adds the host lock, in place of the ones that {@link inspect} has found it may take over. @throws LockHeldError */
+    /**
+     * Takes the host lock, and replaces the locks that {@link inspect} has found may be taken over.
+     * @throws LockHeldError
+     */
     async lockHosts(wanted: HostLockRequest): Promise<void> {
         if (this.request.kind !== "hosts") return;
         this.hostLock = await HostLock.acquire(this.request.ports, wanted, this.holder.runId, this.found);
@@ -174,7 +184,10 @@ export class ClusterLock {
         return takeLock(store, { ...purpose, borrows: !request.operation.isRoutine }, io).catch(this.continueWithout);
     }
 
-    /** Only a live run stops a recovery; the Lease of a newer quorate may be a live run's. */
+    /**
+     * A recovery continues without the Lease, unless a live run holds it. A Lease in a newer format may belong to a
+     * live run, so it stops the recovery too.
+     */
     private readonly continueWithout = (error: unknown): undefined => {
         const isRoutine = this.request.kind === "hosts" && this.request.operation.isRoutine;
         const stops = [LockHeldError, StoredFormatError, InterruptedError].some((kind) => error instanceof kind);

@@ -5,14 +5,16 @@ import type { ClusterLab } from "../clusterLab";
 import { applyObjects, kubectlOk } from "../cluster/pods";
 import { ask } from "../strangers/ingresses";
 
-/** Applications as people write them: behind the ingress, with a preStop of their own, without a budget. By name, their replicas. */
+/**
+ * Typical applications: behind the ingress, with their own preStop hook, and without a PDB. The replica count by name.
+ */
 export const APPLICATIONS: Readonly<Record<string, number>> = { alone: 1, pair: 2 };
 
 const OTHERS = ["w1", "w2"];
-/** Longer than ingress proxies take to hear of an endpoint that leaves. */
+/** Longer than ingress controllers take to notice a removed endpoint. */
 const PRE_STOP_SECONDS = 8;
 
-/** Makes them with all their pods on w3, and waits until each is served. */
+/** Creates the applications with all their pods on w3, and waits until each responds. */
 export async function startApplications(lab: ClusterLab): Promise<void> {
     const items = Object.entries(APPLICATIONS).flatMap(([name, replicas]) => application(name, replicas));
     await kubectlOk(lab, "cordon", ...OTHERS);
@@ -33,13 +35,13 @@ export async function startApplications(lab: ClusterLab): Promise<void> {
     }
 }
 
-/** For `whileProbing`: 20 requests a second to one of them, and none to the API. */
+/** Options for `whileProbing`: 20 requests a second to one application, and none to the API. */
 export function loadOn(name: string): readonly string[] {
     const url = `http://${labNetwork.virtualAddress}/hostname`;
     return ["--ingress-url", url, "--ingress-host-header", `${name}.lab.test`, "--rate", "20", "--no-api"];
 }
 
-/** Nodes of an application's pods. */
+/** The nodes of an application's pods. */
 export async function nodesOf(lab: ClusterLab, name: string): Promise<readonly string[]> {
     const nodes = await kubectlOk(lab, "get", "pods", "-l", `app=${name}`, "-o", "jsonpath={.items[*].spec.nodeName}");
     return nodes.split(" ");

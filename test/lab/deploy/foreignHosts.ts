@@ -4,15 +4,15 @@ import type { ClusterLab } from "../clusterLab";
 /** A host that is already in use, and the findings that its refusal must contain. */
 export interface ForeignHost {
     readonly name: string;
-    /** Makes it that, as root. */
+    /** The script that sets the host up, as root. */
     readonly made: string;
-    /** Everything that speaks against it; each must be told, all at once. */
+    /** The findings that the refusal must report, all at once. */
     readonly objections: readonly RegExp[];
 }
 
 const listening = (port: number) =>
     `systemd-run --quiet --unit=others-${port} socat TCP-LISTEN:${port},fork,reuseaddr EXEC:/bin/true`;
-/** The node of another cluster, to which the bundle's programs are the other cluster's. */
+/** A node of another cluster, which has its own copies of the bundle's binaries. */
 const NODE = `set -eu
 mkdir -p /etc/kubernetes/pki /etc/kubernetes/manifests /etc/cni/net.d
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 10 -subj /CN=somebody-else -keyout /tmp/ca.key -out /etc/kubernetes/pki/ca.crt 2>/dev/null
@@ -31,7 +31,7 @@ chmod -R go-rwx /var/lib/etcd
 `;
 const OF_NODE = [/kubelet\.conf/, /10-theirs\.conflist/];
 
-/** One for each role; of control planes two, as their number has to stay odd. */
+/** One host for each role, but two control planes, because their number must stay odd. */
 export const FOREIGN: readonly ForeignHost[] = [
     {
         name: "w4",
@@ -51,7 +51,7 @@ ${listening(2379)}`,
     { name: "lb3", made: `${NODE}${listening(8404)}`, objections: [/kubelet\.conf/, /8404/] },
 ];
 
-/** Makes all of them what they are; the hosts run. */
+/** Sets up all these hosts, which must be running. */
 export async function makeForeign(lab: ClusterLab): Promise<void> {
     for (const { name, made } of FOREIGN) {
         await lab.install(name, "openssl", "runc", "socat");

@@ -48,7 +48,7 @@ function deployment(kubectl: string): object {
     const mounts = Object.entries({ "/bin/kubectl": kubectl, "/logs": LOGS });
     const container = {
         name: NAME,
-        // For its shell.
+        // This image has a shell.
         image: imageReference("kube-proxy"),
         command: ["sh", "-c", `${objects} | /bin/kubectl get --filename=- --v=6 2>>/logs/$HOSTNAME`],
         resources: { requests: { cpu: "50m" } },

@@ -18,7 +18,7 @@ while pidof etcd; do sleep 0.2; done`;
 
 const node = (name: string) => nodeName({ name });
 
-/** As the cluster file has it. */
+/** The etcd data directory in the cluster file. */
 export function dataDirectory(operator: Operator, host: string): string {
     const { layout } = parse(operator.clusterFile).hosts.find(({ name }) => name === node(host));
     return layout?.etcdDataDirectory ?? "/var/lib/etcd";

@@ -11,7 +11,7 @@ import { type ClusterLab, untilPrinted } from "../clusterLab";
 
 const FILE = "cluster.yaml";
 
-/** Someone who has only the installed package, a kubeconfig and an SSH configuration. */
+/** An operator who has only the installed package, a kubeconfig and an SSH configuration. */
 export class Operator {
     private readonly installed: InstalledPackage = installPackage();
     /** OpenSSH ignores HOME, so its configuration is named by a variable. */

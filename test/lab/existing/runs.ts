@@ -16,7 +16,7 @@ export async function withoutFailedRequest(operator: Operator, ...words: readonl
     assert.equal(countedInRun(operator).failed, 0);
 }
 
-/** The work reboots every host, and changes nothing in /etc. */
+/** Asserts that the work reboots every host, and changes nothing in /etc. */
 export async function rebootsAll(operator: Operator, work: () => Promise<unknown>): Promise<void> {
     const { lab, hosts } = operator;
     const [etc, before] = [await etcOfHosts(lab, hosts), await bootIds(lab, hosts)];
@@ -27,7 +27,7 @@ export async function rebootsAll(operator: Operator, work: () => Promise<unknown
     await nothingLeft(operator);
 }
 
-/** The cluster is healthy, without a cordon, a lock or an ownership marker. */
+/** Asserts that the cluster is healthy, without a cordon, a lock or an ownership marker. */
 export async function nothingLeft(operator: Operator): Promise<void> {
     const { lab, hosts } = operator;
     await operator.awaitHealthy();

@@ -10,11 +10,11 @@ const KINDS = [
     ...["networkpolicies", "validatingadmissionpolicies", "validatingadmissionpolicybindings"],
     ...["customresourcedefinitions", "apiservices"],
 ];
-/** Set by the API server, another time after time. */
+/** Fields that the API server sets, which differ in every creation. */
 const SET_BY_SERVER = ["uid", "resourceVersion", "creationTimestamp", "generation", "managedFields"];
-/** Says how often something was rolled out, not what. */
+/** Counts rollouts, so it says nothing about the declared state. */
 const COUNTED = "deprecated.daemonset.template.generation";
-/** Tokens end by themselves within hours; a run that was killed may have made one more. */
+/** Bootstrap tokens expire within hours, and a killed run may have created an extra one. */
 const TOKEN = /^bootstrap-token-/;
 const TOKEN_SIGNATURE = /^jws-kubeconfig-/;
 
@@ -29,7 +29,7 @@ interface KubernetesObject {
     readonly spec?: Readonly<Record<string, unknown>>;
 }
 
-/** A line for each object of the cluster: kind, name, and all that was declared. Of Secrets the keys only. */
+/** One line for each object of the cluster: kind, name, and declared fields. For Secrets, only the keys. */
 export async function clusterObjects(lab: ClusterLab): Promise<string[]> {
     const json = await kubectlOk(lab, "get", KINDS.join(","), "--all-namespaces", "-o", "json");
     const { items } = JSON.parse(json) as { items: readonly KubernetesObject[] };

@@ -2,7 +2,7 @@ import { snapshotCases } from "../cluster/snapshots";
 import { veleroCases } from "../cluster/velero";
 import { suiteCluster } from "../clusterLab";
 
-/** One cluster for both groups, in this order. Neither needs the other. The store is an S3 server on the machine. */
+/** The groups share one cluster and run in this order, but are independent. The store is a local S3 server. */
 describe("a cluster with a store", function () {
     this.timeout(20 * 60_000);
     const lab = suiteCluster();

@@ -36,7 +36,10 @@ interface State {
     readonly advice?: string;
 }
 
-/** One cluster for all of it, in this order: the last state leaves one of its first three control planes. */
+/**
+ * The tests share one cluster and run in this order. The last state keeps only one of the three original control
+ * planes.
+ */
 describe("each recovery command in each state of a cluster", function () {
     this.timeout(20 * 60_000);
     const lab = new ClusterLab();

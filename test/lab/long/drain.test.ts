@@ -111,7 +111,7 @@ async function succeeds(client: Client, ...words: string[]): Promise<void> {
     assert.equal(result.status, 0, result.stderr + result.stdout);
 }
 
-/** Waits for a healthy one. */
+/** Waits for a healthy cluster, and returns its status. */
 async function status(client: Client): Promise<StatusReport> {
     const { stdout } = await untilPrinted("a healthy cluster", 90_000, () => client.quorate("status", "--json"), /./);
     return JSON.parse(stdout) as StatusReport;

@@ -8,7 +8,7 @@ import { importCases } from "../../contract/maintenance/importCases";
 import { KubeApiServer } from "../../contract/maintenance/kubeApiServer";
 import { bringsTheSame, exportsWhatPeopleDeclare, type RoundTrip } from "../../contract/maintenance/roundTrip";
 
-/** With real API servers on loopback, and no hosts. Their programs take long to build where no lab has been yet. */
+/** Uses real API servers on loopback, and no hosts. Their binaries take long to build if the lab's cache is empty. */
 describe("objects of a real cluster", function () {
     this.timeout(60 * 60_000);
     const servers: KubeApiServer[] = [];
@@ -27,7 +27,7 @@ describe("objects of a real cluster", function () {
         if (trip !== undefined) rmSync(trip.folder, { recursive: true });
     });
 
-    it("are exported without what the cluster makes by itself", () => exportsWhatPeopleDeclare(trip));
+    it("are exported without the objects that the cluster creates itself", () => exportsWhatPeopleDeclare(trip));
     it("are the same in an empty cluster, where a second import changes nothing", () => bringsTheSame(trip));
 
     describe("in unusual cases", () => importCases(() => ({ ...trip, kubectlPath })));

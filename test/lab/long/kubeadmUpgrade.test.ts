@@ -208,7 +208,7 @@ async function refuses(version: string, reason: RegExp, ...more: string[]): Prom
     assert.match((stdout + stderr).replace(/\s+/g, " "), reason);
 }
 
-/** The work changes no file in /etc and no package, restarts no server, and evicts no pod. */
+/** Asserts that the work changes no file in /etc and no package, restarts no server, and evicts no pod. */
 async function undisturbed(lab: ClusterLab, work: () => Promise<void>): Promise<void> {
     const state = async () => [
         await onEach(lab, NODES, "dpkg-query --show 'kube*'; pgrep -x 'kubelet|etcd|kube-apiserver'"),

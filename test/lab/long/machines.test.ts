@@ -45,7 +45,10 @@ describe("a program that creates its machines, a cluster and a workload", functi
         return (await untilPrinted("two ready pods", 180_000, observe, /^2 /)).stdout.slice(2);
     }
 
-    /** The cluster is healthy, has the control planes and exactly these hosts on these machines, and has kept its objects. */
+    /**
+     * Asserts that the cluster is healthy, has the control planes and exactly these hosts on these machines, and has
+     * kept its objects.
+     */
     async function assertRunsOn(hosts: Readonly<Record<string, string>>): Promise<void> {
         const machines = Object.entries({ cp1: "cp1", cp2: "cp2", cp3: "cp3", ...hosts });
         assert.deepEqual(lab.machines(), machines.map(([, machine]) => machine).sort());

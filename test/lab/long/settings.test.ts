@@ -29,7 +29,7 @@ clientConnection: { kubeconfig: /etc/kubernetes/scheduler.conf }
 percentageOfNodesToScore: 77
 `;
 
-/** One cluster for all of it, in this order. It follows docs/guide/settings.md. */
+/** The tests share one cluster and run in this order, which follows docs/guide/settings.md. */
 describe("a cluster with extra settings", function () {
     this.timeout(20 * 60_000);
     const lab = suiteCluster();
