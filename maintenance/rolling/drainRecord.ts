@@ -116,8 +116,12 @@ function update(scope: HostScope, change: (entry: Entry | undefined) => Promise<
     return retryUntilAccepted(scope, wait, async () => {
         const { [host.name]: before, ...others } = await ports.drains.read();
         const after = await change(before);
-        // The entry of a fenced host that was removed would keep older versions from reading the record.
-        const kept = Object.entries(others).filter(([name, { fence }]) => fence === undefined || known.includes(name));
+        // The entry of a fenced host that was removed would keep older versions from reading the record. While its node
+        // exists, the inventory may only be outdated, and `quorate undrain` needs the entry to remove the taint.
+        const unknown = Object.keys(others).filter((name) => others[name]?.fence && !known.includes(name));
+        const nodes = unknown.length === 0 ? [] : await ports.nodes.list({ withRequests: false });
+        const removed = unknown.filter((name) => !nodes.some((node) => node.name === name));
+        const kept = Object.entries(others).filter(([name]) => !removed.includes(name));
         await ports.drains.write({ ...Object.fromEntries(kept), ...(after && { [host.name]: after }) });
     });
 }

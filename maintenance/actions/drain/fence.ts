@@ -88,7 +88,7 @@ export function fenceJob(
         const context = { inventory, ports, settings: found.settings, host };
         const alive = await settledLiveness(context, report);
         refuseProblems(verb, healthFindings(host, alive, drains, request));
-        const facts = { alive, drains, isBalancer: loadBalancers.length < serving.inventory.loadBalancers.length };
+        const facts = { alive, drains, balancer: serving.inventory.loadBalancers.find((each) => each.host === name) };
         const { findings, isVerified } = await (request.isOff ? checkOperator(context) : checkAgent(context, facts));
         const pods = alive.node ? await ports.nodes.strandedPods(name) : NO_PODS;
         const slowBoot = `run ${stoppedRun} has stopped at ${name}; check on its console that it is not booting or updating its firmware`;

@@ -1,10 +1,11 @@
 import { Duration } from "../../../model/duration";
 import { isNode } from "../../../model/hosts";
-import { hasMember, type InventoryHost, inventoryHosts } from "../../../model/inventory";
+import { hasMember, type InventoryHost, inventoryHosts, type InventoryLoadBalancer } from "../../../model/inventory";
 import { errorLine } from "../../base/errorLine";
 import { isOwnMachine } from "../../base/machineName";
 import { shortList } from "../../base/shortList";
 import { blocker, type Finding, findingsOf } from "../../checks/check";
+import { canReplace } from "../../checks/disruption/drainedPeers";
 import { drainedText, type DrainRecord } from "../../cluster/drains";
 import type { NodeView } from "../../cluster/nodes";
 import { isVerified, PowerError, type PowerState } from "../../cluster/power";
@@ -80,8 +81,8 @@ export interface PowerCheck {
 export interface HostFacts {
     readonly alive: Liveness;
     readonly drains: DrainRecord;
-    /** The context has only the other load balancers. */
-    readonly isBalancer: boolean;
+    /** The host's own load balancer. The context has only the others. */
+    readonly balancer: InventoryLoadBalancer | undefined;
 }
 
 /** Whether the fence agent may turn the host off. */
@@ -104,7 +105,7 @@ export async function checkAgent(context: HostContext, facts: HostFacts): Promis
             ...(state === "on"
                 ? (await lastInstances(context)).map((found) => blocker(found, byHandAdvice(host)))
                 : []),
-            ...(state === "on" && facts.isBalancer ? await lastBalancerFindings(context, facts) : []),
+            ...(state === "on" ? await lastBalancerFindings(context, facts) : []),
             ...findingsOf(
                 "warning",
                 responses
@@ -135,8 +136,12 @@ async function unverifiedFindings(context: HostContext, { drains }: HostFacts, s
 }
 
 /** The last load balancer may serve although SSH fails. If it hangs, its repair is all the more urgent. */
-async function lastBalancerFindings({ host, inventory, ports }: HostContext, { alive }: HostFacts): Promise<Finding[]> {
-    const others = inventory.loadBalancers.map((each) => each.host);
+async function lastBalancerFindings(
+    { host, inventory, ports }: HostContext,
+    { alive, balancer }: HostFacts,
+): Promise<Finding[]> {
+    if (balancer === undefined) return [];
+    const others = inventory.loadBalancers.filter((each) => canReplace(each, balancer)).map((each) => each.host);
     const { answers } = await queryEach(others, (name) => ports.hosts.bootId(name));
     if (Object.keys(answers).length > 0) return [];
     const found = `no load balancer but ${host.name} can serve`;

@@ -42,7 +42,7 @@ function shortage(
 }
 
 /** A cluster file may have several setups, such as one for the API and one for ingress. */
-function canReplace(other: InventoryLoadBalancer, own: InventoryLoadBalancer): boolean {
+export function canReplace(other: InventoryLoadBalancer, own: InventoryLoadBalancer): boolean {
     return (
         other !== own &&
         own.backends.every(({ name }) => other.backends.some((backend) => backend.name === name)) &&

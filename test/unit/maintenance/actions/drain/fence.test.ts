@@ -154,6 +154,22 @@ describe("a dead host @slow", function () {
             await changesNothing(0, "fence lb2 --dry-run", /warning: no load balancer but lb2 can serve/);
         });
 
+        it("is named in the plan if the other load balancer has another setup", async () => {
+            const [lb1, lb2] = world.inventory.loadBalancers;
+            const backends = lb1.backends.filter(({ purpose }) => purpose === "ingress");
+            world.inventory = { ...world.inventory, loadBalancers: [{ ...lb1, backends }, lb2] };
+            dies("lb2");
+            await changesNothing(0, "fence lb2 --dry-run", /warning: no load balancer but lb2 can serve/);
+        });
+
+        it("leaves the record of a fenced node that an outdated inventory lacks", async () => {
+            dies("w1", "w3");
+            await exits(0, "fence w3 --yes");
+            world.inventory = { ...world.inventory, hosts: world.inventory.hosts.filter(({ name }) => name !== "w3") };
+            await exits(0, "fence w1 --yes");
+            assert.deepEqual(Object.keys(world.drains).sort(), tainted());
+        });
+
         it("keeps its power while etcd needs its member", async () => {
             dies("cp1");
             host("cp2").readyAt = Infinity;
