@@ -26,7 +26,7 @@ export interface MachineFacts {
     readonly cacheFilled: boolean;
     /** Whether processes may lower oom_score_adj; where not, containerd needs restrict_oom_score_adj. */
     readonly sysResource: boolean;
-    /** Kernel features by name; undefined when it cannot be told. */
+    /** Kernel features by name; undefined if unknown. */
     readonly kernel: Readonly<Record<KernelFeature, boolean | undefined>>;
 }
 
@@ -145,7 +145,7 @@ function gib(bytes: number): string {
     return `${(bytes / gibibyte).toFixed(1)} GiB`;
 }
 
-/** Whether the effective capabilities in a /proc/PID/status text hold one. */
+/** Whether the effective capabilities in the text of /proc/PID/status include this one. */
 export function hasCapability(status: string, bit: bigint): boolean {
     const effective = /^CapEff:\s*([0-9a-f]+)$/m.exec(status)?.[1] ?? "0";
     return ((BigInt(`0x${effective}`) >> bit) & 1n) === 1n;

@@ -24,7 +24,10 @@ export interface RunOptions {
 const running = new Set<ChildProcess>();
 const tailLength = 12;
 
-/** Runs a command to its end and returns its standard output. @throws LabError with the end of its output when it fails */
+/**
+ * Runs a command until it exits, and returns its standard output.
+ * @throws LabError with the end of its output when it fails
+ */
 export async function run(command: string, args: readonly string[], options: RunOptions = {}): Promise<string> {
     const result = await finish(command, args, options);
     if (result.status !== 0) {
@@ -36,7 +39,7 @@ export async function run(command: string, args: readonly string[], options: Run
     return result.stdout;
 }
 
-/** Runs a command to its end, whatever its status. @throws LabError when it cannot be started */
+/** Runs a command until it exits, whatever its status. @throws LabError when it cannot be started */
 export function finish(command: string, args: readonly string[], options: RunOptions = {}): Promise<Finished> {
     return new Promise((resolve, reject) => {
         throwIfStopping();

@@ -1,6 +1,6 @@
 import { LabError, exitCode } from "./errors";
 
-/** What a lab host is for. A bastion belongs to no cluster: others are reached through it. */
+/** A lab host's role. A bastion belongs to no cluster: other hosts are reached through it. */
 export type LabRole = "loadBalancer" | "etcd" | "controlPlane" | "worker" | "bastion";
 
 /** One machine of the lab. */
@@ -8,17 +8,17 @@ export interface LabHost {
     readonly name: string;
     readonly address: string;
     readonly role: LabRole;
-    /** Spare hosts are only started by name; they are there to be added to and removed from a running cluster. */
+    /** Spare hosts are started only by name, to be added to a running cluster and removed again. */
     readonly spare: boolean;
 }
 
-/** The lab's network: one bridge on this machine that never leaves it. */
+/** The lab's network: one bridge on this machine, with no route to the outside. */
 export const labNetwork = {
     bridge: "lab0",
     gateway: "10.89.0.1",
     prefixLength: 24,
     cidr: "10.89.0.0/24",
-    /** What clients of the cluster dial; moved between the load balancers by keepalived. */
+    /** The VIP that clients connect to, which keepalived moves between the load balancers. */
     virtualAddress: "10.89.0.10",
     /** The hosts' own name for their interface. */
     hostInterface: "host0",
@@ -70,7 +70,7 @@ export const labHosts: readonly LabHost[] = [
 /** Names of the hosts that `npm run lab` starts. */
 export const defaultHostNames: readonly string[] = labHosts.filter((host) => !host.spare).map((host) => host.name);
 
-/** The host of that name. @throws LabError naming all hosts there are */
+/** Looks up a lab host by name. @throws LabError naming all known hosts */
 export function findHost(name: string): LabHost {
     const host = labHosts.find((candidate) => candidate.name === name);
     if (host) return host;

@@ -14,8 +14,8 @@ export interface MeasuredUp {
 
 /**
  * Runs `pulumi up --yes --skip-preview` on the lab's stack, as `npm run lab` does.
- * @param targets values of `--target`; everything when there is none
- * @throws LabError with what the engine complained about
+ * @param targets the values of `--target`; empty for all resources
+ * @throws LabError with the engine's error
  */
 export async function pulumiUp(targets: readonly string[] = []): Promise<MeasuredUp> {
     const env = await pulumiEnvironment();

@@ -5,7 +5,7 @@ import type { Clock } from "../../maintenance/base/clock";
 
 /** The dependencies of a hand-written loop. */
 export interface HandPorts {
-    /** Runs kubectl as the cluster's administrator. @throws Error with its exit status and what it said */
+    /** Runs kubectl as the cluster's administrator. @throws Error with its exit status and output */
     readonly kubectl: (args: readonly string[]) => Promise<void>;
     readonly balancers: Pick<BalancerControl, "setIngress">;
     readonly hosts: Pick<HostControl, "bootId" | "reboot">;

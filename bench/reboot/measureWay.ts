@@ -30,7 +30,7 @@ import { WAYS, type WayName, handHosts, withDatabase } from "./ways";
 import { awaitApplication, awaitHealthy, awaitNodes } from "./whole";
 
 const INGRESS_RATE = 100;
-/** To each application. Half of the requests need a TLS handshake. */
+/** Requests a second to each application. Half of them need a TLS handshake. */
 const HTTPS_RATE = 32;
 const PROBE_TIMEOUT = Duration.seconds(5);
 
@@ -154,7 +154,7 @@ async function work({
     return handLoop({ ...loop, pause }, ports, log);
 }
 
-/** The file that the prober reads in the end. */
+/** The events file that the prober reads when it stops. */
 function eventsFile(folder: string): string {
     return path.join(folder, "events.ndjson");
 }

@@ -17,12 +17,12 @@ import {
 } from "./results";
 import { WAYS, type WayName } from "./ways";
 
-/** The article's pause between two hosts, in seconds. */
+/** The pause between two hosts in the published loop that way (a) follows, in seconds. */
 const ARTICLE_PAUSE_SECONDS = 300;
 
 interface Settings {
     readonly pause: Duration;
-    /** The hosts, if every way rebooted the same. */
+    /** The rebooted hosts, if they were the same for every method. */
     readonly hosts?: readonly string[] | undefined;
 }
 

@@ -21,7 +21,7 @@ export interface Traffic {
 /** The messages from this process to its parent. */
 export type Told = { readonly kubeconfig: string } | Traffic;
 
-/** Serves the recorded cluster on loopback until its parent goes. */
+/** Serves the recorded cluster on loopback until the parent process exits. */
 function serve(): void {
     const authority = testAuthority();
     const identity = authority.issue("127.0.0.1", new Date(Date.now() + 24 * 3_600_000));

@@ -9,10 +9,10 @@ export interface ManagedFields {
     readonly subresource?: "status";
 }
 
-/** Keys by which the API tells the items of a list apart, the first that an item has. */
+/** The merge keys that identify the items of a list. The first one that an item has is used. */
 const ITEM_KEYS = ["name", "type", "key", "uid", "ip", "containerPort"];
 
-/** Notes a manager's own part of an object. */
+/** Builds the managedFields entry for a manager's part of an object. */
 export function managedBy(manager: string, apiVersion: string, time: string, part: object): ManagedFields {
     const note = { manager, operation: "Update", apiVersion, time, fieldsType: "FieldsV1" } as const;
     const fieldsV1 = fieldsOf(part);

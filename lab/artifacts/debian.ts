@@ -9,7 +9,7 @@ export const debianSuite = "trixie";
 /** So that an interrupted build takes its mounts and children with it. */
 const ownNamespaces = ["--mount", "--pid", "--fork", "--kill-child", "--mount-proc"];
 
-/** Packages, and how much of a system to make of them. */
+/** The packages to unpack, and whether they form a bootable system. */
 export interface DebianRequest {
     /** `minbase`: a system that boots. `extract`: only files; nothing of the packages is run. */
     readonly variant: "minbase" | "extract";

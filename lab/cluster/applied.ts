@@ -11,7 +11,7 @@ export type Layer = (typeof LAYERS)[number];
 
 const recordPath = (layer: Layer) => statePath(`applied-${layer}`);
 
-/** Hash over configuration and the program that turns it into a stack: the same hash, nothing to do. */
+/** A hash of the configuration and the program. If it is unchanged, there is nothing to apply. */
 export async function programHash(...configuration: readonly object[]): Promise<string> {
     const hash = createHash("sha256").update(JSON.stringify(configuration));
     for (const folder of ["model", "steps", "components", "stacks"]) {

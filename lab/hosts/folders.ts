@@ -2,7 +2,7 @@ import { mkdir } from "node:fs/promises";
 import path from "node:path";
 import { statePath } from "../settings";
 
-/** Where one host lives on the machine. */
+/** The local paths of one host's files. */
 export interface HostFolders {
     readonly directory: string;
     /** The host's file system: an overlay of `upper` over the image. */

@@ -114,7 +114,7 @@ export function sshAddress({ name, address }: LabHost, state = stateDirectory())
     return hostTraits(name, state)?.includes("management") ? managementAddress(address) : address;
 }
 
-/** Reads a list of traits as it is typed: `deploy,dash`. @throws LabError naming what is wrong and every trait there is */
+/** Parses a list of traits, such as `deploy,dash`. @throws LabError naming the problem and every known trait */
 export function parseTraits(text: string): readonly string[] {
     const names = text.split(",").filter(Boolean);
     const unknown = names.filter((name) => !(name in TRAITS));

@@ -49,7 +49,7 @@ describe("command plugin: environment, logging and cancelling of remote commands
             return suite.plugin.update(urn, state, olds, await suite.checked(urn, { ...inputs, update }));
         };
 
-        it("is given to the next one", async () => {
+        it("is passed to the next step", async () => {
             assert.equal((await steps("previous", open))["stdout"], "got before trouble");
         });
 
@@ -58,7 +58,7 @@ describe("command plugin: environment, logging and cancelling of remote commands
             assert.match(suite.engine.messages(urnOf(type, "warned")).join(), /Unable to set 'PULUMI_COMMAND_STDOUT'/);
         });
 
-        it("is not given when the user says so", async () => {
+        it("is not passed if the user disables that", async () => {
             assert.equal((await steps("optout", open, { addPreviousOutputInEnv: false }))["stdout"], "got");
             assert.doesNotMatch(suite.engine.messages(urnOf(type, "optout")).join(), /Unable/);
         });
@@ -185,7 +185,7 @@ describe("command plugin: environment, logging and cancelling of remote commands
         });
 
         it("leaves no connection open behind a command", async function () {
-            // The real plugin keeps one connection for each command until it ends.
+            // The real plugin keeps one connection for each command until it exits.
             if (process.env["QUORATE_COMMAND_PLUGIN"]) this.skip();
             const fresh = await suite.host();
             await suite.create(urnOf(type, "closing"), { connection: suite.connection(fresh), create: "true" });

@@ -52,7 +52,7 @@ describe("etcd with the state of another cluster", function () {
             "volumeattachments/csi-1": "theirs",
         });
         const revision = Number(/"revision":(\d+)/.exec(member().etcdctl("endpoint", "status", "-w", "json"))?.[1]);
-        // Not an interruption: what was kept stays, and what is adopted is adopted once.
+        // A rerun without an interruption: the saved objects stay, and are adopted only once.
         maintain(keepOwnScript(sampleInventory(), "0a"));
         maintain(adoptOwnScript(sampleInventory(), "0a", revision));
         const adopted = [

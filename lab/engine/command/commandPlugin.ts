@@ -131,7 +131,7 @@ function plainProperties(properties: PropertyMap): PropertyMap {
     return plain(properties) as PropertyMap;
 }
 
-/** In a preview, outputs stay known only when no input that was there before has changed or become unknown. */
+/** In a preview, outputs stay known only if no existing input has changed or become unknown. */
 function previewOutputs(type: string, { newInputs, oldState }: Change, previous: PropertyMap): PropertyMap {
     const changed = Object.keys(inputsOf(type)).some(
         (name) => containsUnknown(newInputs[name]) || (name in oldState && !equal(newInputs[name], oldState[name])),

@@ -43,12 +43,12 @@ async function setVariables(internals: Internals, channel: Channel, required: En
     return refused;
 }
 
-/** What is run, with its variables. */
+/** A command and its environment variables. */
 export interface SshCommand {
     readonly command: string;
-    /** A refusal of one of these fails the command before it starts. */
+    /** If the server refuses one of these variables, the command fails before it starts. */
     readonly required: Environment;
-    /** A refusal of one of these is reported only. */
+    /** If the server refuses one of these variables, that is only reported. */
     readonly optional: Environment;
     readonly onRefused: (key: string) => void;
     /**

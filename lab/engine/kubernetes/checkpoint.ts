@@ -1,12 +1,12 @@
 import { PropertyMap, containsSecret, isObject, isSecret, plain, secret } from "../protocol/values";
 import { KubernetesObject } from "./kubernetesObject";
 
-/** Members of a recorded state that are not the object's own. */
+/** The keys that the plugin adds to an object's recorded state. */
 const inputsKey = "__inputs";
 const apiVersionKey = "__initialApiVersion";
 const fieldManagerKey = "__fieldManager";
 
-/** Members that the API server writes; they are no inputs. */
+/** Fields that the API server writes, which are not inputs. */
 const readOnly = [
     "creationTimestamp",
     "deletionGracePeriodSeconds",
@@ -68,7 +68,10 @@ export function parseCheckpoint(state: PropertyMap): {
     };
 }
 
-/** Inputs as the API server keeps them: without what it writes itself; texts of Secrets as data. */
+/**
+ * The inputs in the form that the API server stores: without server-set fields, and with a Secret's `stringData` as
+ * `data`.
+ */
 export function normalized(inputs: PropertyMap): PropertyMap {
     const result: PropertyMap = { ...inputs };
     if (isObject(result["metadata"])) {

@@ -18,14 +18,14 @@ export class ApiError extends Error {
 /** The API server knows no such kind. */
 export class UnknownKindError extends Error {}
 
-/** How a write is made. */
+/** The options of a write. */
 export interface WriteOptions {
     readonly fieldManager: string;
     readonly dryRun: boolean;
     readonly force?: boolean;
 }
 
-/** Where objects of a kind are found. */
+/** The API resource of a kind. */
 interface ApiResource {
     readonly name: string;
     readonly kind: string;

@@ -38,7 +38,7 @@ export class KubernetesPlugin implements ResourcePlugin {
 
     constructor(private readonly engineLog: EngineLog) {}
 
-    /** A cluster that cannot be reached is no error here: previews work without one. */
+    /** An unreachable cluster is not an error here, because previews work without one. */
     async configure(config: PropertyMap): Promise<void> {
         const values = plain(config) as PropertyMap;
         this.settings = providerSettings(values, undefined);

@@ -16,7 +16,7 @@ export interface ProviderSettings {
     readonly enableConfigMapMutable: boolean;
     /** Update changed Secrets in place instead of replacing them. */
     readonly enableSecretMutable: boolean;
-    /** Forget resources of a cluster that cannot be reached, instead of failing. */
+    /** Remove the resources of an unreachable cluster from the state, instead of failing. */
     readonly deleteUnreachable: boolean;
     /** Leave resources of a cluster that cannot be reached as they are, instead of failing. */
     readonly skipUpdateUnreachable: boolean;
@@ -54,7 +54,7 @@ export function providerSettings(config: PropertyMap, kubeconfigNamespace: strin
     };
 }
 
-/** `kubeconfig` may be the contents or a path; without it KUBECONFIG and the user's own file count. */
+/** `kubeconfig` may be the contents or a path. The default is KUBECONFIG, and then the user's own file. */
 function kubeconfigText(config: PropertyMap): string {
     const given = config["kubeconfig"];
     if (typeof given === "string" && given !== "") return existsSync(given) ? readFileSync(given, "utf8") : given;

@@ -9,7 +9,7 @@ const defaultTimeoutSeconds = 600;
 /** Milliseconds between polls. */
 const interval = 500;
 
-/** Tells the user what is waited for. */
+/** Reports what is being waited for. */
 export type WaitRemark = (observation: string) => void;
 
 /** What a wait needs. */
@@ -21,7 +21,7 @@ export interface Wait {
     readonly remark: WaitRemark;
 }
 
-/** The object is there but has not become ready; carries its last state. */
+/** The object exists but has not become ready. Carries its last state. */
 export class NotReadyError extends Error {
     constructor(
         message: string,

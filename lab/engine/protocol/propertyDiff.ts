@@ -11,7 +11,7 @@ function memberPath(parent: string, key: string): string {
     return parent === "" ? key : `${parent}.${key}`;
 }
 
-/** Secrets, assets and archives are compared as one value; only ordinary objects are looked into. */
+/** Secrets, assets and archives are compared as one value. Only plain objects are compared by property. */
 function isPlainObject(value: unknown): value is PropertyMap {
     return isObject(value) && !isSecret(value) && !isAsset(value) && !isArchive(value);
 }

@@ -37,7 +37,7 @@ export function isAllUnmanaged(host: InventoryHost, found: HostCertificates): bo
     return host.role === "etcd" || (typeof certificates === "object" && !certificates.some(isRenewable));
 }
 
-/** Says which hosts keep the certificates of etcd. */
+/** Warns about the hosts whose etcd certificates are not renewed. */
 export function etcdWarnings(remedies: Remedies, hosts: readonly InventoryHost[], found: HostCertificates): string[] {
     const names = having(hosts, found, (path) => path.includes("etcd") && renewerOf(path) !== "nobody");
     return names === "" ? [] : [`etcd's certificates on ${names} are not renewed; ${remedies.renewEtcdCertificates}`];

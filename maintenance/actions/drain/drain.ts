@@ -32,7 +32,7 @@ import { drainSequence } from "./drainPhases";
 import { readDrainSettings } from "../../rolling/drainRecord";
 import { UNDRAIN_SEQUENCES } from "./undrainPhases";
 
-/** What the operator asks of `quorate drain` and `quorate undrain`. */
+/** The options of `quorate drain` and `quorate undrain`. */
 export interface HostRequest extends DrainRequest {
     readonly reason?: string;
 }

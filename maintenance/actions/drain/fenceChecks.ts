@@ -14,10 +14,10 @@ import type { HostContext } from "../../phases/hostScope";
 
 /** An unattended repair needs this many other hosts to confirm that they get no response either. */
 const WITNESSES = 2;
-/** Between two unattended repairs of one host. */
+/** The minimum time between two unattended repairs of one host. */
 const REPAIR_INTERVAL = Duration.seconds(24 * 3600);
 
-/** What responds of a host. */
+/** The signs of life of a host. */
 export interface Liveness {
     readonly node: NodeView | undefined;
     /** A clause for each machine that gets a response from it. */
@@ -66,7 +66,7 @@ export async function unreachableOthers({ host, inventory, ports }: HostContext)
     return others.filter((name) => name in failed);
 }
 
-/** The way forward whenever quorate may not turn a host off. */
+/** Advice for when quorate may not turn a host off. */
 export function byHandAdvice({ name }: InventoryHost): string {
     return `turn ${name} off by hand, then run \`quorate fence ${name} --is-off\``;
 }

@@ -23,7 +23,7 @@ import { lifetimeOf, placeFaults, targetsOf } from "./plan";
 import { drillBlockers, type DrillFacts } from "./targets";
 import type { Trial } from "./verdict";
 
-/** What the operator asks of `quorate drill`. */
+/** The options of `quorate drill`. */
 export interface DrillRequest extends Pick<Tolerance, "outOfService"> {
     /** Empty for every drill that the cluster can have. */
     readonly names: readonly string[];
@@ -48,7 +48,7 @@ interface PlannedDrill {
     readonly target: string;
     readonly lifetimeSeconds: number;
     readonly losesQuorum: boolean;
-    /** Why the cluster cannot have it. */
+    /** Why this drill cannot run on the cluster. */
     readonly skipped: string | null;
 }
 
@@ -146,7 +146,10 @@ function routeOf({ probeIngress, probeIngressHost }: DrillRequest): DrillContext
     return firstRoute(probeIngress, probeIngressHost);
 }
 
-/** Why the cluster cannot have some drills. @throws RefusedError if it is unhealthy, or if the operator has named one of them */
+/**
+ * Why some drills cannot run on the cluster.
+ * @throws RefusedError if it is unhealthy, or if the operator has named one of those drills
+ */
 async function skipReasons(scenarios: readonly Scenario[], facts: DrillFacts, context: DrillContext, isNamed: boolean) {
     const { inventory, ports, settings } = context;
     const unhealthy = drillBlockers(facts, []);

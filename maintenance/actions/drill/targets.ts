@@ -22,7 +22,7 @@ export interface DrillFacts extends SharedFacts {
     readonly observedAt: Date;
     readonly bootIds: Readonly<Record<string, string>>;
     readonly leases: readonly LeaseFacts[];
-    /** The one that the prober measures. */
+    /** The application that the prober measures. */
     readonly application: Application | undefined;
 }
 
@@ -83,7 +83,7 @@ const TARGETS = {
 
 export type TargetName = keyof typeof TARGETS;
 
-/** In words, as in `the etcd leader`. */
+/** A description, as in `the etcd leader`. */
 export function targetTitle(name: TargetName): string {
     return TARGETS[name].title;
 }

@@ -124,7 +124,7 @@ export const REMOVE = memberAction(
         purpose: "change",
         title: () => "remove the member if it stays unresponsive",
         async run({ inventory, settings: { member }, ports }) {
-            // One that is only slow, or is starting, is not dead. `pulumi up` waits as long.
+            // A member that is only slow, or is starting, is not dead. `pulumi up` waits just as long.
             if (memberNamed(await ports.etcd.view(), member).host !== "") await ports.clock.pause(15_000);
             await ports.membership.remove(planRemoval(await ports.etcd.view(), member, remediesFor(inventory)));
         },
@@ -148,7 +148,7 @@ function findMember({ members }: Pick<EtcdView, "members">, name: string): EtcdM
     return members.find(({ host, id }) => (host !== "" && host === name) || id === name.toLowerCase());
 }
 
-/** By host or ID. Pure. @throws RefusedError naming all members when there is none */
+/** Finds a member by host or ID. Pure. @throws RefusedError naming all members if there is no match */
 function memberNamed({ members }: Pick<EtcdView, "members">, name: string): EtcdMemberView {
     const found = findMember({ members }, name);
     if (found !== undefined) return found;

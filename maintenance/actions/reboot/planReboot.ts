@@ -74,7 +74,7 @@ function selected(facts: DisruptionFacts, { selection, policy, runId }: PlanOpti
     };
 }
 
-/** A host that cannot be queried or cannot tell stays in the plan, so that the health checks refuse it. */
+/** A host whose need for a reboot is unknown stays in the plan, so that the health checks refuse it. */
 function mayNeedReboot({ rebootRequired, rebootUnknown, unreachable }: DisruptionFacts, host: string): boolean {
     return rebootRequired.includes(host) || rebootUnknown.includes(host) || host in unreachable;
 }

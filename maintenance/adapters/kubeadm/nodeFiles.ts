@@ -48,7 +48,7 @@ export class NodeFiles {
         return found;
     }
 
-    /** Only of a control plane. @throws Error for an image without a version */
+    /** The versions in a control plane's manifests. @throws Error for an image without a version */
     versions(): ManifestVersions {
         const hasMember = this.files.has("etcd.yaml") && !this.cluster.etcd?.external;
         const kubernetes = oldestFirst(CONTROL_PLANE.map((component) => this.image(component).version));

@@ -67,8 +67,9 @@ function destroying(attempt: { destroy(): void }): (error: unknown) => never {
 }
 
 /**
- * Has TLS delay its handshake until the request has the socket, as it does for a socket of its own. Current releases of Node.js 22
- * and 24 fail a request with "socket hang up" if its socket has unread data by then, which a fast server's handshake is.
+ * Makes TLS delay its handshake until the request has the socket, as it does for a socket of its own. Current releases
+ * of Node.js 22 and 24 fail a request with "socket hang up" if its socket already has unread data, such as a fast
+ * server's handshake.
  */
 function asConnecting(socket: Duplex): Duplex {
     setImmediate(() => {

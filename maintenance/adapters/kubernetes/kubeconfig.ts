@@ -37,7 +37,7 @@ export interface ClusterAccess extends Pick<KubeconfigSource, "remedies"> {
     readonly clientCertificate: string | undefined;
     /** Connects to an API server: through the kubeconfig's proxy, if it has one. */
     readonly dial: Dial;
-    /** Only with a credential plugin: has the next request get a new credential. */
+    /** Only with a credential plugin: makes the next request get a new credential. */
     readonly dropCredential?: () => void;
     /** If the API servers are reachable only through tunnels: their local URLs, which replace all other addresses. */
     readonly forwards?: readonly string[];

@@ -12,7 +12,7 @@ import { k8s } from "./client";
 const DEADLINE = Duration.seconds(90);
 
 /**
- * Has the cluster sign a kubelet's CSR for a client certificate, as it does for a joining node
+ * Asks the cluster to sign a kubelet's CSR for a client certificate, as for a joining node
  * (kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests, `kube-apiserver-client-kubelet`).
  * @param request the CSR in PEM
  * @returns the certificate in PEM

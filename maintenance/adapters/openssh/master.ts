@@ -17,8 +17,8 @@ export interface OpenSshSettings {
 }
 
 /**
- * Becomes ssh. A second process waits for the end of standard input, which also comes when quorate is killed. It then ends the process
- * group, including any ProxyCommand, and removes the directory.
+ * A wrapper script that execs ssh. A second process waits for the end of standard input, which also comes when quorate
+ * is killed. It then terminates the process group, including any ProxyCommand, and removes the directory.
  */
 const SUPERVISE = `directory=$1; shift
 exec 3<&0 </dev/null >/dev/null

@@ -160,7 +160,9 @@ class PooledRemote<C extends Connection> implements Remote, Tunnels {
     }
 }
 
-/** With the host key: a removed host must not get the connection to the machine that has its address now. */
+/**
+ * The key includes the host key: a removed host must not get the connection to the machine that has its address now.
+ */
 function keyOf(host: RemoteHost): string {
     return `${host.ssh.user}@${dialTarget(host)} ${host.ssh.hostKey}`;
 }

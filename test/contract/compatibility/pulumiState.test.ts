@@ -17,7 +17,7 @@ interface Registered {
     provider: string;
 }
 
-/** The engine makes these by itself, or reads them. */
+/** The engine creates or reads these resources itself. */
 const isRegistered = ({ type, urn }: StoredResource) =>
     !type.startsWith("pulumi:pulumi:") && !/::default(_[\d_]+)?$/.test(urn);
 /** Now part of a host's other steps. Without a delete command, they only leave the state. */
@@ -29,7 +29,7 @@ const nameOf = (urn: string) => urn.split("::").at(-1);
 const revealed = (value: object) =>
     JSON.parse(JSON.stringify(value, (_, inner) => (isSecret(inner) ? plain(inner) : inner)));
 
-/** Runs today's program on a stored stack. Each resource answers with its stored outputs, as one that needs no change does. */
+/** Runs today's program on a stored stack. Each resource returns its stored outputs, as an unchanged resource does. */
 async function up({ config, resources }: Stack, cluster: Stack) {
     const inputsOf = new Map<string, object>();
     const stack = resources[0]!.urn.split(/::?/)[2];

@@ -10,7 +10,7 @@ const names = (program: RecordedProgram) =>
     [...program.resources.keys()].filter((name) => name.includes("snapshot")).sort();
 
 describe("the snapshots of a cluster", () => {
-    it("add nothing to one that has no policy", async () => {
+    it("add no resource to a cluster without a snapshot policy", async () => {
         const { program } = await usual();
         assert.deepEqual(names(program), []);
     });

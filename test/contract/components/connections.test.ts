@@ -22,7 +22,7 @@ describe("connections to hosts", () => {
         }
     });
 
-    it("have no field that the plugin does not know: it would print them all", async () => {
+    it("have no field that is unknown to the plugin, whose error would print all fields", async () => {
         const { program } = await behindBastion();
         const known = ["dialErrorLimit", "host", "hostKey", "perDialTimeout", "port", "privateKey", "user"];
         for (const { proxy, ...connection } of connections(program)) {

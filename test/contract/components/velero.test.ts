@@ -25,7 +25,7 @@ const typesOf = ({ resources }: RecordedProgram) =>
     Object.fromEntries([...resources.values()].map(({ name, type }) => [name, type]));
 
 describe("the resources of VeleroBackups", () => {
-    it("are all there, also in a preview, and belong to it", async () => {
+    it("are all registered as its children, also in a preview", async () => {
         const program = await built();
         assert.deepEqual(typesOf(program), EXPECTED);
         assert.deepEqual(typesOf(await built({}, true)), EXPECTED);
@@ -57,7 +57,7 @@ describe("the resources of VeleroBackups", () => {
         }
     });
 
-    it("are none when the arguments are refused", async () => {
+    it("are not registered if the arguments are refused", async () => {
         const program = await RecordedProgram.of((options) =>
             assert.throws(() => new VeleroBackups("velero", { ...backupsArgs(), keepDays: 0 }, options), ConfigError),
         );

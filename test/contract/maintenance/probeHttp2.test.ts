@@ -32,7 +32,7 @@ describe("the prober's HTTP/2 client", function () {
         return web.close();
     });
 
-    /** Treats the next requests in these ways, and serves later ones. */
+    /** Handles the next requests with these handlers, and serves later ones normally. */
     function next(...handlers: Handler[]): void {
         web.handle = (request, response) => {
             requests += 1;

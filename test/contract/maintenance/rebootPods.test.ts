@@ -174,7 +174,7 @@ describe("pods over the Kubernetes API", () => {
         await assert.rejects(pods.evict(shop1, { dryRun: false }), /^ApiError: the API server returned 401/);
     });
 
-    it("names no PDB where a webhook cannot be asked by a dry run", async () => {
+    it("names no PDB if a webhook does not support dry runs", async () => {
         const pods = await evictionRefused(
             refusal(400, 'admission webhook "old.example.org" does not support dry run'),
         );
@@ -227,7 +227,7 @@ describe("pods over the Kubernetes API", () => {
         assert.deepEqual(await pods.unsettled([shop1]), []);
     });
 
-    it("knows a StatefulSet's new pod from the evicted one of the same name", async () => {
+    it("distinguishes a StatefulSet's new pod from the evicted pod of the same name", async () => {
         const endpoints = [{ addresses: [], conditions: {}, targetRef: { name: "db-0", uid: "uid-new" } }];
         const slice = { metadata: { name: "db-peers-x", namespace: "shop" }, addressType: "IPv4", endpoints };
         const set = { spec: { replicas: 1 }, status: { observedGeneration: 1, availableReplicas: 1 } };

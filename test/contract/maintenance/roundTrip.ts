@@ -34,7 +34,7 @@ export async function quorateExiting(
     return out;
 }
 
-/** Texts of an export by their files' names. */
+/** The contents of an export, by file name. */
 function texts(folder: string): Readonly<Record<string, string>> {
     const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".yaml"));
     return Object.fromEntries(files.sort().map((name) => [name, readFileSync(path.join(folder, name), "utf8")]));

@@ -24,7 +24,7 @@ type Tools = ReadonlyMap<string, string>;
 
 const addressOf = (name: string) => `127.0.2.${name.slice(-1)}`;
 
-/** Such a cluster for each test of a suite. @param tools the binaries of etcd's image, or of the hosts */
+/** Creates such a cluster for each test of a suite. @param tools the binaries of etcd's image, or of the hosts */
 export function existingMembers(installer: Installer, tools: () => Promise<Tools>): () => ExistingMembers {
     return startedForEachTest({
         tools,
@@ -49,7 +49,7 @@ export class ExistingMembers {
         private readonly peerPort: number,
     ) {}
 
-    /** SSH to those that are not lost, by address. */
+    /** SSH to the hosts that are not lost, by address. */
     readonly remote: Remote = new DetachedHost({
         exec: async ({ name, address }, command, { stdin = "" } = {}) => {
             const found = NAMES.find((each) => addressOf(each) === address && !this.lost.has(each));

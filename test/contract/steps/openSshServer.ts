@@ -7,7 +7,7 @@ import { until } from "../../../lab/wait";
 import { freePort } from "./freePort";
 import { killAndWait } from "./killAndWait";
 
-/** Of `daemon`. sshd refuses `nobody`, whose account is locked. */
+/** The UID of `daemon`. sshd refuses `nobody`, whose account is locked. */
 const USER_ID = 1;
 /** The key types that a distribution generates, as `ssh-keygen -A` does. */
 export const HOST_KEY_TYPES = ["rsa", "ecdsa", "ed25519"] as const;

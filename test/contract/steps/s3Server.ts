@@ -30,7 +30,7 @@ const versitygw: Artifact = {
     },
 };
 
-/** The program, built when it is not in the cache. */
+/** The server's binary. Builds it if the cache lacks it. */
 export async function ensureS3Server(): Promise<string> {
     return path.join(await ensureArtifact(versitygw, new Progress()), "versitygw");
 }

@@ -34,7 +34,7 @@ const LOCAL = "https://127.0.0.1:2379";
 const ETCD_ADDRESSES = ["10.89.0.15", "10.89.0.16", "10.89.0.17"];
 const ETCD_URLS = ETCD_ADDRESSES.map((address) => `https://${address}:2379`);
 
-/** Changes a configuration to one whose etcd has hosts of its own. */
+/** Changes a configuration to external etcd. */
 export function externalEtcd(input: ClusterConfigInput): void {
     const [first] = input.hosts;
     assert.ok(first);
@@ -66,7 +66,7 @@ export function snapshotHost(host: () => BashHost): () => SnapshotHost {
     });
 }
 
-/** A pair of keys of age. */
+/** An age key pair. */
 export function ageKeys(): { readonly identity: string; readonly recipient: string } {
     const identity = execFileSync("age-keygen", { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] });
     return { identity, recipient: execFileSync("age-keygen", ["-y"], { input: identity, encoding: "utf8" }).trim() };
@@ -118,7 +118,7 @@ export class SnapshotHost {
         return this.host.read(SNAPSHOT_STATE);
     }
 
-    /** The member's own. */
+    /** The client URL of the host's etcd member. */
     get url(): string {
         return `https://127.0.0.1:${this.port}`;
     }
@@ -128,14 +128,14 @@ export class SnapshotHost {
         return this.tools.get(name) ?? "";
     }
 
-    /** The name of a new snapshot. */
+    /** Takes a snapshot, and returns its name. */
     create(): string {
         const { code, stdout, stderr } = this.snapshot("create");
         assert.equal(code, 0, stderr);
         return stdout.trim();
     }
 
-    /** Runs a script of maintenance, which asks this host's own member. */
+    /** Runs a maintenance script against this host's member. */
     maintain(script: string): Finished {
         return this.host.run(this.forMember(script));
     }
@@ -184,7 +184,7 @@ export class SnapshotHost {
         for (const [name, content] of Object.entries(files)) this.host.write(`/etc/kubernetes/${name}`, content, 0o600);
     }
 
-    /** As an inventory has it. */
+    /** The CA hash, in the inventory's format. */
     caHash(): string {
         const der = `openssl pkey -in ${this.host.at("/etc/kubernetes/pki/ca.key")} -pubout -outform DER`;
         return `sha256:${execFileSync("bash", ["-c", `${der} | sha256sum`], { encoding: "utf8" }).split(" ")[0]}`;

@@ -97,7 +97,7 @@ describe("pulumi preview --policy-pack policies", function () {
             assert.deepEqual(left.map(short), []);
         });
 
-        it("finds something by every rule of the pack, and puts it at the resource", () => {
+        it("has a finding for every rule of the pack, each at its resource", () => {
             assert.deepEqual(
                 RULES.map(({ name }) => name).filter((name) => found(checked, name).length === 0),
                 [],
@@ -132,18 +132,18 @@ describe("pulumi preview --policy-pack policies", function () {
             checked = await check(program("bad"), { args: ["--policy-pack-config", "policies.json"] });
         });
 
-        it("lets pass what is advisory and leaves out what is disabled", () => {
+        it("passes with advisory findings, and skips disabled rules", () => {
             assert.equal(checked.code, 0, checked.output);
             assert.deepEqual(found(checked, "image-tag"), []);
         });
 
-        it("takes the thresholds", () => {
+        it("applies the configured thresholds", () => {
             const words = found(checked, "replicas").map(({ message }) => message);
             assert.ok(words.some((message) => /shop\/cart: has 4 replicas; write 5 or more/.test(message)));
             assert.match(found(checked, "odd-etcd").map(short).join(), /write 1 or 3/);
         });
 
-        it("remedies where that is safe, so that nothing is left to find", () => {
+        it("remediates where that is safe, which leaves no finding", () => {
             for (const rule of ["budget-unhealthy-pods", "pre-stop-fits-grace"]) {
                 assert.deepEqual(found(checked, rule).map(short), []);
                 assert.ok(checked.log.includes(`"policyName":"${rule}"`), rule);

@@ -38,7 +38,7 @@ class Refusal extends Error {
     }
 }
 
-/** As much of an API server as the plugin's contract needs: objects in memory, create, apply, dry run, watch, delete. */
+/** A minimal API server for the plugin's contract: objects in memory, create, apply, dry run, watch, delete. */
 export class FakeApiServer {
     readonly objects = new Map<string, StoredObject>();
     readonly requests: SeenRequest[] = [];
@@ -57,7 +57,7 @@ export class FakeApiServer {
         await new Promise((resolve) => this.server.close(resolve));
     }
 
-    /** A kubeconfig that leads here. */
+    /** A kubeconfig for this server. */
     get kubeconfig(): string {
         const server = `http://127.0.0.1:${(this.server.address() as AddressInfo).port}`;
         return JSON.stringify({
@@ -75,7 +75,7 @@ export class FakeApiServer {
         return this.requests.filter((request) => request.method === method);
     }
 
-    /** Keeps an object as if it had always been there. */
+    /** Stores an object directly, without a request. */
     put(object: StoredObject): StoredObject {
         const [name] = this.find(object.apiVersion, ([, kind]) => kind === object.kind);
         const stored = this.stamp(object);
@@ -132,7 +132,7 @@ export class FakeApiServer {
             response.writeHead(code, { "Content-Type": "application/json" }).end(JSON.stringify(value));
         };
         try {
-            // No bytes are a valid protobuf message: an OpenAPI document without schemas.
+            // An empty body is a valid protobuf message: an OpenAPI document without schemas.
             if (seen.path === "/openapi/v2") response.end();
             else if (seen.query.has("watch")) serveWatch(response, () => this.answer(seen) as ObjectList);
             else answer(200, this.answer(seen));

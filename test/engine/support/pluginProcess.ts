@@ -24,7 +24,7 @@ export function pluginCommand(variable: string, name: PluginCommand["name"]): Pl
     return { name, program: process.execPath, args: [standInProgram(name)] };
 }
 
-/** What diff said. */
+/** The result of the plugin's diff. */
 export interface Difference {
     readonly changes: boolean;
     /** Top-level properties or paths that need a replacement. */
@@ -171,7 +171,7 @@ export class PluginProcess {
         await answered<Empty>((done) => this.client.cancel(new Empty(), done));
     }
 
-    /** Interrupts the plugin and waits for its end. */
+    /** Interrupts the plugin, and waits until it exits. */
     async stop(): Promise<void> {
         this.client.close();
         if (this.process.exitCode !== null || this.process.signalCode !== null) return;

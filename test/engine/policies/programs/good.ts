@@ -8,7 +8,7 @@ function connection(host: string) {
     return { host, hostKey: HOST_KEY, proxy: { host: "bastion.example", hostKey: HOST_KEY } };
 }
 
-// A cluster by hand: balancers as a copied file and as a command, API servers and etcd by kubeadm.
+// A hand-written cluster: load balancers as a copied file and as a command, API servers and etcd by kubeadm.
 const backend = `
 defaults
     mode tcp
@@ -48,7 +48,7 @@ kubeadm init --config kubeadm.yaml`,
 );
 const fact = new command.remote.Command("fact", { connection: connection("192.0.2.31"), create: "hostname" });
 
-// A workload by hand; what only the update will know must be no finding.
+// A hand-written workload. Values that are unknown in a preview must cause no finding.
 const namespace = new k8s.core.v1.Namespace("shop", { metadata: { name: "shop" } });
 const labels = { app: "web" };
 const metadata = { name: "web", namespace: namespace.metadata.name };
