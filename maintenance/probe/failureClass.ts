@@ -1,4 +1,7 @@
-/** Why a request failed. */
+/**
+ * Why a request failed. `cut`: the response was truncated. `status`: it had an unexpected HTTP status. `unseen`: a watch
+ * did not deliver an event. `lost`: an acknowledged write is missing. `names`: a DNS lookup failed.
+ */
 export const FAILURE_CLASSES = [
     "refused",
     "reset",

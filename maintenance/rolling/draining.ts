@@ -88,7 +88,7 @@ export const DRAIN: Steps = [
     ]),
 ];
 
-/** What actions that drain nodes share. A step drains if it runs the sequence of its role. */
+/** The engine hooks of every action that drains nodes. A step drains if its sequence is named after its hosts' role. */
 export const DRAINING: Pick<
     ScheduledAction,
     "markPending" | "cleanUp" | "nextBatch" | "awaitNext" | "startsOver" | "verify"
@@ -98,7 +98,8 @@ export const DRAINING: Pick<
         if (why === "") await recordDisruption(run, next);
         return why;
     },
-    // A check may fail because of the interrupted drain, or of anything that has happened since.
+    // A resumed run first rolls back its hosts in progress if a health check fails. The cause may be the interrupted
+    // drain, or anything that has happened since.
     async startsOver({ plan, ports, reporter }) {
         if (drainedHosts(plan).length === 0) return false;
         const failures = await ports.health.results().then(healthFailures, (error: unknown) => [errorLine(error)]);

@@ -105,7 +105,7 @@ export function markDrainedScript(isDrained: boolean): string {
     );
 }
 
-/** Builds a script that changes a stopped member's data, and the API server files that go with it. */
+/** The settings and shell functions for changing a stopped member's data, and the API server files that go with it. */
 function dataOf(topology: EtcdTopology, run: string, host?: MemberHost): MemberProcess {
     const { settings, functions } = memberProcess(topology, host);
     return {

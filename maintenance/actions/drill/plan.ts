@@ -18,10 +18,13 @@ export interface PlacedFault {
 /** The cluster's ports, and those of a drill. */
 export type DrillPorts = ClusterPorts & { readonly faults: FaultControl };
 
-/** A fault outlasts its drill's outage limits, and its detection, by this much. Otherwise its end would hide a failure. */
+/**
+ * A fault is held this much longer than the allowed outage and the expected detection time. If it ended sooner, a
+ * cluster that never fails over would pass.
+ */
 export const MARGIN = Duration.seconds(3);
 const MIN_HOLD_SECONDS = 12;
-/** The time that quorate has to revert a fault before its host does. */
+/** Each host reverts its fault by itself, in case quorate dies. quorate has this long to revert it first. */
 const EXPIRY = Duration.seconds(15);
 /** How many hosts are checked as candidates for a fault. */
 const MAX_CANDIDATES = 7;

@@ -29,6 +29,7 @@ export function upDuringRebootCases(lab: ClusterLab): void {
         for (const host of ["w3", "lb2"]) await assertClean(lab, host);
     });
 
+    /** Runs `pulumi up` during a paused reboot, which must refuse it, and again after the reboot has finished. */
     async function upBesideAndAfter(): Promise<void> {
         const run = await HeldRun.start(lab, "w1");
         try {

@@ -13,6 +13,7 @@ import { Duration } from "../../../model/duration";
 import { HandHosts, recordingLog } from "./rebootHosts";
 
 const PAUSE = Duration.seconds(10);
+/** @param way `a` waits a fixed 30 s, `b` also controls the load balancers, and `c` waits until the node is Ready */
 const loop = (way: "a" | "b" | "c", hosts: readonly string[]) => ({
     steps: WAYS[way].steps ?? [],
     hosts,
@@ -41,7 +42,7 @@ describe("a manual reboot loop", () => {
         assert.equal(end - start, 70_000);
     });
 
-    it("knows when the host was back, although it does not wait for it", async () => {
+    it("records when the host was back, although it does not wait for it", async () => {
         const hosts = new HandHosts({ bootSeconds: 5, readySeconds: 3 });
         const log = recordingLog(hosts.clock);
         await handLoop(loop("a", ["w1"]), hosts, log);
@@ -65,7 +66,7 @@ describe("a manual reboot loop", () => {
         assert.equal(hosts.done.at(-1), "ingress cp1 ready");
     });
 
-    it("that waits for Ready uncordons as soon as the node is", async () => {
+    it("uncordons as soon as the node is Ready, if it waits for that", async () => {
         const hosts = new HandHosts({ bootSeconds: 5, readySeconds: 3 });
         const { start, end } = await handLoop(loop("c", ["w1", "w2"]), hosts, recordingLog(hosts.clock));
         assert.equal(end - start, 16_000);
@@ -77,7 +78,7 @@ describe("a manual reboot loop", () => {
         assert.equal(hosts.done.filter((line) => line.startsWith("kubectl drain")).length, 3);
     });
 
-    it("fails with what it saw last when kubectl never succeeds", async () => {
+    it("fails with the last error when kubectl never succeeds", async () => {
         const hosts = new HandHosts({ bootSeconds: 5, readySeconds: 3, kubectlFailures: Infinity });
         const log = recordingLog(hosts.clock);
         await assert.rejects(handLoop(loop("c", ["w1"]), hosts, log), /kubectl drain w1 to succeed.*no answer/);

@@ -79,7 +79,7 @@ const CASES: readonly (readonly [title: string, change: Partial<DisruptionFacts>
         /w3: the node is not Ready \(disk full\)/,
     ],
     [
-        "a node whose Ready is of before its host's boot",
+        "a node whose Ready condition predates its host's boot",
         nodes("w3", { bootId: "boot-0" }),
         "w1",
         /w3: its kubelet has not reported since the host's boot: read `journalctl -u kubelet`/,
@@ -91,7 +91,7 @@ const CASES: readonly (readonly [title: string, change: Partial<DisruptionFacts>
         /cp1: the cluster has no such node/,
     ],
     [
-        "a node cordoned by somebody",
+        "a node cordoned by an operator",
         nodes("w3", { cordoned: true }),
         "w1",
         /w3: the node is cordoned: wait for .*kubectl uncordon w3/,
@@ -103,7 +103,7 @@ const CASES: readonly (readonly [title: string, change: Partial<DisruptionFacts>
         /by run run-0, which has not finished: wait for it; if its process is gone, run `quorate resume`/,
     ],
     [
-        "a balancer that does not answer",
+        "an unreachable load balancer",
         { balancers: [{ balancer: "lb2", unreachable: "no socket", servers: [] }] },
         "w1",
         /lb2: HAProxy's servers are unknown \(no socket\)/,
@@ -116,13 +116,13 @@ const CASES: readonly (readonly [title: string, change: Partial<DisruptionFacts>
     ],
     ["an API server that is down", servers("k8s-api/cp3", { up: false }), "cp1", /lb1: server k8s-api\/cp3 is down/],
     [
-        "an ingress server set to maint by somebody",
+        "an ingress server set to maint by an operator",
         servers("ingress-http/cp3", { administrative: "maint" }),
         "w1",
         /lb1: server ingress-http\/cp3 is set to maint/,
     ],
     [
-        "its own ingress server set to maint by somebody",
+        "its own ingress server set to maint by an operator",
         servers("ingress-http/cp1", { administrative: "maint" }),
         "cp1",
         /lb1: server ingress-http\/cp1 is set to maint/,
@@ -139,7 +139,7 @@ const CASES: readonly (readonly [title: string, change: Partial<DisruptionFacts>
         /backend ingress-http: no server is up on lb1 and lb2: install an ingress controller, or set endpoint.ingress: \[\]/,
     ],
     [
-        "a budget that blocks",
+        "a PDB that allows no eviction",
         { blocked: [{ pod: samplePod("w1", "a"), budget: "shop/shop", reason: "needs 3" }] },
         "w1",
         /PodDisruptionBudget shop\/shop blocks pod shop\/a on w1 \(needs 3\): run more replicas/,
@@ -157,7 +157,7 @@ const CASES: readonly (readonly [title: string, change: Partial<DisruptionFacts>
         /pod shop\/a of w1 fits onto no other node/,
     ],
     [
-        "nodes that have as many pods as they take",
+        "nodes that have reached maxPods",
         {
             nodes: sampleDisruptionFacts().nodes.map((node) => ({ ...node, podRoom: node.name === "w2" ? 1 : 0 })),
             pods: [samplePod("w1", "a"), samplePod("w1", "b")],
@@ -237,7 +237,7 @@ describe("before a host is taken down", () => {
 
     for (const [whose, cordonedByRun] of [
         ["by this run", "run-1"],
-        ["by a person (F55)", undefined],
+        ["by an operator (F55)", undefined],
     ] as const) {
         it(`a node that was cordoned ${whose} and is in maintenance does not block it`, () => {
             const facts = sampleDisruptionFacts(nodes("w3", { cordoned: true, cordonedByRun, ready: false }));
