@@ -1,3 +1,4 @@
+import { Duration } from "../../../model/duration";
 import { type ClusterInventory, inventoryMembers } from "../../../model/inventory";
 import { etcdctlScript } from "../../../steps/etcd/etcdctlCommand";
 import { profileOf } from "../../../steps/hostProfile";
@@ -9,6 +10,9 @@ import { parseMemberList } from "./etcdOutput";
 
 /** What is wrong with such a member, for messages. */
 export const EMPTY_CLUSTER = "its etcd member has lost its data, and has started an empty cluster";
+
+/** Short, because a leader with a slow disk must not delay its own status for long. */
+const DATA_TIMEOUT = Duration.seconds(5);
 
 /** {@link Etcd} for the members of one cluster. */
 export interface ClusterEtcd extends Etcd {
@@ -26,10 +30,12 @@ export function openClusterEtcd(remote: Remote, inventory: ClusterInventory): Cl
     const hosts = inventoryMembers(inventory).filter((host) => !profileOf(host).hasManagedMember);
     if (hosts.length < 2) return { ...etcd, runsEmptyCluster: () => Promise.resolve(false) };
 
+    // If the check fails, the member list decides alone.
     const lacksData = async (name: string) => {
         const host = hosts.find((each) => each.name === name);
-        const what = "checking etcd's data";
-        return host !== undefined && (await execOk(remote, host, hasDataScript(inventory, host), { what })) === "";
+        if (host === undefined) return false;
+        const script = hasDataScript(inventory, host);
+        return (await execOk(remote, host, script, { timeout: DATA_TIMEOUT }).catch(() => "")) === "";
     };
     const isAlone = (on: RemoteHost, url?: string) =>
         execOk(remote, on, etcdctlScript(on, "member list -w json", url === undefined ? undefined : [url]))
@@ -56,6 +62,8 @@ export function openClusterEtcd(remote: Remote, inventory: ClusterInventory): Cl
             return health.healthy && (await runsEmptyCluster(on)) ? failed : health;
         },
         async healthAt(on, clientUrls) {
+            // After a recovery, `on` is the only member.
+            if (clientUrls.length < 2) return etcd.healthAt(on, clientUrls);
             const checks = [...(await etcd.healthAt(on, clientUrls))].map(async ([url, health]) => {
                 const host = inventory.etcd.members.find(({ clientUrl }) => clientUrl === url)?.host;
                 // `on` has listed these members, so one that lists only itself is in another cluster, whatever its data.
