@@ -24,11 +24,11 @@ const workOf = (run: string, host: MemberHost) => ({ work: `${layoutOf(host).etc
 /** An address as a certificate SAN. */
 const asName = (address: string) => `IP:${address}`;
 
-/** Prints what is left of a host's etcd member. For another installer's, `data-problem` and `join-problem` follow, each with any reason. */
+/** Prints what is left of a host's etcd member. For another installer's, `data-problem` and `join-problem` come first, each with any reason. */
 export function lookForDataScript(topology: EtcdTopology, host: MemberHost = {}): string {
     const { settings, functions } = memberProcess(topology, host);
-    const problems = [MEMBER_PROBLEMS, 'echo "data-problem $(data_problem)"', 'echo "join-problem $(join_problem)"'];
-    const texts = [hasDataFunction(host), load("look.sh"), ...(profileOf(host).hasManagedMember ? [] : problems)];
+    const problems = profileOf(host).hasManagedMember ? [] : [MEMBER_PROBLEMS, load("showProblems.sh")];
+    const texts = [hasDataFunction(host), ...problems, load("look.sh")];
     return maintenanceScript("look-for-data", settings, ...functions, ...texts);
 }
 

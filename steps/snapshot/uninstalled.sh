@@ -113,7 +113,8 @@ peer_of() { printf '%s\n' "$peer_url"; }
 is_restorable() {
     require "install it on every control plane" kubectl || return
     has_member || { fail "${unit:-$manifest} is missing; restore it first"; return 1; }
-    [ -z "$(data_problem)" ] || fail "$(data_problem); $manual_restore"
+    [ -z "$(data_problem)" ] || { fail "$(data_problem); $manual_restore"; return 1; }
+    [[ -z $has_peers || -z $(start_problem) ]] || fail "$(start_problem); remove that flag first"
 }
 
 # shellcheck disable=SC2034 # the other parts read these

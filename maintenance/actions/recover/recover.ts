@@ -161,6 +161,7 @@ async function readRemnants(
         inventoryMembers(inventory).map(async ({ name: host }) => {
             if (failures.has(host)) return { host, isGone: true, data: undefined };
             const { isMember, data, ...problems } = await ports.recovery.remains(host);
+            if (!isMember && gone.includes(host)) return { host, isGone: true, data: undefined };
             return { host, isGone: !isMember, data: gone.includes(host) ? undefined : data, ...problems };
         }),
     );

@@ -35,7 +35,7 @@ export function openRecovery(remote: Remote, inventory: ClusterInventory): Recov
             const [dataProblem, joinProblem] = [/^data-problem (.+)$/m, /^join-problem (.+)$/m].map(
                 (line) => line.exec(output)?.[1],
             );
-            return { isMember: output.startsWith("member\n"), data, dataProblem, joinProblem };
+            return { isMember: /^member$/m.test(output), data, dataProblem, joinProblem };
         },
         async lastEntry(host) {
             const script = showLastEntryScript(inventory, at(host));

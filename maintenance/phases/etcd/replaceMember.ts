@@ -124,9 +124,8 @@ const addLearner: Phase<ReplaceScope> = {
     async run(scope) {
         const { host, ports } = scope;
         const own = (await ports.etcd.view()).members.find((member) => member.host === host.name);
-        if (!(own?.started && (await progressOf(scope)).begun))
-            await ports.replacement.begin(host.name, await ports.membership.expect(host.name));
-        await ports.replacement.finishJoin(host.name);
+        if (own?.started && (await progressOf(scope)).begun) return;
+        await ports.replacement.begin(host.name, await ports.membership.expect(host.name));
     },
 };
 
@@ -135,7 +134,11 @@ export const promoteLearner: Phase<HostScope<RecoveryContext<unknown>>> = {
     name: "promote",
     purpose: "change",
     title: ({ host }) => `promote the learner on ${host.name} to a voting member`,
-    run: ({ host, ports, progress }) => ports.membership.promote(host.name, (line) => progress.report(line)),
+    async run({ host, ports, progress }) {
+        // It may restart the member, so it comes first, also when `quorate etcd promote` follows an interrupted replacement.
+        await ports.replacement.finishJoin(host.name);
+        await ports.membership.promote(host.name, (line) => progress.report(line));
+    },
 };
 
 const startServers: Phase<ReplaceScope> = {

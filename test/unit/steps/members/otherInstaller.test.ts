@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
 import { openRecovery } from "../../../../maintenance/adapters/host/recoveryControl";
 import { inventoryHost } from "../../../../maintenance/adapters/ssh/inventoryHost";
 import {
@@ -7,6 +8,7 @@ import {
     layAsideScript,
     showReplacementScript,
 } from "../../../../steps/members/memberScripts";
+import { uninstalledCall } from "../../../../steps/snapshot/uninstalledProgram";
 import { kubeadmInventory } from "../../../fakes/kubeadmCluster";
 import { bashRemote } from "../../maintenance/adapters/bashRemote";
 import { bashHost } from "../bashHost";
@@ -31,6 +33,9 @@ const LAYOUTS = [
             [POD.replace(`dir=${DATA}`, "dir=/data"), /data directory \/data, but layout.etcdDataDirectory is/],
             [POD.replace(`path: ${DATA}`, `path: ${DATA}-restored`), /mounts another directory/],
             [POD.replace("- etcd", "- /bin/wrapper"), /does not start etcd as kubeadm writes it/],
+            [POD.replace("- etcd\n", "$&    - --force-new-cluster\n"), /has --force-new-cluster/],
+            [POD.replace("- etcd\n", "$&    - --force-new-cluster=false\n    # - --force-new-cluster\n"), /^$/],
+            [POD.replace("- etcd\n", "$&    - --config-file=/etc/etcd.yml\n"), /reads a configuration file/],
         ],
     },
     {
@@ -42,6 +47,9 @@ const LAYOUTS = [
         problems: [
             [`${VARIABLES}ETCD_WAL_DIR="/wal"`, /separate WAL directory/],
             [`${VARIABLES}FLAGS=--initial-cluster a=https://a`, /has --initial-cluster as a flag/],
+            [`${VARIABLES}ETCD_FORCE_NEW_CLUSTER="true"`, /has --force-new-cluster/],
+            [`${VARIABLES}ETCD_CONFIG_FILE=/etc/etcd.yml`, /reads a configuration file/],
+            ["ETCD_NAME=etcd1", /sets neither --data-dir nor ETCD_DATA_DIR/],
         ],
     },
 ] as const;
@@ -100,6 +108,22 @@ for (const { kind, layout, file, content, firstStart, problems } of LAYOUTS)
                 configure(text);
                 assert.match((await problem()) ?? "", expected);
             }
+        });
+
+        it("is not restored with --force-new-cluster, which would split the cluster", () => {
+            host().fake("kubectl");
+            configure(`${content}    - --force-new-cluster\n`);
+            const { code, stderr } = host().run(uninstalledCall(["prepare"], inventory, cp1));
+            assert.deepEqual([code, /has --force-new-cluster.*remove that flag/.test(stderr)], [1, true], stderr);
+        });
+
+        it("reports data whose manifest or unit is missing, so that no recovery gives it up unasked", async () => {
+            rmSync(host().at(file));
+            host().fake("systemctl", "echo masked");
+            assert.match((await recovery().remains("cp1")).dataProblem ?? "", /has etcd data, but no.*--gone/);
+            rmSync(host().at(`${DATA}/member`), { recursive: true });
+            const { isMember, dataProblem } = await recovery().remains("cp1");
+            assert.deepEqual([isMember, dataProblem], [false, undefined]);
         });
 
         it("fails before a recovery stops it, if no tool can restore its data", async () => {

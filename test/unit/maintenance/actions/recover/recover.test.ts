@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { replaceJob } from "../../../../../maintenance/actions/etcd/members";
+import { promoteJob, replaceJob } from "../../../../../maintenance/actions/etcd/members";
 import { hasQuorum, recoverJob } from "../../../../../maintenance/actions/recover/recover";
 import { OtherMachineError, RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
 import type { SshCluster } from "../../../../../maintenance/engine/session";
@@ -223,6 +223,26 @@ describe("etcd of another installer", () => {
             const { code, error } = await world.run((cluster) => recover(reporting(cluster, name, found)));
             assert.deepEqual([code, world.changes.length > 0], isRefused ? [4, false] : [0, true], error);
         });
+
+    it("gives up a host that has data but no manifest only if it is named with --gone", async () => {
+        const world = new EtcdWorld(kubeadmInventory());
+        world.lose("cp2");
+        world.host("cp3").etcdRuns = false;
+        const found = { isMember: false, data: undefined, dataProblem: "no manifest" };
+        const withGone = (...gone: string[]) =>
+            world.run((cluster) => recoverJob(reporting(cluster, "cp3", found), { gone }));
+        assert.match((await withGone()).error, /cp3: no manifest/);
+        assert.equal((await withGone("cp3")).error, "");
+    });
+
+    it("returns a learner to its installer's configuration before `etcd promote` gives it a vote", async () => {
+        const world = new EtcdWorld(kubeadmInventory());
+        await killAt(world, (cluster) => replaceJob(cluster, "cp2", { evenHealthy: true }), /^finishJoin/);
+        assert.equal(world.host("cp2").isJoining, true);
+        assert.equal((await world.run((cluster) => promoteJob(cluster, "cp2"))).error, "");
+        assert.equal((await world.continue("resume")).error, "");
+        world.assertHealthy("own");
+    });
 
     for (const [found, message] of [
         [{ joinProblem: "odd" }, /cp2: odd/],
