@@ -91,7 +91,8 @@ describe("--cluster", () => {
             [["upgrade"], /^quorate: upgrade refused: kubespray created prod; .*--packages; .*upgrade-cluster\.yml\n$/],
             [["reconcile"], /Kubespray's playbooks/],
         ] as const) {
-            const { code, err } = await quorate(...args, "--cluster", path);
+            // Should a refusal be lifted, the built-in client still connects to no host without its key.
+            const { code, err } = await quorate(...args, "--cluster", path, "--ssh", "builtin");
             assert.match(err, message);
             assert.equal(code, 4);
         }
