@@ -15,7 +15,7 @@ own_etcd() {
 # shellcheck disable=SC2317 # the snapshot script dispatches by name
 copy_etcd_from_image() {
     local image copied
-    image=$(sed -n 's/^ *image: *//p' "$manifest" "$kept" 2>/dev/null | head -n 1)
+    image=$(sed -n 's/^ *image: *//p' "${manifest?}" "${kept?}" 2>/dev/null | head -n 1)
     mkdir -p "$2" || return
     # An interrupted attempt may have left it mounted.
     timeout 60 ctr -n k8s.io images unmount --rm "$2" >/dev/null 2>&1

@@ -4,7 +4,7 @@ import { type ApiServerHost, KUBELET_RETURN } from "../apiServer/apiServerScript
 import { memberUnit } from "../host/hostUnits";
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
-import { clientsOf } from "../restore/restoreFiles";
+import { layoutClients } from "./layoutClients";
 import { type EtcdTopology, HOLD_MEMBER, type MemberHost, memberProcess } from "./memberProcess";
 
 const load = (name: string) => loadScript(__dirname, name);
@@ -44,7 +44,7 @@ export function finishJoinScript(topology: EtcdTopology, host: ApiServerHost): s
         "finish-join",
         { ...settings, ...waits, kubelet_return: KUBELET_RETURN },
         ...functions,
-        clientsOf(host),
+        layoutClients(host),
         load("finishJoin.sh"),
     );
 }

@@ -1,11 +1,9 @@
-import { layoutOf } from "../../model/hostLayout";
 import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import type { ClusterInventory } from "../../model/inventory";
 import type { ApiServerHost } from "../apiServer/apiServerScripts";
-import { FIND_ETCD_TOOL } from "../etcd/etcdctlCommand";
 import { profileOf } from "../hostProfile";
-import { loadScript, renderSettings, type ShellSettings } from "../hostScript";
-import { OWN_SERVERS } from "../maintenanceScript";
+import { loadScript, type ShellSettings } from "../hostScript";
+import { layoutClients } from "../members/layoutClients";
 
 /** What the scripts of a restore share. */
 
@@ -14,18 +12,7 @@ export const CLIENTS = loadScript(__dirname, "clients.sh");
 
 /** The shell functions `api` and `store` for a control plane; by default, for one that quorate has created. */
 export function clientsOf(host: ApiServerHost | undefined): string {
-    if (host === undefined || profileOf(host).hasEtcdctl) return CLIENTS;
-    const { apiPort, etcdEndpoint, etcdCaFile, etcdCertFile, etcdKeyFile } = layoutOf(host);
-    const settings = renderSettings({
-        api_server: `https://${host.address}:${apiPort}`,
-        etcd_flags: [
-            `--endpoints=${etcdEndpoint}`,
-            `--cacert=${etcdCaFile}`,
-            `--cert=${etcdCertFile}`,
-            `--key=${etcdKeyFile}`,
-        ],
-    });
-    return `${settings.join("\n")}\n${OWN_SERVERS}${FIND_ETCD_TOOL}${loadScript(__dirname, "layoutClients.sh")}`;
+    return host === undefined || profileOf(host).hasEtcdctl ? CLIENTS : layoutClients(host);
 }
 
 /** The function `install_keys`. */

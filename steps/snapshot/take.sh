@@ -53,8 +53,9 @@ contents() {
 # encrypt FILES: the database and what belongs to it; prints the sha256 of what it has made.
 encrypt() {
     timeout 3600 tar -cf - -C "$staging" etcd.db -C "$kubernetes" "$@" -C "$home" inventory.json |
-        zstd -q -1 | age "${recipients[@]/#/--recipient=}" >"$staging/$name$bundle" && digest <"$staging/$name$bundle" ||
-        fail "the snapshot could not be encrypted; check whether the disk is full: df $own_disk"
+        zstd -q -1 | age "${recipients[@]/#/--recipient=}" >"$staging/$name$bundle" ||
+        { fail "the snapshot could not be encrypted; check whether the disk is full: df $own_disk"; return 1; }
+    digest <"$staging/$name$bundle" || fail "the encrypted snapshot could not be read; check the disk: df $own_disk"
 }
 
 # taken_at: when the database was the member's.

@@ -16,7 +16,7 @@ import { releaseAddress } from "../../phases/address/releaseAddress";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { verify } from "../../phases/verify";
 import { ensureNotLeader, moveLeaderAway, runsMember } from "../../phases/etcd/moveLeaderAway";
-import { requireQuorumWithout } from "../../phases/gate/lastChecks";
+import { requireQuorumWithout } from "../../phases/lastChecks";
 import { rebootHost } from "../../phases/host/rebootHost";
 import type { StopOptions } from "../../cluster/hosts";
 import type { HostContext, HostScope } from "../../phases/hostScope";

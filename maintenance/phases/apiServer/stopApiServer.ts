@@ -3,7 +3,7 @@ import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { EndpointDownError, EndpointUnwatchedError } from "../../cluster/hosts";
 import { electsApiAddress } from "../../endpoints/design";
-import { requireOtherApiServer } from "../gate/lastChecks";
+import { requireOtherApiServer } from "../lastChecks";
 import type { HostScope } from "../hostScope";
 import { leaveServices } from "../pods/leaveServices";
 

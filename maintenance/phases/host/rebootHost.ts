@@ -11,7 +11,7 @@ import { DeadlineError, until } from "../../base/until";
 import { RebootInhibitedError } from "../../cluster/hosts";
 import { stopsApi } from "../../cluster/outages";
 import { awaitNonePending } from "../awaitNonePending";
-import { requireQuorumWithout } from "../gate/lastChecks";
+import { requireQuorumWithout } from "../lastChecks";
 import { leaveServices, orReconnect } from "../pods/leaveServices";
 import { apiBehindBalancers, leavesIngressRotation } from "../traffic/behindBalancers";
 import { runsMember, ensureNotLeader } from "../etcd/moveLeaderAway";

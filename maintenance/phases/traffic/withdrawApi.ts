@@ -2,7 +2,7 @@ import type { HostScope, RollingContext } from "../hostScope";
 import { END_CONNECTIONS_DEADLINE } from "../../endpoints/haproxy/haproxy";
 import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";
-import { requireOtherApiServer } from "../gate/lastChecks";
+import { requireOtherApiServer } from "../lastChecks";
 import { apiBehindBalancers } from "./behindBalancers";
 
 type Scope = HostScope<Omit<RollingContext, "settings"> & { readonly settings: unknown }>;

@@ -7,7 +7,9 @@ import { rightClusters, rightWorkloads } from "../hostile/rightConfigs";
 import { read, root } from "./manualText";
 
 const EXAMPLES = ["Pulumi.compact.yaml", "Pulumi.site.yaml", "Pulumi.small.yaml", "Pulumi.workloads.yaml"];
-const validate = new Ajv({ allErrors: true }).compile(JSON.parse(read("docs/reference/stack.schema.json")) as object);
+const validate = new Ajv({ allErrors: true, allowUnionTypes: true }).compile(
+    JSON.parse(read("docs/reference/stack.schema.json")) as object,
+);
 
 /** The schema violations of a stack file. */
 function wrong(file: unknown): string[] {

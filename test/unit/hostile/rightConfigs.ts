@@ -76,6 +76,7 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
                 sshAddress: "w3.mgmt.example",
                 sshUser: "ubuntu",
                 instanceId: "vm-7",
+                power: { agent: "/usr/sbin/fence_ipmilan", optionsFile: "/etc/quorate/ipmi", options: { ip: "bmc-7" } },
             },
             ...others,
         ],
@@ -116,6 +117,7 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
             },
         ],
         controlPlanes: NODE_SETTINGS,
+        power: { agent: "/usr/sbin/fence_redfish", optionsFile: "/etc/quorate/redfish" },
         ssh: { user: "deploy", proxy: { host: "bastion.example.org", user: "jump", hostKey: HOST_KEY } },
         endpoint: {
             ...sample.endpoint,

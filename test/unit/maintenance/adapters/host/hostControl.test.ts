@@ -94,9 +94,12 @@ describe("hosts over SSH", () => {
     });
 
     it("requests a reboot that survives the connection", async () => {
-        const remote = new FakeRemote({ "systemctl reboot": {} });
+        const remote = new FakeRemote({ "systemd-run": {} });
         assert.equal(await open(remote).reboot("w1"), true);
-        assert.match(remote.asked[0]?.command ?? "", /^systemd-run .*--no-block .* systemctl reboot$/m);
+        assert.match(
+            remote.asked[0]?.command ?? "",
+            /^verb='?reboot'?$[^]*^systemd-run .*--no-block .* systemctl "\$verb"$/m,
+        );
     });
 
     it("treats a connection that breaks during the request as a possible reboot, but no other error", async () => {

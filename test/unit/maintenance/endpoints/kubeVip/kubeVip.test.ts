@@ -207,7 +207,7 @@ describe("kube-vip's Service addresses", () => {
             for (const names of Object.values(sequences)
                 .map(phases)
                 .filter((each) => each.includes("stop-api-server")))
-                assert.match(names, /move-vip,move-service-addresses,stop-api-server/);
+                assert.match(names, /move-vip(-again)?,move-service-addresses\1,stop-api-server/);
         for (const { sequences } of [REBOOT, UPGRADE]) assert.match(phases(sequences.worker), /move-service-addresses/);
     });
 });

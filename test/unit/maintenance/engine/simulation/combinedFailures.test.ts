@@ -60,7 +60,10 @@ class Incident extends Operator {
     at(time, fail) {
         let now = this.world.now;
         const set = (next) => {
-            if (now < time && next >= time) ((now = time), fail());
+            if (now < time && next >= time) {
+                now = time;
+                fail();
+            }
             now = next;
         };
         Object.defineProperty(this.world, "now", { get: () => now, set, configurable: true });

@@ -1,11 +1,11 @@
-import { Duration } from "../../../model/duration";
-import { inventoryHosts } from "../../../model/inventory";
-import { errorLine } from "../../base/errorLine";
-import { RefusedError } from "../../base/refusedError";
-import { untilOrLast } from "../../base/until";
-import { isHealthyVoter } from "../../cluster/etcd";
-import { needsEveryMember } from "../../cluster/outages";
-import type { HostScope } from "../hostScope";
+import { Duration } from "../../model/duration";
+import { inventoryHosts } from "../../model/inventory";
+import { errorLine } from "../base/errorLine";
+import { RefusedError } from "../base/refusedError";
+import { untilOrLast } from "../base/until";
+import { isHealthyVoter } from "../cluster/etcd";
+import { needsEveryMember } from "../cluster/outages";
+import type { HostScope } from "./hostScope";
 
 // Another host can fail during the drain or the SIGTERM delay that follows a gate. These checks repeat only what keeps the API up,
 // right before the step that would take it down.
