@@ -9,6 +9,7 @@ import { debianEtcdTools } from "../contract/steps/etcdTools";
 import { DATA, type ExistingMembers, existingMembers, NAMES } from "../contract/steps/existingMembers";
 import { runJob, sshCluster } from "../contract/steps/runOnHosts";
 import { ageKeys, snapshotTools } from "../contract/steps/snapshotHost";
+import { fakeClock } from "../fakes/fakeClock";
 
 const TIMEOUT_MS = 20 * 60_000;
 
@@ -114,7 +115,9 @@ describe("Kubespray's units, with etcd 3.5", function () {
         assert.match((await runJob(promoteJob(open(cluster), "cp1"))).err, /is a voting member already/);
 
         cluster.lose("cp3");
-        await runJob(removeJob(open(cluster), "cp3"));
+        // The clock skips the 15 s in which a slow member could come back.
+        const { inventory, recovery } = open(cluster);
+        await runJob(removeJob({ inventory, recovery: { ...recovery, clock: fakeClock() } }, "cp3"));
         assert.equal((await cluster.etcdctl("cp1", "member", "list")).split("\n").length, 2);
     });
 
