@@ -108,9 +108,18 @@ const CAUSES: readonly Cause[] = [
         explains: ({ subject }) => subject === "Kubernetes",
     },
     {
-        matches: ({ check, found }) => check === "maintenance-lease" && found.startsWith("held"),
+        matches: ({ check, found }) => check === "maintenance-lease" && found.includes("not renewed"),
         explains: () => false,
         blocks: [GATED_CHANGE, "the Lease is released"],
+    },
+    {
+        // A run stops services and cordons nodes on purpose.
+        matches: ({ check, found }) => check === "maintenance-lease" && /^held(?!.*not renewed)/.test(found),
+        explains: () => false,
+        blocks: [
+            new RegExp(`${GATED_CHANGE.source}|\`(systemctl|kubectl uncordon)`),
+            "the run in progress has finished",
+        ],
     },
 ];
 

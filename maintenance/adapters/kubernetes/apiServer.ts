@@ -26,7 +26,7 @@ async function authenticated({ address, port, identity }: ApiServerPath, access:
         return { status: 200, answer: (await readBody(api, { path: "/readyz", accept: "*/*" })).toString() };
     } catch (error) {
         if (!(error instanceof ApiError)) throw error;
-        return { status: error.code, answer: error.reason.split("\n", 1)[0] ?? "" };
+        return { status: error.code, answer: summaryOf(error.reason) };
     }
 }
 
@@ -57,7 +57,7 @@ function readiness(
                     clearTimeout(timer);
                     resolve({
                         status: response.statusCode ?? 0,
-                        answer: Buffer.concat(chunks).toString("utf8").split("\n", 1)[0] ?? "",
+                        answer: summaryOf(Buffer.concat(chunks).toString("utf8")),
                         milliseconds: Math.round(performance.now() - started),
                         certificateProblem: problem,
                         certificateNotAfter: new Date(certificate.valid_to),
@@ -80,4 +80,9 @@ function readiness(
 function certificateProblem(socket: TLSSocket, certificate: PeerCertificate, identity: string): string {
     if (!socket.authorized) return `not trusted by the cluster's CA (${String(socket.authorizationError)})`;
     return checkServerIdentity(identity, certificate as DetailedPeerCertificate)?.message ?? "";
+}
+
+/** The first failing check in a response of `/readyz`, or else its first line. */
+function summaryOf(body: string): string {
+    return /^\[-\].*/m.exec(body)?.[0] ?? body.split("\n", 1)[0] ?? "";
 }

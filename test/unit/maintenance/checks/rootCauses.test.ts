@@ -385,3 +385,16 @@ describe("status with a node where pods cannot start", () => {
         assert.match(text, /^WARNING .*pods is forbidden/m);
     });
 });
+
+describe("status while a run reboots a host", () => {
+    const adviceFor = (lease) =>
+        diagnosed([
+            set("units", "w1", querySucceeded({ kubelet: "inactive" })),
+            () => ({ lease: querySucceeded(sampleLease(lease)) }),
+        ]).advice;
+
+    it("advises starting a service by hand only once the run has finished, or has stopped renewing its lock", () => {
+        assert.match(adviceFor({}), /^once the run in progress has finished, .*`systemctl start kubelet`/m);
+        assert.match(adviceFor({ renewedAt: days(-1) }), /^read .*`systemctl start kubelet`/m);
+    });
+});

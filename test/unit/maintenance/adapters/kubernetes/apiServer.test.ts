@@ -61,7 +61,8 @@ describe("checking an API server's /readyz", () => {
     });
 
     it("reports the failing checks", async () => {
-        const path = await start(authority, { "/readyz": { status: 500, body: "[-]etcd failed\n[+]log ok\n" } });
+        const body = "[+]ping ok\n[-]etcd failed\n[+]log ok\nreadyz check failed\n";
+        const path = await start(authority, { "/readyz": { status: 500, body } });
         const readiness = await readReadiness(
             { certificateAuthority: authority.pem, dial: dialDirectly },
             TIMEOUT,
