@@ -4,11 +4,16 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Writable } from "node:stream";
+import { ConfigError } from "../../model/configError";
 import { Duration } from "../../model/duration";
 import { errorLine } from "../base/errorLine";
+import type { Io } from "../base/io";
 import { streamedBytes } from "../base/textFile";
 import type { ProberResult, Prober } from "../engine/prober";
-import { valuesOf } from "../probe/applications";
+import { applicationsOf, valuesOf } from "../probe/applications";
+import { readCaFile } from "../probe/caFile";
+import { parseEndpoint } from "../probe/clusterTargets";
+import { firstHandshake, trusting } from "../probe/firstHandshake";
 import { BUDGET_QUERY } from "../probe/interimBudget";
 import { parseProbeReport } from "../probe/reportShape";
 import { COUNTS_REPORT, type RequestCounts } from "../probe/requestCounts";
@@ -18,6 +23,7 @@ import { isApiOnly, runVerdict } from "../report/runVerdict";
 import { entryArguments } from "./installation";
 import type { RunOptions } from "./options/runOptions";
 
+const HANDSHAKE_TIMEOUT = Duration.seconds(5);
 const QUERY_TIMEOUT = Duration.seconds(30);
 /** A prober that should stop, and reports nothing for this long, is killed. The report of a long run takes many seconds to write. */
 const STOP_TIMEOUT = Duration.seconds(120);
@@ -91,6 +97,28 @@ export function startProber(
             ),
         );
     });
+}
+
+/**
+ * Checks the certificates of a new run's applications, before its plan is shown. A dry run only warns.
+ * @throws ConfigError for a certificate that would keep the prober from starting
+ */
+export async function checkCertificates(options: RunOptions, io: Io): Promise<void> {
+    const { probeIngress, probeIngressHost, probeCaFile } = options;
+    // A timer may have nothing to do, or a run to finish.
+    if (!options.probe || options.unattended) return;
+    for (const { url, host } of applicationsOf(probeIngress, probeIngressHost)) {
+        if (!/^(https|wss):/i.test(url) || !URL.canParse(url)) continue;
+        const secureContext = trusting(
+            probeCaFile === undefined ? undefined : readCaFile(probeCaFile, "--probe-ca-file"),
+        );
+        const endpoint = { ...parseEndpoint(url, host), secureContext };
+        await firstHandshake(endpoint, HANDSHAKE_TIMEOUT.milliseconds, "--probe-ingress").catch((error: unknown) => {
+            if (!options.dryRun || !(error instanceof ConfigError)) throw error;
+            for (const { path, message } of error.problems)
+                io.stderr.write(`quorate: warning: the run would not start: ${path}: ${message}\n`);
+        });
+    }
 }
 
 /** A prober that is killed may leave half a line. */

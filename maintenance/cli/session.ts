@@ -26,7 +26,7 @@ import { resolveHosts, resolveOneHost } from "./hostSelection";
 import { withHosts } from "./hostsOfCluster";
 import { matchedRemote, REFUSES } from "./matchClusterFile";
 import { openRemote } from "./openRemote";
-import { startProber } from "./proberProcess";
+import { checkCertificates, startProber } from "./proberProcess";
 import { proberOptionsOf, type RunOptions, type SessionOptions } from "./options/runOptions";
 import { knownDrains, namesDrainedHost } from "../rolling/drained";
 import { refuseUnknownHosts } from "../rolling/rolling";
@@ -144,6 +144,11 @@ export async function probedSession(cluster: MaintenanceCluster, options: Sessio
     };
 }
 
+async function newRunSession(cluster: MaintenanceCluster, options: RunOptions, io: Io): Promise<Session> {
+    await checkCertificates(options, io);
+    return probedSession(cluster, options, io);
+}
+
 /** Runs a job that needs only SSH, and sets the exit status. */
 export async function runOnHosts(
     options: SessionOptions,
@@ -169,7 +174,7 @@ export async function rebootCluster(
             await resolveHosts(options, cluster),
             io,
         ),
-        await probedSession(cluster, options, io),
+        await newRunSession(cluster, options, io),
     );
 }
 
@@ -181,7 +186,7 @@ export async function upgradeCluster(
 ): Promise<number> {
     return run(
         actions.upgradeJob(cluster, await resolveHosts(options, cluster), io),
-        await probedSession(cluster, options, io),
+        await newRunSession(cluster, options, io),
     );
 }
 
@@ -199,5 +204,5 @@ export async function renewCerts(
     if (options.clusterFile && cluster.inventory.foundingId === undefined) throw incompleteFileError("certs renew");
     const isNamed = !options.unattended && request.host.length > 0;
     const action = isNamed && namesDrainedHost(request.host, await knownDrains(cluster)) ? CERTS_DRAINED : undefined;
-    return run(actions.certsJob(cluster, request, io, action), await probedSession(cluster, options, io));
+    return run(actions.certsJob(cluster, request, io, action), await newRunSession(cluster, options, io));
 }

@@ -137,9 +137,9 @@ function servingNodePods({ serving, manager }: WorkloadFacts): WorkloadFinding[]
 }
 
 function missingCpuRequests({ warnings }: WorkloadFacts): WorkloadFinding[] {
-    return warnings.map(({ rule, subject, cause, evidence, next }) => {
+    return warnings.map(({ rule, subject, evidence, next }) => {
         const [kind, namespace = "", name] = subject.split(/[ /]/);
-        const detail = [...evidence, cause].join("; ");
+        const detail = evidence.join("; ");
         return {
             check: rule,
             effect: "fails-requests",

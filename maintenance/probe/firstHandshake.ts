@@ -1,4 +1,4 @@
-import type { TLSSocket } from "node:tls";
+import { createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
 import { ConfigError } from "../../model/configError";
 import { errorLine } from "../base/errorLine";
 import { printable } from "../base/textWidth";
@@ -29,13 +29,23 @@ const CAUSES: readonly (readonly [RegExp, string, string])[] = [
     [/^/, "is not valid", "replace it on the server"],
 ];
 
+/** Trusts these certificates, by default the public CAs. As in Go, a trusted certificate need not be a root. */
+export function trusting(ca: string[] | undefined): SecureContext {
+    return createSecureContext(ca && { ca, allowPartialTrustChain: true });
+}
+
 /**
  * Verifies the server's certificate before the measurement.
  * @param timeout milliseconds
+ * @param option the flag that gave the URL, for the error
  * @returns whether the server offers HTTP/2; undefined if no handshake completes, which may be the outage to measure
  * @throws ConfigError if several handshakes in a row get a bad certificate, since every request would fail
  */
-export async function firstHandshake(endpoint: HttpEndpoint, timeout: number): Promise<boolean | undefined> {
+export async function firstHandshake(
+    endpoint: HttpEndpoint,
+    timeout: number,
+    option = "--ingress-url",
+): Promise<boolean | undefined> {
     for (let attempts = 1; ; attempts++) {
         const socket = connectTls(endpoint);
         const error = await handshake(socket, timeout);
@@ -43,7 +53,7 @@ export async function firstHandshake(endpoint: HttpEndpoint, timeout: number): P
         socket.destroy();
         if (error === undefined) return alpnProtocol === "h2";
         if (!authorizationError) return undefined;
-        if (attempts === ATTEMPTS) throw refusal(endpoint, error);
+        if (attempts === ATTEMPTS) throw refusal(endpoint, error, option);
     }
 }
 
@@ -55,9 +65,13 @@ function handshake(socket: TLSSocket, timeout: number): Promise<Error | undefine
     });
 }
 
-function refusal({ host, port, servername = host }: HttpEndpoint, error: NodeJS.ErrnoException): ConfigError {
+function refusal(
+    { host, port, servername = host }: HttpEndpoint,
+    error: NodeJS.ErrnoException,
+    option: string,
+): ConfigError {
     const [, cause, fix] = CAUSES.find(([pattern]) => pattern.test(error.code ?? "")) ?? [];
     const server = `${host} port ${port}${servername === host ? "" : `, asked for ${servername},`}`;
     const message = `the certificate of ${server} ${cause} (${printable(errorLine(error).trim())}); ${fix}`;
-    return new ConfigError("command line", [{ path: "--ingress-url", message }]);
+    return new ConfigError("command line", [{ path: option, message }]);
 }

@@ -1,8 +1,7 @@
-import { createSecureContext } from "node:tls";
 import type { ClusterInventory } from "../../model/inventory";
 import { applicationsOf } from "./applications";
 import { ingressTargets, type ProbePlan, parseEndpoint } from "./clusterTargets";
-import { firstHandshake } from "./firstHandshake";
+import { firstHandshake, trusting } from "./firstHandshake";
 import { precheckTarget } from "./precheckTarget";
 import { fixedLookup } from "./fixedLookup";
 import type { HttpTarget, HttpEndpoint } from "./target";
@@ -18,8 +17,7 @@ export async function prepareIngress(
     timeout: number,
     warn: (line: string) => void,
 ): Promise<HttpTarget[]> {
-    // As in Go, any certificate of the file is trusted, also one that is not a root.
-    const secureContext = createSecureContext(plan.ingressCa && { ca: plan.ingressCa, allowPartialTrustChain: true });
+    const secureContext = trusting(plan.ingressCa);
     const prepared = async (endpoint: HttpEndpoint): Promise<HttpEndpoint> => {
         return { ...endpoint, secureContext, lookup: await fixedLookup(endpoint.host) };
     };

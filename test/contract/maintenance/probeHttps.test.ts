@@ -10,6 +10,7 @@ import { rootCertificates, type TLSSocket } from "node:tls";
 import { runVerdict } from "../../../maintenance/report/runVerdict";
 import { type TestAuthority, testAuthority } from "../../fakes/testCertificates";
 import { TYPESCRIPT } from "../../runner/typescript";
+import { Operator } from "../../unit/maintenance/preflight/operator";
 import { loopbackInventory } from "./probeCluster";
 import { PATIENT, ProbedCluster } from "./probedCluster";
 import { startTlsServer, type TlsServer, TOMORROW } from "./probeTlsServer";
@@ -184,6 +185,24 @@ describe("quorate probe over TLS", function () {
                 }
             });
         }
+
+        it("warns in a dry run, and stops a run before its plan, under the run's own option", async () => {
+            const operator = new Operator(undefined, {}, { probe: true });
+            const reboot = `reboot w1 --yes --probe-ingress ${web.url} --probe-ingress-host shop.test`;
+            const cause = /--probe-ingress: the certificate .* is signed by an unknown CA/;
+            try {
+                const dryRun = await operator.quorate(`${reboot} --dry-run`);
+                assert.equal(dryRun.code, 0, dryRun.text);
+                assert.match(dryRun.text, cause);
+                const run = await operator.quorate(reboot);
+                assert.deepEqual([run.code, run.text], [2, run.error]);
+                assert.match(run.error, cause);
+                const withCa = await operator.quorate(`${reboot} --dry-run --probe-ca-file ${file(authority.pem)}`);
+                assert.doesNotMatch(withCa.text, /certificate/);
+            } finally {
+                operator.close();
+            }
+        });
 
         it("measures when only some handshakes meet it", async () => {
             web.server.setSecureContext(selfSigned());
