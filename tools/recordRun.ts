@@ -59,7 +59,7 @@ export function animation(screens: readonly (readonly string[])[]): string {
     const last = screens.length - 1;
     const slots = last + LAST_FRAME_REPEATS;
     const end = `transform: translateY(-${last * height}px)`;
-    return markup`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}">
+    return markup`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}">
 <style>
 g { font: 13px ui-monospace, Menlo, Consolas, monospace; fill: #e6edf3; ${end} }
 text { white-space: pre }
