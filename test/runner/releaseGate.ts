@@ -8,5 +8,5 @@ export const RELEASE_GATE: readonly string[] = [
     "lifecycle",
     "stateful",
     "disasters",
-    "existingCluster",
+    "kubeadmUpgrade",
 ];
