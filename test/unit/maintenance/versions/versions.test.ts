@@ -146,12 +146,13 @@ config:
         assert.equal(accepted().versions.kubernetes.toString(), "v1.36.90");
     });
 
-    for (const [wait, attempts, says] of [
+    for (const [name, attempts, says] of [
         ["0", 4, /HTTP 503\n.*Try again later/],
         ["3600", 1, /HTTP 503, and asks to wait 3600s\n.*Try again later/],
-        [new Date(Date.now() + 7_200_000).toUTCString(), 1, /asks to wait [67]\d{3}s/],
+        ["a date", 1, /asks to wait [67]\d{3}s/],
     ])
-        it(`gives up on a source that stays busy, with ${attempts} requests for Retry-After: ${wait.slice(-4).trim()}`, async () => {
+        it(`gives up on a source that stays busy, with ${attempts} requests for Retry-After: ${name}`, async () => {
+            const wait = name === "a date" ? new Date(Date.now() + 7_200_000).toUTCString() : name;
             const times = busy(KUBELET, Array(9).fill(503), { "retry-after": wait });
             const { code, err } = await versions("--pin", "kubernetes=1.36.90");
             assert.match(err, says);
