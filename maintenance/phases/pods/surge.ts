@@ -3,6 +3,7 @@ import { ownerLabel } from "../../cluster/awaitedOwners";
 import type { HostScope } from "../hostScope";
 import type { EvictablePod } from "../../cluster/pods";
 import type { AbandonedPod, SinglePod } from "../../cluster/rollouts";
+import { unlessLockLost } from "../../base/lockErrors";
 import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
 import { awaitNonePending } from "../awaitNonePending";
@@ -39,7 +40,8 @@ export const surge: Phase<HostScope> = {
 
     run: drainStep(async (scope) => {
         const before = await surgingPods(scope);
-        if (before.length + surgedBefore(scope).length === 0) return;
+        const isResumed = surgedBefore(scope).length > 0;
+        if (before.length === 0 && !isResumed) return;
         await awaitOthersCordoned(scope);
         const next = "check why the new pod does not start (`kubectl rollout status`), then run again";
         await orBlocked(scope, next, async () => {
@@ -55,8 +57,19 @@ export const surge: Phase<HostScope> = {
             await new SigtermDelay(scope).duringRollouts(old, start, () => retryWithdrawals(scope), abandoned);
             warnOfEvictions(scope, await awaitRollouts(scope, surgedBefore(scope), { gone: true }));
         });
+        if (isResumed) await endPause(scope);
     }),
+
+    /** The rollouts continue. */
+    async undo(scope) {
+        if (surgedBefore(scope).length > 0) await endPause(scope);
+    },
 };
+
+/** An interrupted attempt may have left kubelet paused. If this fails, the host ends the pause by itself. */
+async function endPause({ host, ports }: HostScope): Promise<void> {
+    await ports.kubelets.resume(host.name).catch(unlessLockLost);
+}
 
 async function surgingPods(scope: HostScope): Promise<SinglePod[]> {
     const movable = (await podsThere(scope)).filter((pod) => {
