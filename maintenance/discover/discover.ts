@@ -89,6 +89,8 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
         network: networkOf(objects),
         ssh: withoutDefaults(login.ssh, {}),
         hosts: found.map((host) => entryOf(host, previous)),
+        // The hosts' own power settings are not valid without the shared ones.
+        ...(previous.power && { power: previous.power }),
     };
     const failures = found.flatMap(({ entry, failure }) =>
         failure === undefined ? [] : [[entry.name, failure] as const],

@@ -123,6 +123,13 @@ describe("quorate discover --save", function () {
         assert.match(await save(), /is up to date$/);
     });
 
+    it("keeps the power settings, and the permission for drills", async () => {
+        await save();
+        change("192.0.2.31", "192.0.2.31, power: { options: { ip: bmc-1 } }");
+        change("hosts:\n", "allowDrills: true\npower: { agent: /usr/sbin/fence_redfish }\n$&");
+        assert.match(await save(), /is up to date$/);
+    });
+
     it("does not forget a load balancer that the command line omits", async () => {
         await save();
         change("hosts:\n", "$&  - { name: lb1, role: load-balancer, address: 192.0.2.11 }\n");
