@@ -19,7 +19,7 @@ const keys = stringKeys(clusterSchema);
  * write it.
  */
 const SERIALIZED =
-    /\.(ca|expression)$|\.(extraArgs|featureGates|files|oidc|extraConfig|dropIns|runtimes)\.|^pools\.\[\]\.kubelet\./;
+    /\.(ca|expression)$|\.(extraArgs|featureGates|files|oidc|extraConfig|dropIns|runtimes|power\.options)\.|^pools\.\[\]\.kubelet\./;
 const fitsBash = (text: string) => !text.includes("\0") && !/\p{Surrogate}/u.test(text);
 const written = (right: unknown, texts: Texts) =>
     texts.reduce<unknown>((input, [{ key }, text]) => withText(input, key.path, text), right);
