@@ -3,6 +3,8 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { shellQuote } from "../../steps/shellQuote";
 import { projectDirectory } from "../cluster/pulumi";
+import { hasCluster } from "../cluster/quorate";
+import { LabError } from "../errors";
 import { BMC_USER, startBmc } from "../hosts/bmc";
 import { hostCgroups, machineCgroups } from "../hosts/cgroups";
 import { labProfile } from "../profiles";
@@ -13,6 +15,7 @@ import { bmcPort, findHost } from "../topology";
 
 /** `npm run lab -- bmc`: runs a BMC for each host of the lab until it is interrupted. */
 export async function bmc(): Promise<void> {
+    if (!hasCluster()) throw new LabError("there is no lab to give BMCs to; create it: npm run lab");
     await ensurePrograms(bmcPrograms, new Progress());
     const { hosts } = await labProfile();
     const [address, password] = ["127.0.0.1", randomBytes(8).toString("hex")];
