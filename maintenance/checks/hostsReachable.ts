@@ -45,8 +45,9 @@ function advice(
 /** How to continue without an unreachable host. */
 export function deadHostAdvice(host: InventoryHost): string {
     // A hung or partitioned host looks the same as one that is off, and may still write to its volumes.
-    const first = host.power === undefined ? "turn it off by hand, then " : "";
-    return `if it is dead, ${first}run \`${fenceCommandFor(host)}\` to continue without it`;
+    const fence = `run \`${fenceCommandFor(host)}\` to continue without it`;
+    if (host.power === undefined) return `if it is dead, turn it off by hand, then ${fence}`;
+    return `if it is dead, ${fence}, or \`quorate repair ${host.name}\` to power-cycle it`;
 }
 
 /** A clause to append to the advice for a host, if its error is a timeout of quorate, ssh2 or OpenSSH. Otherwise empty. */

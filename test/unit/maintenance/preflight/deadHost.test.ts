@@ -119,6 +119,14 @@ describe("maintenance with a dead host @slow", function () {
             assertNothingBroken(operator.world);
         });
 
+    it("also offers a repair for a host with power settings", async () => {
+        kill("cp1");
+        const { inventory } = operator.world;
+        const power = { agent: "/usr/sbin/fence_redfish", options: { ip: "bmc-1" } };
+        operator.world.inventory = { ...inventory, hosts: inventory.hosts.map((host) => ({ ...host, power })) };
+        assert.match(await exits(4, "reboot"), /`quorate fence cp1` to continue without it, or `quorate repair cp1`/);
+    });
+
     it("names that command for --out-of-service with another host than a worker", async () => {
         kill("cp1");
         assert.match(await exits(2, "reboot --out-of-service cp1"), /`quorate fence cp1 --is-off`/);
