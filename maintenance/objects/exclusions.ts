@@ -167,7 +167,7 @@ function isWrittenByCluster({ metadata: { managedFields = [] } }: ApiObject): bo
     return writers.length > 0 && writers.every(({ manager }) => isClusterManager(manager));
 }
 
-/** A ServiceAccount that has only a name has no field manager, whoever created it. */
+/** A ServiceAccount that has only a name has no field manager, whichever client created it. */
 function isBuiltInAccount({ kind, metadata: { name, namespace, managedFields = [] } }: ApiObject): boolean {
     if (kind !== "ServiceAccount" || managedFields.length > 0) return false;
     return name === "default" || (namespace === "kube-system" && SYSTEM_ACCOUNTS.includes(name));
