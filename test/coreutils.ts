@@ -42,7 +42,7 @@ async function main(words: readonly string[]): Promise<number> {
         "@simulation",
         "--invert",
         ...testFiles("test/unit/steps").filter((file) => SELECTED.test(file)),
-        ...["snapshot", "restoreSnapshot"].map((name) => `test/integration/${name}.test.ts`),
+        ...snapshots,
     ];
     return conclude([await mocha("Rust coreutils", words.length > 0 ? words : selected)]);
 }

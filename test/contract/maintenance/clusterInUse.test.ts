@@ -422,7 +422,12 @@ describe("maintenance of a cluster that is in use", () => {
         });
 
         it("excuses no control plane", async () => {
-            expect(await cluster.reboot({ outOfService: ["cp1"] }), 2, [0, 0, 0], /is not a worker.*`quorate fence cp1/);
+            expect(
+                await cluster.reboot({ outOfService: ["cp1"] }),
+                2,
+                [0, 0, 0],
+                /is not a worker.*`quorate fence cp1/,
+            );
         });
     });
 

@@ -351,6 +351,7 @@ export const SENT: readonly string[] = [
             members.beginMemberScript(inventory, "cp1=https://10.89.0.21:2380", host),
             members.finishJoinScript(inventory, host),
             recover.lookForDataScript(inventory, host),
+            recover.hasDataScript(inventory, host),
             recover.keepProgramScript(inventory, "0a", host),
             listMembersScript(host.layout!),
         ];
