@@ -10,6 +10,7 @@ import { ensureBaseImage } from "./image/baseImage";
 import { type HostImage, type ImageAdditions, type ReleaseBundle, ensureImage } from "./image/hostImage";
 import { ensureVmImage } from "./image/vmImage";
 import { ensureRepositoryLayer } from "./kubeadm/repositories";
+import { variantLayers } from "./kubeadm/variants";
 import { requireMachine } from "./machine";
 import { ensurePrograms, hostPrograms } from "./programs";
 import { labProfile } from "./profiles";
@@ -34,8 +35,9 @@ export async function prepareLab(progress: Progress, release: ReleaseName = "cur
     const later: ReleaseBundle[] = [];
     for (const next of upgradePath(release).slice(1))
         later.push({ release: next, bundle: await ensureBundle(progress, next) });
-    const additions = (await labProfile()).variant
-        ? await kubeadmAdditions(release, later)
+    const { variant } = await labProfile();
+    const additions = variant
+        ? await kubeadmAdditions(release, later, await variantLayers(variant, progress))
         : await profileAdditions(progress);
     const [pulumi, image] = await both(
         ensurePulumi(progress),
@@ -45,11 +47,15 @@ export async function prepareLab(progress: Progress, release: ReleaseName = "cur
 }
 
 /** The lab has no registry, so the hosts of an existing cluster start with the images of later releases. */
-async function kubeadmAdditions(first: ReleaseName, later: readonly ReleaseBundle[]): Promise<ImageAdditions> {
+async function kubeadmAdditions(
+    first: ReleaseName,
+    later: readonly ReleaseBundle[],
+    layers: readonly string[],
+): Promise<ImageAdditions> {
     const imageArchives = later.flatMap(({ release, bundle }) =>
         releaseImages(release).map(({ name }) => path.join(bundle.directory, "images", `${name}.tar`)),
     );
-    return { layers: [await ensureRepositoryLayer(first)], imageArchives };
+    return { layers: [...layers, await ensureRepositoryLayer(first)], imageArchives };
 }
 
 /** Cilium's images must be on the hosts before `pulumi up`, which installs containerd and Cilium in one run. */

@@ -1,3 +1,6 @@
+import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import os from "node:os";
+import path from "node:path";
 import { finish, run } from "../process";
 import { ensureCached } from "../cache";
 import type { Detail, Progress } from "../progress";
@@ -47,6 +50,38 @@ function downloadHook({ packages, directory }: Downloads): string {
 mkdir -p ${archives}/partial
 APT_CONFIG="$MMDEBSTRAP_APT_CONFIG" apt-get --yes -o Dir::Cache::Archives=${archives} install --download-only --reinstall ${packages.join(" ")}
 rm -rf ${archives}/partial ${archives}/lock`;
+}
+
+/** Downloads packages into a directory, with the dependencies that a system lacks. Neither that system nor the machine changes. */
+export async function downloadDebs(
+    system: string,
+    packages: readonly string[],
+    directory: string,
+    detail: Detail,
+): Promise<void> {
+    const scratch = await mkdtemp(path.join(os.tmpdir(), "quorate-apt-"));
+    const mirror = (await machineDebianMirror()) ?? "http://deb.debian.org/debian";
+    const keyring = path.join(system, "usr/share/keyrings/debian-archive-keyring.gpg");
+    // The machine's other settings stay, because a mirror may need its proxy.
+    const settings = `#clear APT::Update;
+APT::Sandbox::User "root";
+Dir::Etc { SourceList "${scratch}/sources.list"; SourceParts "/dev/null"; Preferences "/dev/null"; PreferencesParts "/dev/null"; };
+Dir::State { Lists "${scratch}"; status "${system}/var/lib/dpkg/status"; };
+Dir::Cache { pkgcache ""; srcpkgcache ""; Archives "${directory}"; };
+Debug::NoLocking "true";
+`;
+    const apt = (...words: string[]): Promise<string> =>
+        run("apt-get", ["--config-file", `${scratch}/apt.conf`, "--yes", ...words], { onLine: detail });
+    try {
+        await writeFile(`${scratch}/apt.conf`, settings);
+        await writeFile(`${scratch}/sources.list`, `deb [signed-by=${keyring}] ${mirror} ${debianSuite} main\n`);
+        await mkdir(path.join(directory, "partial"), { recursive: true });
+        await apt("update", "--error-on=any", "--no-list-cleanup");
+        await apt("install", "--download-only", "--no-install-recommends", ...packages);
+        await rm(path.join(directory, "partial"), { recursive: true });
+    } finally {
+        await rm(scratch, { recursive: true });
+    }
 }
 
 /** A directory in the cache with the unpacked files of Debian packages and their dependencies. */

@@ -52,26 +52,29 @@ export async function ensureKubeadmCluster(
     const release = await labReleaseName();
     const bundle = releaseOnHost(release);
     const certificate = await ensureCertificate();
+    const parts: readonly Part[] = VARIANTS[variant].parts;
+    const containerd = parts.find((part) => part.containerd)?.containerd;
     const prepare = (host: HostConfig) =>
         onHost(
             host,
             host.role === "load-balancer"
                 ? balancerScript(config, host, certificate)
-                : nodeScript(config.hosts, release),
+                : nodeScript(config.hosts, release, containerd),
         );
     await progress.during("packages and load balancers", () => Promise.all(config.hosts.map(prepare)));
-    await initAndJoin({ config, bundle, progress }, VARIANTS[variant].parts);
+    await initAndJoin({ config, bundle, progress }, parts);
     await progress.during("pod network and applications", () => startWorkloads(config));
     await recordApplied("cluster", variant);
 }
 
 async function beforeInit(site: Site, parts: readonly Part[]): Promise<InitChanges> {
     const cluster = usesDefaultTags(await labReleaseName()) ? { dns: {}, etcd: { local: {} } } : {};
-    const all = { cluster, kubelet: {} };
+    const all = { cluster, kubelet: {}, kubeProxy: {} };
     for (const part of parts) {
         const changes = (await part.beforeInit?.(site)) ?? {};
         Object.assign(all.cluster, changes.cluster);
         Object.assign(all.kubelet, changes.kubelet);
+        Object.assign(all.kubeProxy, changes.kubeProxy);
     }
     return all;
 }

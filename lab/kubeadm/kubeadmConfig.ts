@@ -21,10 +21,11 @@ export function newSecrets(): JoinSecrets {
     };
 }
 
-/** Fields that replace or extend those of the ClusterConfiguration and the KubeletConfiguration. */
+/** Fields that replace or extend those of the cluster's, kubelet's and kube-proxy's configuration. */
 export interface InitChanges {
     readonly cluster?: object;
     readonly kubelet?: object;
+    readonly kubeProxy?: object;
 }
 
 /**
@@ -75,6 +76,7 @@ export function renderInit(
             kind: "KubeProxyConfiguration",
             mode: "nftables",
             conntrack: { maxPerCore: 0, min: 0 },
+            ...changes.kubeProxy,
         },
     );
 }

@@ -2,6 +2,7 @@ import type { HostConfig } from "../../model/clusterConfig";
 import { type ReleaseName, releaseVersions, upgradePath } from "../artifacts/labReleases";
 import { releaseOnHost } from "../image/hostImage";
 import { aptInstall, nodeName, putFile } from "./hostShell";
+import type { Part } from "./part";
 import { installPackages } from "./repositories";
 
 const SYSCTLS = `net.ipv4.ip_forward = 1
@@ -22,10 +23,16 @@ TasksMax=infinity
 [Install]
 WantedBy=multi-user.target`;
 
-/** Without CAP_SYS_RESOURCE, which is bit 24, no sandbox starts unless oom_score_adj is restricted. */
-const configureContainerd = (pause: string): string => `restrict=true systemd=false
+/**
+ * Commands that set `$restrict` and `$systemd` for containerd's configuration. Without CAP_SYS_RESOURCE, which is bit 24, no sandbox
+ * starts unless oom_score_adj is restricted.
+ */
+export const CONTAINERD_VARIABLES = `restrict=true systemd=false
 (( (16#$(sed -n 's/^CapEff:\\t*//p' /proc/self/status) >> 24) & 1 )) && restrict=false
-[ "$(stat -f -c %T /sys/fs/cgroup)" != cgroup2fs ] || systemd=true
+[ "$(stat -f -c %T /sys/fs/cgroup)" != cgroup2fs ] || systemd=true`;
+
+const bundledContainerd = (bundle: string, pause: string): string => `${CONTAINERD_VARIABLES}
+ln -s ${bundle}/bin/{containerd,containerd-shim-runc-v2,ctr} /usr/local/bin/
 mkdir -p /etc/containerd
 cat >/etc/containerd/config.toml <<END
 version = 3
@@ -37,7 +44,10 @@ version = 3
   runtime_type = 'io.containerd.runc.v2'
 [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]
   SystemdCgroup = $systemd
-END`;
+END
+${putFile("/etc/systemd/system/containerd.service", CONTAINERD_UNIT)}
+systemctl daemon-reload
+systemctl enable --now containerd`;
 
 /** Gives the release's etcd and CoreDNS the tags that its kubeadm expects by default, unless an image has that tag. */
 function tagAsDefaults(release: ReleaseName): string {
@@ -54,8 +64,13 @@ export function usesDefaultTags(release: ReleaseName): boolean {
 }
 
 /** Prepares a host for kubeadm. It gets no etcdctl, socat or zstd. @param hosts for /etc/hosts */
-export function nodeScript(hosts: readonly Pick<HostConfig, "name" | "address">[], release: ReleaseName): string {
+export function nodeScript(
+    hosts: readonly Pick<HostConfig, "name" | "address">[],
+    release: ReleaseName,
+    containerd?: Part["containerd"],
+): string {
     const bundle = releaseOnHost(release);
+    const pause = `registry.k8s.io/pause:${releaseVersions(release).pause}`;
     return [
         ...hosts.map((host) => `echo '${host.address} ${nodeName(host)}' >>/etc/hosts`),
         putFile("/etc/sysctl.d/k8s.conf", SYSCTLS),
@@ -64,11 +79,7 @@ export function nodeScript(hosts: readonly Pick<HostConfig, "name" | "address">[
         aptInstall("runc", "iptables", "conntrack", "curl", "ca-certificates"),
         "mkdir -p /opt/cni/bin /etc/cni/net.d /etc/kubernetes/manifests",
         `ln -s ${bundle}/cni/* /opt/cni/bin/`,
-        `ln -s ${bundle}/bin/{containerd,containerd-shim-runc-v2,ctr} /usr/local/bin/`,
-        configureContainerd(`registry.k8s.io/pause:${releaseVersions(release).pause}`),
-        putFile("/etc/systemd/system/containerd.service", CONTAINERD_UNIT),
-        "systemctl daemon-reload",
-        "systemctl enable --now containerd",
+        containerd?.(pause) ?? bundledContainerd(bundle, pause),
         "systemctl enable kubelet",
         ...(usesDefaultTags(release) ? upgradePath(release).map(tagAsDefaults) : []),
     ].join("\n");

@@ -42,13 +42,14 @@ for name in kubelet kubeadm kubectl; do
     for revision in 1.1 2.1; do build_deb $name $name ${releaseVersions(release).kubernetes}-$revision; done
     rm -r $name
 done
+rm -f InRelease
 index_debs`;
 
 /** A layer of the hosts' image with signed repositories for this release and those that follow it. */
 export function ensureRepositoryLayer(release: ReleaseName): Promise<string> {
-    const byRepository = new Map(upgradePath(release).map((each) => [repositoryOf(each), publish(each)]));
+    const byVersion = new Map(upgradePath(release).map((each) => [releaseVersions(each).kubernetes, publish(each)]));
     const key = `mkdir -p "$layer${ROOT}"\nnew_key "$layer${ROOT}/Release.key"`;
-    const script = [REPOSITORY_FUNCTIONS, key, ...byRepository.values()].join("\n");
+    const script = [REPOSITORY_FUNCTIONS, key, ...byVersion.values()].join("\n");
     return ensureCached(`kubernetes-repositories-${recipeHash(script)}`, async (layer) => {
         await run("bash", ["-c", script], { env: { layer } });
     });
@@ -58,5 +59,5 @@ export function ensureRepositoryLayer(release: ReleaseName): Promise<string> {
 export function installPackages(release: ReleaseName): string {
     return `install -D -m 0644 ${ROOT}/Release.key ${KEYRING}
 echo 'deb [signed-by=${KEYRING}] file:${repositoryOf(release)}/ /' >${KUBERNETES_SOURCE}
-dpkg --install ${repositoryOf(release)}/*-1.1.deb`;
+dpkg --install ${repositoryOf(release)}/*_${releaseVersions(release).kubernetes}-1.1.deb`;
 }

@@ -3,6 +3,7 @@ import { type ClusterConfig, type ClusterConfigInput, clusterSchema } from "../.
 import type { Progress } from "../progress";
 import { findHost, labNetwork } from "../topology";
 import { etcdUnits } from "./etcdUnits";
+import { history } from "./history";
 import { kubeadm, kubespray } from "./installers";
 import { keepalivedOnControlPlanes } from "./keepalived";
 import { kubeVip } from "./kubeVip";
@@ -21,7 +22,7 @@ const FIRST_CONTROL_PLANE = findHost("cp1").address;
 
 /** By a profile's `variant`. */
 export const VARIANTS = {
-    kubeadm: { endpoint: labNetwork.virtualAddress, parts: [kubeadm] },
+    kubeadm: { endpoint: labNetwork.virtualAddress, parts: [kubeadm, history] },
     kubespray: { endpoint: labNetwork.virtualAddress, parts: [kubespray, etcdUnits(["cp1", "cp2", "cp3"], "bundle")] },
     keepalived: { endpoint: CONTROL_PLANE_VIP, parts: [kubeadm, keepalivedOnControlPlanes] },
     "kube-vip": { endpoint: CONTROL_PLANE_VIP, parts: [kubeadm, kubeVip] },
@@ -43,6 +44,13 @@ export function variantConfig(input: ClusterConfigInput, name: VariantName): Clu
 /** Downloads or builds what the variant needs beyond the bundle. */
 export async function downloadVariant(name: VariantName, progress: Progress): Promise<void> {
     for (const part of VARIANTS[name].parts) await part.download?.(progress);
+    await variantLayers(name, progress);
+}
+
+/** What the variant adds to the hosts' image. */
+export async function variantLayers(name: VariantName, progress: Progress): Promise<string[]> {
+    const parts: readonly Part[] = VARIANTS[name].parts;
+    return Promise.all(parts.flatMap((part) => part.layer?.(progress) ?? []));
 }
 
 /** The hosts that run an API load balancer, which are passed to discovery. */

@@ -5,8 +5,11 @@ import path from "node:path";
 import type { Context } from "mocha";
 import { parse, stringify } from "yaml";
 import { stackConfigFile, stackName, workloadsStackName } from "../../lab/cluster/pulumi";
+import { downloadVariant } from "../../lab/kubeadm/variants";
 import { machineFacts, machineFindings } from "../../lab/machine";
 import type { Finished } from "../../lab/process";
+import { type Profile, profiles } from "../../lab/profiles";
+import { Progress } from "../../lab/progress";
 import { statePath } from "../../lab/settings";
 import { type Wait, until } from "../../lab/wait";
 import type { ClusterConfigInput } from "../../model/clusterConfig";
@@ -162,6 +165,10 @@ export async function orSkip(context: Context): Promise<void> {
 
 /** Creates the cluster with `npm run lab`. */
 export async function madeCluster(lab: ClusterLab, ...options: readonly string[]): Promise<void> {
+    // The lab's network namespace cannot download anything.
+    const byName = new Map<string | undefined, Profile>(Object.entries(profiles));
+    const variant = byName.get(options[options.indexOf("--profile") + 1])?.variant;
+    if (variant !== undefined) await downloadVariant(variant, new Progress());
     const { status, stdout, stderr } = await lab.up(...options);
     assert.equal(status, 0, stderr + stdout);
 }

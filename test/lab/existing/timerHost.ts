@@ -8,9 +8,7 @@ import type { ClusterLab } from "../clusterLab";
 import { ROUTE } from "../probing";
 import { LOAD } from "./runs";
 
-/** A spare host with a control plane's share of the CPU, which its prober needs. */
-const HOST = "cp5";
-const HOME = "/home/quorate";
+const HOME = "/var/lib/quorate-admin";
 const EXAMPLES = path.join(__dirname, "../../../examples/systemd");
 const BODY = LOAD[LOAD.indexOf("--probe-body-file") + 1];
 
@@ -19,47 +17,62 @@ export const RUNS = `${HOME}/.local/state/quorate/*/runs/*`;
 /** Options for a run under load. */
 export const MEASURED = [...LOAD.map((word) => (word === BODY ? "body.json" : word)), ...ROUTE].join(" ");
 
-/** A machine outside the cluster with the executable, the example units, and an unprivileged user who has credentials. */
+/** A machine outside the cluster with the executable, the units, and an unprivileged user who has credentials. */
 export class TimerHost {
-    constructor(private readonly lab: ClusterLab) {}
+    /** @param name a spare host with a control plane's share of the CPU, which its prober needs */
+    constructor(
+        private readonly lab: ClusterLab,
+        private readonly name = "cp5",
+    ) {}
 
-    /** @param directory for the build */
+    /** Installs the executable and the example units by hand. @param directory for the build */
     async create(directory: string): Promise<void> {
         await run("npm", ["run", "build:cli", "--", directory, "--executable"], { cwd: this.lab.checkout });
-        const { status, stderr } = await this.lab.lab("power", HOST, "on");
-        assert.equal(status, 0, stderr);
+        await this.powerOn();
         await this.root(`userdel --remove quorate || true
-useradd --system --create-home --shell /bin/bash quorate
+useradd --system --create-home --home-dir ${HOME} --shell /bin/bash quorate
 mkdir ${HOME}/.ssh ${HOME}/.kube`);
+        await this.copy(builtFile(directory, /^quorate-linux-/), "/var/tmp/quorate");
+        for (const name of readdirSync(EXAMPLES).filter((each) => each.startsWith("quorate-")))
+            await this.copy(path.join(EXAMPLES, name), "/etc/systemd/system/");
+        await this.root("chmod 755 /var/tmp/quorate; cp /var/tmp/quorate /usr/local/bin/; systemctl daemon-reload");
+        await this.addCredentials();
+    }
+
+    /** Installs the .deb instead. @param directory with the output of `npm run build:cli -- --packages` */
+    async createFromPackage(directory: string): Promise<void> {
+        await this.powerOn();
+        await this.copy(builtFile(directory, /\.deb$/), "/var/tmp/quorate.deb");
+        await this.root("apt-get install --yes /var/tmp/quorate.deb");
+        await this.addCredentials();
+    }
+
+    private async powerOn(): Promise<void> {
+        const { status, stderr } = await this.lab.lab("power", this.name, "on");
+        assert.equal(status, 0, stderr);
+    }
+
+    private async copy(from: string, to: string): Promise<void> {
+        const { status, stderr } = await this.lab.copy(from, this.name, to);
+        assert.equal(status, 0, stderr);
+    }
+
+    private async addCredentials(): Promise<void> {
         const keys = path.join(this.lab.state, "keys");
-        const executable = readdirSync(directory).find((name) => name.startsWith("quorate-linux-"))!;
-        for (const [from, to] of [
-            [path.join(directory, executable), "/var/tmp/quorate"],
-            [this.lab.kubeconfig, `${HOME}/.kube/config`],
-            [BODY, `${HOME}/body.json`],
-            ...["id_ed25519", "known_hosts"].map((name) => [path.join(keys, name), `${HOME}/.ssh/`]),
-            ...readdirSync(EXAMPLES)
-                .filter((name) => name.startsWith("quorate-"))
-                .map((name) => [path.join(EXAMPLES, name), "/etc/systemd/system/"]),
-        ]) {
-            const copied = await this.lab.copy(from, HOST, to);
-            assert.equal(copied.status, 0, copied.stderr);
-        }
+        await this.copy(this.lab.kubeconfig, `${HOME}/.kube/config`);
+        await this.copy(BODY, `${HOME}/body.json`);
+        for (const name of ["id_ed25519", "known_hosts"]) await this.copy(path.join(keys, name), `${HOME}/.ssh/`);
         const sshConfig = readFileSync(path.join(keys, "ssh_config"), "utf8").replaceAll(keys, `${HOME}/.ssh`);
-        await this.root(`${putFile(`${HOME}/.ssh/config`, sshConfig)}
-chown -R quorate: ${HOME}
-chmod 755 /var/tmp/quorate
-cp /var/tmp/quorate /usr/local/bin/
-systemctl daemon-reload`);
+        await this.root(`${putFile(`${HOME}/.ssh/config`, sshConfig)}\nchown -R quorate: ${HOME}`);
     }
 
     async powerOff(): Promise<void> {
-        await this.lab.lab("power", HOST, "off");
+        await this.lab.lab("power", this.name, "off");
     }
 
     /** @throws Error with the output of commands that fail */
     async root(commands: string): Promise<string> {
-        const { status, stdout, stderr } = await this.lab.login("root", HOST, `set -e\n${commands}`);
+        const { status, stdout, stderr } = await this.lab.login("root", this.name, `set -e\n${commands}`);
         assert.equal(status, 0, `${commands}\n${stderr}${stdout}`);
         return stdout.trim();
     }
@@ -107,4 +120,11 @@ systemctl daemon-reload`);
     private log(unit: string): Promise<string> {
         return this.root(`journalctl -n 80 -o cat -u ${unit} || true`);
     }
+}
+
+function builtFile(directory: string, name: RegExp): string {
+    return path.join(
+        directory,
+        readdirSync(directory).find((each) => name.test(each))!,
+    );
 }

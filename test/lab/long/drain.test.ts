@@ -1,10 +1,8 @@
 import assert from "node:assert/strict";
-import { downloadVariant } from "../../../lab/kubeadm/variants";
-import { Progress } from "../../../lab/progress";
 import type { StatusReport } from "../../../maintenance/report/statusShape";
 import { kubectlOk } from "../cluster/pods";
 import { nothingLeft } from "../cluster/traces";
-import { type ClusterLab, describeProfile, orSkip, suiteCluster, untilPrinted } from "../clusterLab";
+import { type ClusterLab, describeProfile, suiteCluster, untilPrinted } from "../clusterLab";
 import { closeGaps } from "../existing/hosts";
 import { Operator } from "../existing/operator";
 import { applied } from "../preparedCluster";
@@ -15,10 +13,6 @@ type Client = Pick<ClusterLab, "quorate" | "state" | "startQuorate">;
 const LOAD = [...APPLICATION.slice(0, -1), String(RATE.light)];
 
 describeProfile("kubeadm", 20 * 60_000, () => {
-    before(async function () {
-        await orSkip(this);
-        await downloadVariant("kubeadm", new Progress());
-    });
     const lab = suiteCluster("--profile", "kubeadm");
     let operator: Operator;
     before(async () => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parse, stringify } from "yaml";
-import { downloadVariant, type VariantName } from "../../../lab/kubeadm/variants";
+import type { VariantName } from "../../../lab/kubeadm/variants";
 import { ensurePrograms } from "../../../lab/programs";
 import { Progress } from "../../../lab/progress";
 import { findHost } from "../../../lab/topology";
@@ -10,7 +10,7 @@ import { ageKeys } from "../../contract/steps/snapshotHost";
 import { kubectlOk } from "../cluster/pods";
 import { batchSizes, journal, runs } from "../cluster/runFolders";
 import { bootIds } from "../cluster/traces";
-import { describeProfile, orSkip, suiteCluster } from "../clusterLab";
+import { describeProfile, suiteCluster } from "../clusterLab";
 import { withApiClients } from "../existing/apiClient";
 import { etcdMaintenanceCase } from "../existing/etcdMaintenance";
 import { closeGaps, onEach } from "../existing/hosts";
@@ -96,10 +96,6 @@ describeShape("single", () => {
 /** A lab of this profile, with the cases that all shapes have. No case depends on another. */
 function describeShape(profile: VariantName, cases: () => void): void {
     describeProfile(profile, 30 * 60_000, () => {
-        before(async function () {
-            await orSkip(this);
-            await downloadVariant(profile, new Progress());
-        });
         const lab = suiteCluster("--profile", profile);
         before(async () => {
             operator = new Operator(lab, profile);

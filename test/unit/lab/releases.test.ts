@@ -35,7 +35,7 @@ describe("the lab's releases", () => {
 
     for (const release of Object.keys(labReleases).filter((name) => name !== "current") as ReleaseName[]) {
         const own = releaseArtifacts(release).filter(
-            ({ build }) => build && build.module === labReleases[release].module,
+            ({ build }) => build?.module && build.module === labReleases[release].module,
         );
         for (const { name, version, build, release: downloads } of own) {
             it(`build and download ${name} of ${release} in the version that they name`, () => {

@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import { labClusterConfig } from "../../../../lab/cluster/stackConfig";
 import { balancerScript } from "../../../../lab/kubeadm/balancers";
 import { certificatesScript } from "../../../../lab/kubeadm/etcdUnits";
+import { HISTORY, history, historyScript } from "../../../../lab/kubeadm/history";
 import { cniScript, nodeScript } from "../../../../lab/kubeadm/nodes";
 import { apiBalancers, variantConfig } from "../../../../lab/kubeadm/variants";
 import { profiles } from "../../../../lab/profiles";
@@ -47,6 +48,13 @@ describe("lab: a cluster that quorate has not created", () => {
             );
         });
     }
+
+    it("gets its history from valid scripts, on hosts that its profile has", () => {
+        const scripts = config.hosts.map((host) => historyScript(host, ["10.89.0.0/24"]));
+        for (const input of [...scripts, nodeScript(config.hosts, "current", history.containerd)])
+            assert.equal(spawnSync("bash", ["-n"], { input, encoding: "utf8" }).stderr, "");
+        for (const host of Object.values(HISTORY).flat()) assert.ok(profiles.kubeadm.hosts.includes(host), host);
+    });
 
     it("gives Kubespray's members certificates for their addresses", () => {
         const directory = statePath("ssl");
