@@ -5,6 +5,7 @@ import { type ClusterInventory, parseInventory } from "../../../model/inventory"
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { testAuthority } from "../../fakes/testCertificates";
 import { BashHost } from "../../unit/steps/bashHost";
+import { IS_RUNNING, SAVE_PID, stopEtcd } from "./etcdProcess";
 import { etcdTools } from "./etcdTools";
 import { freePort } from "./freePort";
 import { sshCluster } from "./runOnHosts";
@@ -75,9 +76,7 @@ export class EtcdCluster {
 
     /** Kills a member, like a power cut. */
     kill(name: string): void {
-        this.host(name).run(
-            `kill -KILL "$(cat /run/etcd.pid)" 2>/dev/null; while kill -0 "$(cat /run/etcd.pid)" 2>/dev/null; do sleep 0.05; done`,
-        );
+        this.host(name).run(stopEtcd("KILL"));
     }
 
     /** Runs etcdctl against a host's member. */
@@ -183,12 +182,12 @@ export class EtcdCluster {
     }
 
     private kubelet(host: BashHost): string {
-        const [manifest, pid, log] = [MANIFEST, "/run/etcd.pid", LOG].map((path) => host.at(path));
+        const [manifest, log] = [MANIFEST, LOG].map((path) => host.at(path));
         return `
-            [ -e ${manifest} ] && ! kill -0 "$(cat ${pid} 2>/dev/null)" 2>/dev/null || exit 0
+            [ -e ${manifest} ] && ! ${host.moved(IS_RUNNING)} || exit 0
             mapfile -t flags < <(sed -n 's/^ *- \\(--.*\\)/\\1/p' ${manifest})
             setsid ${this.tools.get("etcd")} "\${flags[@]}" </dev/null >>${log} 2>&1 &
-            echo $! >${pid}`;
+            ${host.moved(SAVE_PID)}`;
     }
 }
 

@@ -9,6 +9,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { DetachedHost } from "../../fakes/detachedHost";
 import { testAuthority } from "../../fakes/testCertificates";
 import { BashHost } from "../../unit/steps/bashHost";
+import { PRINT_PID, SAVE_PID, stopEtcd } from "./etcdProcess";
 import { freePort } from "./freePort";
 import { startedForEachTest } from "./startedForEachTest";
 
@@ -95,7 +96,7 @@ export class ExistingMembers {
     }
 
     kill(name: string): void {
-        this.host(name).run("pid=$(pgrep etcd) && kill -KILL $pid; while pgrep etcd; do sleep 0.05; done");
+        this.host(name).run(stopEtcd("KILL"));
     }
 
     /** The host never comes back. */
@@ -200,10 +201,7 @@ export class ExistingMembers {
         }
         const cgroup = isPod ? "kubepods.slice/kubepods-pod0b1c2d3e4f5061728394a5b6c7d8e9f0.slice/x" : "etcd.service";
         host.fake("ps", `echo 0::/${cgroup}`);
-        host.fake(
-            "pgrep",
-            host.moved('exec 2>&-; [[ $* == *etcd* ]] && kill -0 "$(</run/etcd.pid)" && cat /run/etcd.pid'),
-        );
+        host.fake("pgrep", host.moved(`[[ $* == *etcd* ]] && ${PRINT_PID}`));
         host.fake("systemctl", host.moved(isPod ? KUBELET : SYSTEMD));
         host.fake(
             "ctr",
@@ -239,7 +237,7 @@ export class ExistingMembers {
     }
 }
 
-const DETACHED = `</dev/null >>${LOG} 2>&1 & echo $! >/run/etcd.pid`;
+const DETACHED = `</dev/null >>${LOG} 2>&1 & ${SAVE_PID}`;
 
 /** Starts etcd from a manifest, of which there must be only one. */
 const KUBELET = `
@@ -258,7 +256,7 @@ const SYSTEMD = `
             set -a
             for file in $(files); do [ ! -e "$file" ] || . "$file"; done
             setsid etcd ${DETACHED} ;;
-        "stop etcd") ! pid=$(pgrep etcd) || { kill "$pid"; while pgrep etcd >/dev/null; do sleep 0.05; done; } ;;
+        "stop etcd") ${stopEtcd("TERM")} ;;
         *ActiveState*) if pgrep etcd >/dev/null; then echo active; else echo inactive; fi ;;
         *LoadState*) echo loaded ;;
         *MainPID*) pgrep etcd ;;

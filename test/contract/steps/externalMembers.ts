@@ -9,6 +9,7 @@ import { inventoryWithExternalEtcd } from "../../fakes/sampleCluster";
 import { testAuthority } from "../../fakes/testCertificates";
 import { configWith, hostInput } from "../../unit/model/sampleConfig";
 import { BashHost, type Finished } from "../../unit/steps/bashHost";
+import { IS_RUNNING, SAVE_PID, stopEtcd } from "./etcdProcess";
 import { etcdTools } from "./etcdTools";
 import { startedForEachTest } from "./startedForEachTest";
 
@@ -62,7 +63,7 @@ export class ExternalMembers {
         host.write("/var/lib/etcd/.kept", "", 0o700);
         for (const [tool, program] of this.tools) host.fake(tool, `exec ${program} "$@"`);
         host.fake("kubeadm", this.kubeadm(host, addressOf(name)));
-        host.fake("systemctl", systemctl(host));
+        host.fake("systemctl", host.moved(SYSTEMCTL));
         host.fake("journalctl", `exec tail -n 0 -f ${host.at("/run/etcd.log")}`);
         return host;
     }
@@ -85,9 +86,7 @@ export class ExternalMembers {
 
     /** Kills a member, like a power cut. */
     kill(name: string): void {
-        this.host(name).run(
-            `kill -KILL "$(cat /run/etcd.pid)"; while kill -0 "$(cat /run/etcd.pid)" 2>/dev/null; do sleep 0.05; done`,
-        );
+        this.host(name).run(stopEtcd("KILL"));
     }
 
     /** Runs etcdctl against a host's member. */
@@ -153,29 +152,25 @@ export class ExternalMembers {
 
 const addressOf = (name: string) => `${NETWORK}${name.slice(1)}`;
 
+const UNIT = "/etc/systemd/system/quorate-etcd.service";
+
 /** A fake systemctl that only starts and stops the member's unit. */
-function systemctl(host: BashHost): string {
-    const [unit, pid, log] = ["/etc/systemd/system/quorate-etcd.service", "/run/etcd.pid", "/run/etcd.log"].map(
-        (file) => host.at(file),
-    );
-    const runs = `kill -0 "$(cat ${pid} 2>/dev/null)" 2>/dev/null`;
-    return `
-        case "$*" in
-            "start --no-block quorate-etcd")
-                ${runs} && exit 0
-                [ ! -e "$(sed -n 's/^ConditionPathExists=!//p' ${unit})" ] || exit 0
-                set -a
-                eval "$(sed -n 's/^Environment=//p' ${unit})"
-                beginning=$(sed -n 's/^EnvironmentFile=-//p' ${unit})
-                [ ! -e "$beginning" ] || . "$beginning"
-                command=$(sed -n '/^ExecStart=/,/[^\\\\]$/p' ${unit} | sed 's/^ExecStart=[^ ]*//; s/\\\\$//')
-                setsid etcd $command </dev/null >>${log} 2>&1 200>&- 3>&- 4>&- &
-                echo $! >${pid} ;;
-            "stop quorate-etcd") ! ${runs} || { kill "$(cat ${pid})"; while ${runs}; do sleep 0.05; done; } ;;
-            "is-active "*) ${runs} ;;
-            "show --property=ActiveState"*) if ${runs}; then echo active; else echo inactive; fi ;;
-        esac`;
-}
+const SYSTEMCTL = `
+    case "$*" in
+        "start --no-block quorate-etcd")
+            ${IS_RUNNING} && exit 0
+            [ ! -e "$(sed -n 's/^ConditionPathExists=!//p' ${UNIT})" ] || exit 0
+            set -a
+            eval "$(sed -n 's/^Environment=//p' ${UNIT})"
+            beginning=$(sed -n 's/^EnvironmentFile=-//p' ${UNIT})
+            [ ! -e "$beginning" ] || . "$beginning"
+            command=$(sed -n '/^ExecStart=/,/[^\\\\]$/p' ${UNIT} | sed 's/^ExecStart=[^ ]*//; s/\\\\$//')
+            setsid etcd $command </dev/null >>/run/etcd.log 2>&1 200>&- 3>&- 4>&- &
+            ${SAVE_PID} ;;
+        "stop quorate-etcd") ${stopEtcd("TERM")} ;;
+        "is-active "*) ${IS_RUNNING} ;;
+        "show --property=ActiveState"*) if ${IS_RUNNING}; then echo active; else echo inactive; fi ;;
+    esac`;
 
 /** The initial members, as in `--initial-cluster`. */
 export const FOUNDING = [1, 2, 3].map((index) => `e${index}=https://${NETWORK}${index}:2380`).join(",");
@@ -192,5 +187,6 @@ export function foundedMembers(): () => ExternalMembers {
             return Promise.resolve(members);
         },
         stop: (started) => started.remove(),
+        logs: (started) => ["e1", "e2", "e3"].map((name) => `${name}: ${started.log(name).slice(-2000)}`).join("\n"),
     });
 }

@@ -14,12 +14,14 @@ interface Started<Tools, T> {
     readonly tools: () => Promise<Tools>;
     readonly start: (tools: Tools) => Promise<T>;
     readonly stop: (started: T) => unknown;
+    /** Printed after a failed test. */
+    readonly logs?: (started: T) => string;
 }
 
 /**
  * Starts the service for each test of a suite. The suite is skipped, with the reason, if its programs are unavailable.
  */
-export function startedForEachTest<Tools, T>({ tools, start, stop }: Started<Tools, T>): () => T {
+export function startedForEachTest<Tools, T>({ tools, start, stop, logs }: Started<Tools, T>): () => T {
     let found: Tools;
     let started: T | undefined;
     before(async function () {
@@ -29,7 +31,11 @@ export function startedForEachTest<Tools, T>({ tools, start, stop }: Started<Too
     beforeEach(async () => {
         started = await start(found);
     });
-    afterEach(() => (started === undefined ? undefined : stop(started)));
+    afterEach(function () {
+        if (started === undefined) return undefined;
+        if (this.currentTest?.isFailed() && logs !== undefined) console.log(logs(started));
+        return stop(started);
+    });
     return () => {
         if (started === undefined) throw new Error("nothing is started outside of a test");
         return started;
