@@ -11,6 +11,7 @@ export const RELEASED_COMMITS = [
     { commit: "486e21be", version: "0.1.0" },
     { commit: "701aac7f", version: "0.2.0" },
     { commit: "fb4c9e3e", version: "0.3.0" },
+    { commit: "d3fe14fe", version: "0.3.1-dev" },
 ];
 
 const PREPARE = 'require("./lab/prepare").prepareLab(new (require("./lab/progress").Progress)())';
