@@ -107,11 +107,12 @@ export async function checkCertificates(options: RunOptions, io: Io): Promise<vo
     const { probeIngress, probeIngressHost, probeCaFile } = options;
     // A timer may have nothing to do, or a run to finish.
     if (!options.probe || options.unattended) return;
-    for (const { url, host } of applicationsOf(probeIngress, probeIngressHost)) {
-        if (!/^(https|wss):/i.test(url) || !URL.canParse(url)) continue;
-        const secureContext = trusting(
-            probeCaFile === undefined ? undefined : readCaFile(probeCaFile, "--probe-ca-file"),
-        );
+    const secure = applicationsOf(probeIngress, probeIngressHost).filter(
+        ({ url }) => /^(https|wss):/i.test(url) && URL.canParse(url),
+    );
+    if (secure.length === 0) return;
+    const secureContext = trusting(probeCaFile === undefined ? undefined : readCaFile(probeCaFile, "--probe-ca-file"));
+    for (const { url, host } of secure) {
         const endpoint = { ...parseEndpoint(url, host), secureContext };
         await firstHandshake(endpoint, HANDSHAKE_TIMEOUT.milliseconds, "--probe-ingress").catch((error: unknown) => {
             if (!options.dryRun || !(error instanceof ConfigError)) throw error;
