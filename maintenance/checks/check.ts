@@ -13,6 +13,8 @@ export interface Finding {
     /** Empty if `found` implies it. */
     readonly expected: string;
     readonly next: string;
+    /** Distinguishes the findings of one check in the search for root causes. It is not reported. */
+    readonly kind?: "live-lease" | "stale-lease";
 }
 
 /** The hosts that quorate is about to take down, against which a check is evaluated. */

@@ -48,20 +48,17 @@ export const maintenanceLease: Check<Observation> = {
     title: "no run holds the maintenance Lease",
 
     findings({ facts: { lease, kubernetes, observedAt } }) {
-        const report = (found: string, next: string) => [
-            warning({ subject: "Lease kube-system/quorate-maintenance", found, expected: "no holder", next }),
-        ];
+        const report = (found: string, next: string) =>
+            warning({ subject: "Lease kube-system/quorate-maintenance", found, expected: "no holder", next });
         if (!lease.answered)
-            return kubernetes.answered ? report(`cannot be read (${lease.why})`, "inspect it with kubectl") : [];
+            return kubernetes.answered ? [report(`cannot be read (${lease.why})`, "inspect it with kubectl")] : [];
         if (lease.value === undefined || lease.value.holder === "") return [];
         const { holder, lender, acquiredAt, renewedAt, durationSeconds } = lease.value;
         const held = `held by ${holder} since ${acquiredAt.toISOString()}`;
+        const next = afterInterruption(lender || holder);
         if (observedAt.getTime() - renewedAt.getTime() <= durationSeconds * GRACE_FACTOR * 1000)
-            return report(
-                held,
-                `wait for that run to finish; if it has stopped, ${afterInterruption(lender || holder)}`,
-            );
-        return report(`${held}, and not renewed since ${renewedAt.toISOString()}`, afterInterruption(lender || holder));
+            return [{ ...report(held, `wait for that run to finish; if it has stopped, ${next}`), kind: "live-lease" }];
+        return [{ ...report(`${held}, and not renewed since ${renewedAt.toISOString()}`, next), kind: "stale-lease" }];
     },
 };
 

@@ -7,7 +7,7 @@ import type { SharedFacts } from "../facts/sharedFacts";
 import type { NamedFinding } from "./evaluate";
 
 /** A finding of `quorate status`. */
-export interface DiagnosedFinding extends NamedFinding {
+export interface DiagnosedFinding extends Omit<NamedFinding, "kind"> {
     /** The finding to fix instead of this one; null for a root cause and for an unrelated finding. */
     readonly causedBy: { readonly check: string; readonly subject: string } | null;
 }
@@ -108,13 +108,13 @@ const CAUSES: readonly Cause[] = [
         explains: ({ subject }) => subject === "Kubernetes",
     },
     {
-        matches: ({ check, found }) => check === "maintenance-lease" && found.includes("not renewed"),
+        matches: ({ kind }) => kind === "stale-lease",
         explains: () => false,
         blocks: [GATED_CHANGE, "the Lease is released"],
     },
     {
         // A run stops services and cordons nodes on purpose.
-        matches: ({ check, found }) => check === "maintenance-lease" && /^held(?!.*not renewed)/.test(found),
+        matches: ({ kind }) => kind === "live-lease",
         explains: () => false,
         blocks: [
             new RegExp(`${GATED_CHANGE.source}|\`(systemctl|kubectl uncordon)`),
@@ -142,15 +142,16 @@ export function diagnose(findings: readonly NamedFinding[], view: View): Diagnos
     }
     const present = new Set(roots.values());
     const advised = (finding: NamedFinding): DiagnosedFinding => {
+        const { kind, ...reported } = finding;
         const root = rootOf.get(finding);
         if (root !== undefined) {
             const { check, subject, found } = root;
-            return { ...finding, next: `fix the cause first (${subject}: ${found})`, causedBy: { check, subject } };
+            return { ...reported, next: `fix the cause first (${subject}: ${found})`, causedBy: { check, subject } };
         }
         const rank = CAUSES.findIndex(({ matches }) => matches(finding));
-        const earlier = CAUSES.slice(0, rank < 0 ? undefined : rank).filter((kind) => present.has(kind));
+        const earlier = CAUSES.slice(0, rank < 0 ? undefined : rank).filter((cause) => present.has(cause));
         const until = earlier.find(({ blocks }) => blocks?.[0].test(finding.next))?.blocks?.[1];
-        return { ...finding, next: until ? `once ${until}, ${finding.next}` : finding.next, causedBy: null };
+        return { ...reported, next: until ? `once ${until}, ${finding.next}` : finding.next, causedBy: null };
     };
     const unrelated = findings.filter((finding) => !rootOf.has(finding));
     const ordered = [...new Set([...roots.keys(), ...unrelated, ...rootOf.keys()])].map(advised);

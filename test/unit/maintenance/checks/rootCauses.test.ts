@@ -333,6 +333,10 @@ describe("status with a cluster lock", () => {
             ]);
             assert.equal(report.healthy, true);
             assert.match(text, /^WARNING Lease kube-system\/quorate-maintenance: /m);
+            assert.equal(
+                Object.keys(report.findings[0]).join(),
+                "check,severity,subject,found,expected,next,causedBy,message",
+            );
             assert.match(text, says);
         });
     }
