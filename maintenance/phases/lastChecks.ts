@@ -5,6 +5,7 @@ import { RefusedError } from "../base/refusedError";
 import { untilOrLast } from "../base/until";
 import { isHealthyVoter } from "../cluster/etcd";
 import { needsEveryMember } from "../cluster/outages";
+import { lackOfQuorumWithout } from "./etcd/preflight";
 import type { HostScope } from "./hostScope";
 
 // Another host can fail during the drain or the SIGTERM delay that follows a gate. These checks repeat only what keeps the API up,
@@ -15,19 +16,23 @@ type Scope = Pick<HostScope, "action" | "host" | "inventory" | "outages" | "port
 /** Outlasts an etcd election. */
 const DEADLINE = Duration.seconds(15);
 
+/** Whether the API server of another control plane is ready. Returns as soon as one is. */
+export function isOtherApiServerReady(context: Pick<Scope, "host" | "inventory" | "ports">): Promise<boolean> {
+    const requireReady = async (name: string): Promise<boolean> => {
+        const why = await context.ports.hosts.unreadyApiServer(name);
+        if (why !== "") throw new Error(why);
+        return true;
+    };
+    return Promise.any(otherControlPlanes(context).map(requireReady)).catch(() => false);
+}
+
 /** @throws RefusedError if the cluster has other API servers, and none of them is ready */
 export async function requireOtherApiServer(scope: Scope): Promise<void> {
-    const { host, inventory, ports, outages } = scope;
-    const others = inventoryHosts(inventory, "control-plane").filter(({ name }) => name !== host.name);
+    const others = otherControlPlanes(scope);
     // A host removal and a repair have no `outages`, and rules of their own.
-    if (outages === undefined || others.length === 0) return;
-    const requireReady = async ({ name }: { readonly name: string }): Promise<string> => {
-        const why = await ports.hosts.unreadyApiServer(name);
-        if (why !== "") throw new Error(why);
-        return "";
-    };
-    const none = `no other API server is ready; check ${others.map(({ name }) => name).join(" and ")}`;
-    await refuseLasting(scope, () => Promise.any(others.map(requireReady)).catch(() => none));
+    if (scope.outages === undefined || others.length === 0) return;
+    const none = `no other API server is ready; check ${others.join(" and ")}`;
+    await refuseLasting(scope, async () => ((await isOtherApiServerReady(scope)) ? "" : none));
 }
 
 /** @throws RefusedError if etcd would lose quorum without this host's member, unless the plan has announced that */
@@ -35,12 +40,15 @@ export async function requireQuorumWithout(scope: Scope): Promise<void> {
     const { host, inventory, ports } = scope;
     if (needsEveryMember(inventory)) return;
     await refuseLasting(scope, async () => {
-        const voters = (await ports.etcd.view()).members.filter(({ learner }) => !learner);
-        const others = voters.filter((member) => member.host !== host.name);
-        if (others.filter(isHealthyVoter).length * 2 > voters.length) return "";
-        const failed = others.filter((member) => !isHealthyVoter(member)).map((member) => member.host || member.id);
-        return `etcd would lose quorum, because these members have failed: ${failed.join(", ")}`;
+        const view = await ports.etcd.view();
+        if (lackOfQuorumWithout(view, host.name) === "") return "";
+        const failed = view.members.filter((each) => each.host !== host.name && !each.learner && !isHealthyVoter(each));
+        return `etcd would lose quorum, because these members have failed: ${failed.map((each) => each.host || each.id).join(", ")}`;
     });
+}
+
+function otherControlPlanes({ host, inventory }: Pick<Scope, "host" | "inventory">): string[] {
+    return inventoryHosts(inventory, "control-plane").flatMap(({ name }) => (name === host.name ? [] : name));
 }
 
 /** @param observe returns the problem, or an empty string */

@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { isNode } from "../../../model/hosts";
-import { hasMember, type InventoryHost, inventoryHosts, type InventoryLoadBalancer } from "../../../model/inventory";
+import { hasMember, type InventoryHost, type InventoryLoadBalancer } from "../../../model/inventory";
 import { errorLine } from "../../base/errorLine";
 import { isOwnMachine } from "../../base/machineName";
 import { shortList } from "../../base/shortList";
@@ -10,7 +10,9 @@ import { drainedText, type DrainRecord } from "../../cluster/drains";
 import type { NodeView } from "../../cluster/nodes";
 import { isVerified, PowerError, type PowerState } from "../../cluster/power";
 import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
+import { lackOfQuorumWithout } from "../../phases/etcd/preflight";
 import type { HostContext } from "../../phases/hostScope";
+import { isOtherApiServerReady } from "../../phases/lastChecks";
 
 /** An unattended repair needs this many other hosts to confirm that they get no response either. */
 const WITNESSES = 2;
@@ -150,19 +152,13 @@ async function lastBalancerFindings(
 }
 
 /** What would stop with the host, if it still does its work although it seems dead. */
-async function lastInstances({ host, inventory, ports }: HostContext): Promise<string[]> {
-    const isOther = (name: string | undefined) => name !== host.name;
+async function lastInstances(context: HostContext): Promise<string[]> {
+    const { host, inventory, ports } = context;
     const found: string[] = [];
-    if (hasMember(inventory, host.name)) {
-        const voters = (await ports.etcd.view()).members.filter(({ learner }) => !learner);
-        const healthy = voters.filter((member) => isOther(member.host) && member.unhealthy === "");
-        if (healthy.length * 2 <= voters.length) found.push(`etcd has no quorum without ${host.name}`);
-    }
-    if (host.role === "control-plane") {
-        const others = inventoryHosts(inventory, host.role).map(({ name }) => name);
-        const { answers } = await queryEach(others.filter(isOther), (name) => ports.hosts.unreadyApiServer(name));
-        if (!Object.values(answers).includes("")) found.push(`no API server but that of ${host.name} is ready`);
-    }
+    if (hasMember(inventory, host.name) && lackOfQuorumWithout(await ports.etcd.view(), host.name) !== "")
+        found.push(`etcd has no quorum without ${host.name}`);
+    if (host.role === "control-plane" && !(await isOtherApiServerReady(context)))
+        found.push(`no API server but that of ${host.name} is ready`);
     return found;
 }
 

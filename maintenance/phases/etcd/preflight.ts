@@ -86,7 +86,13 @@ export function alarmAdvice(view: EtcdView, remedies: Remedies = QUORATE_REMEDIE
     return view.alarms.length > 0 ? "run `quorate etcd repair`" : undefined;
 }
 
-/** Why the other members would have no quorum without this one; empty when they would. */
+/** Why etcd would have no quorum while this host's member is stopped; empty if it would. */
+export function lackOfQuorumWithout({ members }: Pick<EtcdView, "members">, host: string): string {
+    const stopped = members.map((member) => (member.host === host ? { ...member, unhealthy: "stopped" } : member));
+    return lackOfQuorum({ members: stopped }, undefined);
+}
+
+/** Why the other members would have no quorum if this one were removed; empty if they would. */
 export function lackOfQuorum({ members }: Pick<EtcdView, "members">, goingId: string | undefined): string {
     const voters = members.filter(({ learner }) => !learner);
     const going = voters.find(({ id }) => id === goingId);

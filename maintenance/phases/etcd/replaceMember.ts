@@ -6,7 +6,7 @@ import { type EtcdView, isHealthyVoter } from "../../cluster/etcd";
 import type { ReplacementTraces } from "../../cluster/replacement";
 import { distributionOf } from "../../distributions/distribution";
 import type { HostScope, RecoveryContext } from "../hostScope";
-import { corruptHosts, lackOfQuorum } from "./preflight";
+import { corruptHosts, lackOfQuorumWithout } from "./preflight";
 import { restartAsBefore, restartMember } from "./swapData";
 
 /** The phases that replace an etcd member with a new one on the same host. Each reads from the host and from etcd what is left to do. */
@@ -26,8 +26,7 @@ export function checkReplacement({ members }: Pick<EtcdView, "members">, wish: R
     const own = members.find((member) => member.host === host);
     const others = members.filter((member) => member !== own && !isHealthyVoter(member));
     // The member stops before it is removed, so the others need a quorum without it.
-    const stopped = members.map((member) => (member === own ? { ...member, unhealthy: "stopped" } : member));
-    const lack = hasNewMember ? "" : lackOfQuorum({ members: stopped }, own?.id);
+    const lack = hasNewMember ? "" : lackOfQuorumWithout({ members }, host);
     const isNeedless = own !== undefined && isHealthyVoter(own) && !evenHealthy;
     const reasons = [
         ...others.map(({ host: other, id }) => `the member ${other || id} is not a healthy voter`),
