@@ -1,5 +1,5 @@
 import { blocker } from "../checks/check";
-import type { Outage } from "../cluster/outages";
+import { ingressBackendsOf, type Outage } from "../cluster/outages";
 import { plannedOutages } from "../engine/downtime";
 import { plannedHosts } from "../engine/plan";
 import type { PlannedRun, PreflightCheck } from "./check";
@@ -9,8 +9,8 @@ export const downtime: PreflightCheck = {
     name: "the plan's downtime",
     evaluate(run) {
         const otherwise = plannedHosts(run.plan).length > 1 ? ", or select other hosts with --host" : "";
-        return unacceptedOutages(run).map(({ detail }) =>
-            blocker(detail, `pass --accept-downtime to accept this${otherwise}`),
+        return unacceptedOutages(run).map((outage) =>
+            blocker(outage.detail, `${peerAdvice(run, outage)}pass --accept-downtime to accept this${otherwise}`),
         );
     },
 };
@@ -26,6 +26,19 @@ export function unacceptedOutages(run: PlannedRun): Outage[] {
 /** The outages that a plan announces: all but those of ingress servers that are known to be down already. */
 export function announcedOutages(run: PlannedRun): Outage[] {
     return plannedOutages(run).filter((outage) => isServing(run, outage) !== false);
+}
+
+/** Names a worker that would serve the ingress if it were not down; empty if there is none. Fencing it would not help. */
+function peerAdvice({ inventory, declared }: PlannedRun, { part, host }: Outage): string {
+    if (part !== "ingress") return "";
+    const backendsOf = (name: string) => ingressBackendsOf(declared.inventory, name).map((backend) => backend.name);
+    const own = backendsOf(host);
+    const peer = declared.inventory.hosts.find(
+        ({ name }) => inventory.outOfService?.includes(name) && backendsOf(name).some((each) => own.includes(each)),
+    );
+    if (peer === undefined) return "";
+    const repair = peer.power === undefined ? "" : ` (if it is dead, run \`quorate repair ${peer.name}\`)`;
+    return `bring ${peer.name} back first${repair}, or `;
 }
 
 /** Undefined for an ingress server whose state no load balancer reports, as without an admin socket. */

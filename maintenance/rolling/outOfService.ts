@@ -1,5 +1,6 @@
 import { ConfigError } from "../../model/configError";
 import { type ClusterInventory, hasMember, inService, inventoryHosts } from "../../model/inventory";
+import { inventoryHost } from "../adapters/ssh/inventoryHost";
 import { withoutName } from "../base/withoutName";
 import { deadHostAdvice } from "../checks/hostsReachable";
 import type { ClusterPorts } from "../cluster/clusterPorts";
@@ -20,6 +21,8 @@ export interface DownWorker {
     readonly name: string;
     readonly isReachable: boolean;
     readonly why: string;
+    /** What to do if it is dead; missing for a worker that is reachable. */
+    readonly advice?: string;
 }
 
 /** The cluster without the workers that the stack or these names take out of service. */
@@ -62,6 +65,7 @@ export async function downWorkers(inventory: ClusterInventory, { hosts, nodes }:
             name,
             isReachable: !(name in failed),
             why: withoutName(failed[name] ?? "its node is not Ready", name),
+            ...(name in failed && { advice: deadHostAdvice(inventoryHost(inventory, name)) }),
         }));
 }
 
@@ -70,8 +74,8 @@ export function skipWarnings(inventory: ClusterInventory, down: readonly DownWor
     return (inventory.outOfService ?? []).map((name) => {
         const drained = drainOf(inventory, name);
         const state = drained ? drainedText(drained) : "out of service";
-        const why = down.find((worker) => worker.name === name)?.why;
-        return `${name} is ${why === undefined ? state : `down (${why})`}: it is skipped, and counts for no capacity`;
+        const { why, advice } = down.find((worker) => worker.name === name) ?? {};
+        return `${name} is ${why === undefined ? state : `down (${why})`}: it is skipped, and counts for no capacity${advice ? `; ${advice}` : ""}`;
     });
 }
 

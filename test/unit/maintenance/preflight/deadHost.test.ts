@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { keepalivedInventory } from "../../../fakes/endpoint";
 import { kubeVipInventory } from "../../../fakes/kubeVip";
 import { assertNothingBroken, changeable } from "../engine/simulation/invariants";
+import { hang, withPower } from "../engine/simulation/simPower";
 import { Operator } from "./operator";
 
 const DEFAULT = "lb1 lb2 cp1* cp2* cp3* w1+ w2+ w3+";
@@ -125,6 +126,26 @@ describe("maintenance with a dead host @slow", function () {
         const power = { agent: "/usr/sbin/fence_redfish", options: { ip: "bmc-1" } };
         operator.world.inventory = { ...inventory, hosts: inventory.hosts.map((host) => ({ ...host, power })) };
         assert.match(await exits(4, "reboot"), /`quorate fence cp1` to continue without it, or `quorate repair cp1`/);
+    });
+
+    it("advises bringing back the dead one of two ingress workers before it offers downtime", async () => {
+        kill("w1", "lb1 lb2 cp1* cp2* cp3* w1+ w2+ w3");
+        const text = await exits(4, "reboot --host w2");
+        assert.match(text, /w1 is down .*skipped.*`quorate fence w1 --is-off`/);
+        assert.match(text, /while w2 restarts.*: bring w1 back first, or pass --accept-downtime/);
+        withPower(operator.world);
+        assert.match(
+            await exits(4, "reboot --host w2"),
+            /bring w1 back first \(if it is dead, run `quorate repair w1`\)/,
+        );
+    });
+
+    it("advises a repair after which the other ingress worker reboots", async () => {
+        operator = new Operator("lb1 lb2 cp1* cp2* cp3* w1+ w2+ w3");
+        hang(withPower(operator.world), "w1");
+        const [, advised] = /refused.*`quorate (repair w1)`/.exec(await exits(4, "reboot --host w2")) ?? [];
+        await exits(0, `${advised} --yes`);
+        await exits(0, "reboot --host w2");
     });
 
     it("names that command for --out-of-service with another host than a worker", async () => {
