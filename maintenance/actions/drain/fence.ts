@@ -23,6 +23,7 @@ import type { RunSettings } from "../../phases/runSettings";
 import { refuseProblems } from "../../preflight/preflight";
 import { deadHostJob, type DeadHostRequest, withFencedPorts } from "./deadHostJob";
 import {
+    agentFindings,
     checkAgent,
     checkOperator,
     type Liveness,
@@ -86,7 +87,12 @@ export function fenceJob(
         const ports = serving.ports(undefined, warn, inventory);
         const host = inventoryHost(inventory, name);
         const context = { inventory, ports, settings: found.settings, host };
-        const alive = await settledLiveness(context, report);
+        let alive = await liveness(context);
+        // A node stays Ready for a while after its host has died.
+        if (alive.node?.ready && alive.responses.length === 0) {
+            if (!request.isOff) refuseProblems(verb, await agentFindings(context));
+            alive = await settledLiveness(context, report);
+        }
         refuseProblems(verb, healthFindings(host, alive, drains, request));
         const facts = { alive, drains, balancer: serving.inventory.loadBalancers.find((each) => each.host === name) };
         const { findings, isVerified } = await (request.isOff ? checkOperator(context) : checkAgent(context, facts));
@@ -127,11 +133,9 @@ function planSteps(host: InventoryHost, verb: string, { isOff }: FenceRequest, {
     ];
 }
 
-/** A node stays Ready for a while after its host has died. */
+/** Waits until the node is NotReady, for at most its grace period, and probes the host again. */
 async function settledLiveness(context: HostContext, report: Report): Promise<Liveness> {
     const { host, inventory, ports } = context;
-    const first = await liveness(context);
-    if (!first.node?.ready || first.responses.length > 0) return first;
     await untilOrLast({
         deadline: Duration.milliseconds(inventory.nodeGracePeriodMs ?? GRACE.default.milliseconds).plus(GRACE.margin),
         clock: ports.clock,

@@ -87,6 +87,18 @@ export interface HostFacts {
     readonly balancer: InventoryLoadBalancer | undefined;
 }
 
+/** Whether the fence agent works at all, for a host that is not yet known to be dead. */
+export async function agentFindings({ host, ports }: HostContext): Promise<Finding[]> {
+    if (host.power === undefined) return [];
+    try {
+        await ports.power.status(host.name);
+        return [];
+    } catch (error) {
+        if (!(error instanceof PowerError)) throw error;
+        return [blocker(error.message, `fix that, or, if ${host.name} is dead, ${byHandAdvice(host)}`)];
+    }
+}
+
 /** Whether the fence agent may turn the host off. */
 export async function checkAgent(context: HostContext, facts: HostFacts): Promise<PowerCheck> {
     const { host, ports } = context;

@@ -44,9 +44,10 @@ export function openFenceAgent(power: HostPower, timeouts = TIMEOUTS, beforeChan
         const result = await runProgram(power.agent, [], { input, timeout }).catch((error: unknown) => {
             throw fail(errorLine(error));
         });
-        const ignored = new Set([...`${result.stdout}\n${result.stderr}`.matchAll(IGNORED)].map(([, name]) => name));
-        if (ignored.size > 0)
-            throw fail(`ignored the option ${[...ignored].join(", ")}; see \`${power.agent} -o metadata\``);
+        const ignored = new Set(
+            [...`${result.stdout}\n${result.stderr}`.matchAll(IGNORED)].map(([, name = ""]) => name),
+        );
+        if (ignored.size > 0) throw unknownOptions(power, options, [...ignored]);
         if (accepts(result)) return result;
         const expected = action === "status" ? ", and did not report the power status" : "";
         throw fail(`failed with ${result.exit}${lastError(result, options)}${expected}`);
@@ -73,6 +74,16 @@ export function settingsHash(power: HostPower, machine: readonly (string | undef
     return createHash("sha256")
         .update(JSON.stringify([basename(power.agent), selecting, machine]))
         .digest("hex");
+}
+
+/** Names the place where each option is set, and never its value. */
+function unknownOptions(power: HostPower, options: Options, names: readonly string[]): PowerError {
+    const located = names.map((name) => {
+        if (Object.hasOwn(power.options, name)) return `${name} in \`power.options\``;
+        return options.some(([each]) => each === name) ? `${name} in ${power.optionsFile}` : name;
+    });
+    const found = `${basename(power.agent)} does not accept the option ${located.join(", or the option ")}`;
+    return new PowerError(`${found} (\`${power.agent} -o metadata\` lists its options)`);
 }
 
 function stateOf({ code, stdout }: ProgramResult): PowerState | undefined {

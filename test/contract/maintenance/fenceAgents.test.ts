@@ -88,7 +88,7 @@ describe("the real fence agents", function () {
 
         it("sends no command with a wrong password or a misspelled option, and shows neither value", async () => {
             await fails(agent({ password: "s3cret-old" }).off(), /did not report the power status/);
-            await fails(agent({ pasword: PASSWORD }).off(), /ignored the option pasword/);
+            await fails(agent({ pasword: PASSWORD }).off(), /does not accept the option pasword/);
             assert.equal(read("bmc/commands"), "");
         });
 
@@ -114,7 +114,7 @@ describe("the real fence agents", function () {
             assert.deepEqual([plain.status, plain.stdout], [0, "Status: ON\n"]);
 
             const agent = open("fence_redfish", shared(), { system_uri: uri(RUNNING) });
-            await fails(agent.off(), /ignored the option system_uri/);
+            await fails(agent.off(), /does not accept the option system_uri/);
             assert.deepEqual(server.commanded, []);
         });
 

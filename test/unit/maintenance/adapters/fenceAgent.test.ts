@@ -52,8 +52,15 @@ describe("a fence agent", () => {
     it("is not told to turn anything off after it has ignored an option", async () => {
         const warning = `echo "WARNING:root:Parse error: Ignoring unknown option 'pasword=${PASSWORD}'" >&2`;
         const message = await failure(openFenceAgent(settings(`${warning}; ${WORKS}`)).off());
-        assert.match(message, /fence_test status ignored the option pasword; see `.* -o metadata`/);
+        assert.match(message, /^fence_test does not accept the option pasword \(`.* -o metadata` lists its options\)$/);
         assert.deepEqual(actions(), ["status"]);
+    });
+
+    it("is reported with the place of each option that it has ignored", async () => {
+        const warning = `printf "Ignoring unknown option '%s=x'\\n" username ip >&2`;
+        const power = settings(`${warning}; ${WORKS}`);
+        const message = await failure(openFenceAgent(power).status());
+        assert.ok(message.includes(`username in ${power.optionsFile}, or the option ip in \`power.options\``), message);
     });
 
     for (const [what, body, expected] of [

@@ -83,6 +83,20 @@ describe("a dead host @slow", function () {
             await changesNothing(4, "fence w1 --is-off --yes", /the fence agent reports that w1 is on/);
         });
 
+        it("is refused for a failing agent without a wait for its node to become NotReady", async () => {
+            hang(world, "w1");
+            operator.inject(({ nodes, power }) => {
+                const { node } = nodes;
+                nodes.node = async (name) => ({ ...(await node(name)), ready: true });
+                power.status = () => Promise.reject(new PowerError("fence_ipmilan does not accept the option pasword"));
+            });
+            for (const verb of ["fence", "repair"]) {
+                const { code, error, seconds } = await operator.quorate(`${verb} w1 --yes`);
+                assert.match(error, /the option pasword: fix that, or, if w1 is dead, turn w1 off by hand/);
+                assert.ok(code === 4 && seconds < 5, `exit code ${code} after ${seconds} s`);
+            }
+        });
+
         it("gets no taint if its BMC is dead, until the operator has turned it off", async () => {
             dies("w1");
             host("w1").hasDeadBmc = true;
