@@ -5,7 +5,7 @@ import { run } from "../lab/process";
 import { conclude } from "./runner/counts";
 import { handleInterrupts, mocha, testFiles } from "./runner/programs";
 
-/** That of Ubuntu 26.04. */
+/** The version of Rust coreutils in Ubuntu 26.04. */
 const VERSION = "0.8.0";
 /** With optimization, the build takes much longer than the tests gain. */
 const UNOPTIMIZED = {

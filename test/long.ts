@@ -11,7 +11,7 @@ import { type Step, missingForLab, performAll } from "./runner/steps";
 const FOLDER = "test/lab/long";
 const ENDING = ".test.ts";
 const IS_ON_EXISTING_LAB = process.env["QUORATE_TEST_LAB"] === "existing";
-/** Results of such a run say nothing about the whole test. */
+/** Whether only part of a test runs. Such a result is not recorded. */
 const IS_PARTIAL = IS_ON_EXISTING_LAB || process.env["QUORATE_PHASES"] !== undefined;
 
 /** The tests that `npm run test:long` can run, by name: those that take too long for `npm test` and `npm run test:lab`. */

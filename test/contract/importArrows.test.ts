@@ -37,7 +37,7 @@ describe("an import", () => {
         ["lab/main.ts", "../steps/artifacts/catalogue"],
         ["test/unit/lab/wait.test.ts", "../../../lab/wait"],
     ] as const) {
-        it(`of ${imported} is fine in ${file}`, async () => assert.deepEqual(await reported(file, imported), []));
+        it(`of ${imported} is allowed in ${file}`, async () => assert.deepEqual(await reported(file, imported), []));
     }
 
     for (const [file, imported, message] of [
@@ -86,7 +86,7 @@ describe("an import", () => {
         });
     }
 
-    it("is checked however it is written", async () => {
+    it("is checked in every import syntax", async () => {
         const filePath = "model/version.ts";
         for (const code of ['export * from "../stacks/cluster";', 'await import("../stacks/cluster");']) {
             const [result] = await eslint.lintText(code, { filePath });

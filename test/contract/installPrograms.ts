@@ -9,7 +9,7 @@ import { balancerPrograms } from "./steps/balancerPrograms";
 import { PACKAGE_PROGRAMS } from "./steps/packageHost";
 import { servicePrograms } from "./steps/servicePrograms";
 
-/** Gets every program that a contract test needs. Without Linux and root, those tests skip themselves. */
+/** Installs every program that a contract test needs. Without Linux and root, those tests skip themselves. */
 async function main(): Promise<void> {
     if (missingForLab() !== undefined) return;
     await ensurePrograms(

@@ -70,7 +70,7 @@ void main();
 describe("the package, installed into an empty directory", function () {
     this.timeout(0);
     let installed: InstalledPackage;
-    /** What the state of a cluster says about a host that leaves. */
+    /** The delete command that a cluster's state stores for a host's removal. */
     let departure: string | null | undefined;
 
     before(() => {
@@ -100,7 +100,7 @@ describe("the package, installed into an empty directory", function () {
     };
     const bin = (name: string) => join(installed.folder, "node_modules/.bin", name);
 
-    it("holds no tests, no lab, no benches, and of the sources only what Pulumi's main entry is", () => {
+    it("contains no tests, lab or benchmarks, and no sources except Pulumi's main entry point", () => {
         const strange = installed.files.filter(
             (file) =>
                 !/^(dist\/(model|steps|components|stacks|maintenance|policies)|examples)\/|^docs\/.*\.(md|png|svg|schema\.json)$|^[A-Z]+\.md$/.test(
@@ -160,7 +160,7 @@ describe("the package, installed into an empty directory", function () {
         assert.equal(run("npx", ["--offline", "quorate", "--version"]).stdout, `${version}\n`);
     });
 
-    it("gives components and policies to a program of its user, with their types", () => {
+    it("exports components and policies to a user's program, with their types", () => {
         const tsc = run(process.execPath, [require.resolve("typescript/bin/tsc")]);
         assert.deepEqual({ status: tsc.status, stdout: tsc.stdout }, { status: 0, stdout: "" });
 

@@ -13,7 +13,7 @@ const SDK = "@pulumi/pulumi";
 
 const declared = () => {
     const { dependencies, devDependencies } = json("package.json");
-    // The SDK is locked at the start of its range.
+    // The lock file pins the SDK to the lowest version of its range.
     return Object.entries({ ...dependencies, ...devDependencies, [SDK]: String(dependencies[SDK]).replace("^", "") });
 };
 

@@ -189,7 +189,7 @@ describe("the runner behind npm test", function () {
         });
     });
 
-    it("writes plain text where there is no terminal, whatever the environment says", () => {
+    it("writes plain text without a terminal, whatever the environment variables", () => {
         const { lines } = run('it("bad", () => { throw new Error("no"); });', "unit", { FORCE_COLOR: "1" });
         assert.ok(lines.some((line) => /\bbad\b/.test(line)));
         for (const line of lines) assert.ok(!line.includes("\u001b"), JSON.stringify(line));
@@ -203,7 +203,7 @@ describe("the runner behind npm test", function () {
         assert.deepEqual(["unit", "slow", "simulation", "slow,simulation"].map(passed), [1, 2, 3, 5]);
     });
 
-    it("refuses a selection that it does not know", () => {
+    it("refuses an unknown selection", () => {
         const { status, stderr } = run("", "units");
         assert.equal(status, 2);
         assert.match(

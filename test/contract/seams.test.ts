@@ -17,7 +17,7 @@ const CHECK = "maintenance/checks/leases.ts";
 const DISTRIBUTION = "maintenance/distributions/kubeadm.ts";
 const ENDPOINT = "maintenance/endpoints/design.ts";
 
-describe("the lint rule for seams", () => {
+describe("the lint rule that confines distribution and endpoint specifics to their directories", () => {
     for (const code of [
         "inventory.installer === undefined",
         'inventory["installer"]',

@@ -70,7 +70,7 @@ describe("shellcheck of new shell files", () => {
         assert.deepEqual(await check({ "steps/new.sh": content }, { steps }), ["steps/new.sh:2: SC2154"]);
     });
 
-    it("says so when a step's file is in no rendered script", async () => {
+    it("reports a step's file that is in no rendered script", async () => {
         const findings = await check({ "steps/new.sh": GOOD });
         assert.match(findings.at(-1)!, /^steps\/new.sh: checked without injected variables/);
     });
@@ -112,12 +112,12 @@ describe("shellcheck of new shell files", () => {
             assert.deepEqual(await checkEdit("old.sh", edited), ["old.sh:2: SC2086", "old.sh:25: SC2086"]);
         });
 
-        it("does not take the lines of a moved file for new ones", async () => {
+        it("does not mistake the lines of a moved file for new lines", async () => {
             git("mv", "old.sh", "moved.sh");
             assert.deepEqual(await checkEdit("moved.sh", `${OLD}rm $3\n`), ["moved.sh:23: SC2086"]);
         });
 
-        it("cannot tell new lines in a shallow clone", () => {
+        it("cannot identify new lines in a shallow clone", () => {
             git("commit", "--quiet", "--allow-empty", "--message=Later");
             git("clone", "--quiet", "--depth=1", `file://${root}`, "shallow");
             assert.equal(linesAddedSince(path.join(root, "shallow"), exemption), undefined);

@@ -120,7 +120,7 @@ describe("command plugin: environment, logging and cancelling of remote commands
         });
 
         it("is refused for another value", async function () {
-            // The real plugin takes any text here and then logs nothing.
+            // The real plugin accepts any value here, and then logs nothing.
             if (process.env["QUORATE_COMMAND_PLUGIN"]) this.skip();
             const { failures } = await suite.plugin.check(urnOf(type, "badlog"), {
                 connection: suite.connection(host),
@@ -142,7 +142,7 @@ describe("command plugin: environment, logging and cancelling of remote commands
             });
 
         it("stops the commands in progress on the host", async function () {
-            // The real plugin waits for remote commands to end by themselves.
+            // The real plugin waits for remote commands to finish.
             if (process.env["QUORATE_COMMAND_PLUGIN"]) this.skip();
             const plugin = await suite.startPlugin();
             const other = await suite.host();
@@ -184,7 +184,7 @@ describe("command plugin: environment, logging and cancelling of remote commands
             await ended;
         });
 
-        it("leaves no connection open behind a command", async function () {
+        it("leaves no connection open after a command", async function () {
             // The real plugin keeps one connection for each command until it exits.
             if (process.env["QUORATE_COMMAND_PLUGIN"]) this.skip();
             const fresh = await suite.host();

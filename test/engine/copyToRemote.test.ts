@@ -44,7 +44,7 @@ describe("command plugin: remote.CopyToRemote", () => {
         assert.equal(readFileSync(at("existing", "a"), "utf8"), "A");
     });
 
-    it("copies a text", async () => {
+    it("copies a string asset", async () => {
         await copy("text", asset({ text: "words" }), at("text", "file"));
         assert.equal(readFileSync(at("text", "file"), "utf8"), "words");
     });
@@ -87,7 +87,7 @@ describe("command plugin: remote.CopyToRemote", () => {
         assert.ok(existsSync(at("preview")));
     });
 
-    it("refuses what is neither a file nor a text", async () => {
+    it("refuses a source that is neither a file nor a string", async () => {
         const source = { [specialSigKey]: specialAssetSig, uri: "https://example.invalid/x" };
         const { failures } = await suite.plugin.check(urnOf(type, "uri"), {
             connection: suite.connection(host),

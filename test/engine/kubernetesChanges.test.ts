@@ -21,7 +21,7 @@ describe("kubernetes plugin: changes of existing objects", () => {
             assert.equal(changes, false, JSON.stringify(detailed));
         });
 
-        it("sees no change in an amount that is written differently", async () => {
+        it("finds no change in a quantity that is written differently", async () => {
             const limits = (cpu: string) => ({
                 template: {
                     metadata: { labels: { app: "cpu" } },
@@ -45,14 +45,14 @@ describe("kubernetes plugin: changes of existing objects", () => {
             assert.deepEqual(replaces, []);
         });
 
-        it("replaces for what cannot be changed", async () => {
+        it("replaces the object when an immutable field changes", async () => {
             const selector = { matchLabels: { app: "other" } };
             const news = deploymentOf("selector", { selector });
             const { replaces } = await difference(deployment, "selector", deploymentOf("selector"), news);
             assert.deepEqual(replaces, ["spec.selector.matchLabels.app"]);
         });
 
-        it("replaces for another name or namespace", async () => {
+        it("replaces the object when its name or namespace changes", async () => {
             const olds = { metadata: { name: "one" } };
             const renamed = await difference(configMap, "move", olds, { metadata: { name: "two" } });
             assert.deepEqual(renamed.replaces, ["metadata.name"]);
@@ -72,7 +72,7 @@ describe("kubernetes plugin: changes of existing objects", () => {
             assert.deepEqual(replaces, ["data.a"]);
         });
 
-        it("sees no change in a Secret given as text", async () => {
+        it("finds no change in a Secret that uses stringData", async () => {
             server.onWrite = (object) => {
                 const texts = object["stringData"] as Record<string, string> | undefined;
                 if (texts === undefined) return;
@@ -114,7 +114,7 @@ describe("kubernetes plugin: changes of existing objects", () => {
             assert.equal(apply?.query.get("force"), "false");
         });
 
-        it("does not take over what others manage, unless told to", async () => {
+        it("does not take over fields of another manager, unless forced", async () => {
             const urn = urnOf(configMap, "shared");
             const { state, inputs } = await create(urn, { metadata: { name: "shared" }, data: { a: "1" } });
             const stored = server.existing("ConfigMap", "shared");
@@ -127,7 +127,7 @@ describe("kubernetes plugin: changes of existing objects", () => {
             assert.deepEqual(server.get("ConfigMap", "shared")?.["data"], { a: "2" });
         });
 
-        it("in a preview keeps nothing", async () => {
+        it("persists nothing in a preview", async () => {
             const urn = urnOf(configMap, "dryUpdate");
             const { state, inputs } = await create(urn, { metadata: { name: "dry-update" }, data: { a: "1" } });
             const news = await checked(urn, { metadata: { name: "dry-update" }, data: { a: "2" } }, inputs);
@@ -138,7 +138,7 @@ describe("kubernetes plugin: changes of existing objects", () => {
     });
 
     describe("read", () => {
-        it("finds what others have changed of our values", async () => {
+        it("detects drift in the declared fields", async () => {
             const urn = urnOf(configMap, "drift");
             const { id, state, inputs } = await create(urn, { metadata: { name: "drift" }, data: { a: "1" } });
             const stored = server.existing("ConfigMap", "drift");
@@ -149,14 +149,14 @@ describe("kubernetes plugin: changes of existing objects", () => {
             assert.deepEqual(detailed, { "data.a": "update" });
         });
 
-        it("finds that an object is gone", async () => {
+        it("detects a deleted object", async () => {
             const urn = urnOf(configMap, "gone");
             const { id, state, inputs } = await create(urn, { metadata: { name: "gone" } });
             server.remove("ConfigMap", "gone");
             assert.equal((await suite.plugin.read(urn, id, state, inputs)).id, "");
         });
 
-        it("imports an object that was not ours", async () => {
+        it("imports an unmanaged object", async () => {
             server.put({
                 apiVersion: "v1",
                 kind: "ConfigMap",

@@ -62,7 +62,7 @@ describe("pulumi command line with the kubernetes plugin", function () {
         await project().succeed("preview", "--refresh", "--expect-no-changes");
     });
 
-    it("replaces a changed ConfigMap by a new one and rolls its users over", async () => {
+    it("replaces a changed ConfigMap, and rolls out the workloads that use it", async () => {
         const before = (await project().succeed("stack", "output", "name")).trim();
         await project().succeed("config", "set", "mode", "b");
         const output = await up();
@@ -80,7 +80,7 @@ describe("pulumi command line with the kubernetes plugin", function () {
         assert.ok(!state.includes(Buffer.from("s3cr3t-token").toString("base64")));
     });
 
-    it("destroys everything it has made", async () => {
+    it("destroys everything that it created", async () => {
         await project().succeed("destroy", "--yes", "--skip-preview");
         const left = [...server.objects.values()].map(({ metadata }) => metadata.name);
         assert.deepEqual(left, ["default"]);

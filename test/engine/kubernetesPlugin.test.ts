@@ -66,7 +66,7 @@ describe("kubernetes plugin", () => {
             assert.match(String(state["__fieldManager"]), /^pulumi-kubernetes-/);
         });
 
-        it("refuses an object that already exists, and says what to do", async () => {
+        it("refuses an object that already exists, with advice", async () => {
             server.put({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "taken", namespace: "default" } });
             await assert.rejects(create(urnOf(configMap, "taken"), { metadata: { name: "taken" } }), /already exists/);
         });
@@ -139,7 +139,7 @@ describe("kubernetes plugin", () => {
             await create(urn, deploymentOf("stuck"));
         });
 
-        it("is not denied because an older rollout has failed", async () => {
+        it("is not failed by an older rollout's failure", async () => {
             server.onWrite = (object) => {
                 const conditions = [{ type: "Progressing", status: "False", reason: "ProgressDeadlineExceeded" }];
                 object["status"] = { observedGeneration: Number(object.metadata["generation"]) - 1, conditions };
@@ -246,7 +246,10 @@ describe("kubernetes plugin", () => {
     });
 });
 
-/** Writes a Service's addresses in both forms: the stand-in reads EndpointSlices, the real plugin Endpoints. */
+/**
+ * Writes a Service's addresses in both forms: the lab's substitute plugin reads EndpointSlices, the real plugin
+ * Endpoints.
+ */
 function putEndpoints(server: FakeApiServer, service: { name: string; ready: string[]; notReady: string[] }): void {
     const { name, ready, notReady } = service;
     const metadata = { name, namespace: "default", labels: { "kubernetes.io/service-name": name } };

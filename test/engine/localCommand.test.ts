@@ -57,7 +57,7 @@ describe("command plugin: local.Command", () => {
         await assert.rejects(suite.create(urnOf(type, "nodir"), { create: "true", dir: "/does/not/exist" }));
     });
 
-    it("updates, and deletes with what was recorded", async () => {
+    it("updates, and deletes with the recorded inputs", async () => {
         const file = join(suite.directory, "deleted");
         const urn = urnOf(type, "life");
         const both = { delete: `cat > ${file}; echo $PULUMI_COMMAND_STDOUT >> ${file}`, stdin: secret("recorded\n") };

@@ -77,10 +77,10 @@ describe("logins to stock OpenSSH", function () {
             return requireCliLogin({ ssh, hosts: [first, { ...first, name: "cp2", ...changes }] }, agent.socket);
         };
 
-        // Only with the real plugin: the stand-in uses the same SSH library as quorate.
+        // Only with the real plugin: the lab's substitute uses the same SSH library as quorate.
         if (process.env["QUORATE_COMMAND_PLUGIN"]) it("the command plugin logs in", () => pluginLogin());
 
-        it("quorate fails, and says that it needs a plain key", () =>
+        it("quorate fails, and reports that it needs a plain key", () =>
             assert.rejects(cliLogin(), /login as daemon .* refused: .*SSH certificates .* not supported/));
 
         it("a new cluster is refused, with the fix", () =>

@@ -112,7 +112,7 @@ describe("pulumi command line with the engine's plugins", function () {
     });
 
     it("a second up changes nothing and opens no connection", async () => {
-        // The reference to the own stack has its first value now.
+        // The program's reference to its own stack gets its first value in this run.
         await up();
         const dials = host.dials;
         await up("--expect-no-changes");
@@ -125,7 +125,7 @@ describe("pulumi command line with the engine's plugins", function () {
         assert.equal(await project().succeed("stack", "output", "before"), "one\n");
     });
 
-    it("keeps no secret in clear in any state file", () => {
+    it("keeps no plaintext secret in any state file", () => {
         const state = project().stateText();
         assert.match(state, /ciphertext/);
         assert.doesNotMatch(state, /s3cr3t-token/);
@@ -208,7 +208,7 @@ describe("pulumi command line with the engine's plugins", function () {
     });
 
     it("a killed pulumi leaves no plugin and no program behind", async function () {
-        // The real plugins ask whether the engine is still there every 5 minutes.
+        // The real plugins check only every 5 minutes whether the engine is still running.
         if (process.env["QUORATE_COMMAND_PLUGIN"] || process.env["QUORATE_LANGUAGE_HOST"]) this.skip();
         await project().succeed("config", "set", "third", "sleep 3600");
         const { child, end, soFar } = project().start("up", "--yes", "--skip-preview");
@@ -228,7 +228,7 @@ describe("pulumi command line with the engine's plugins", function () {
         await up("--expect-no-changes");
     });
 
-    it("destroy runs the delete commands and needs no host that is gone without one", async () => {
+    it("destroy runs the delete commands, and does not contact a lost host that has none", async () => {
         const commands = host.commands.length;
         await project().succeed("destroy", "--yes", "--skip-preview");
         assert.deepEqual(host.commands.slice(commands), ["echo second deleted", "echo first deleted"]);

@@ -32,7 +32,7 @@ describe("command plugin: remote.Command", () => {
             assert.equal(state["stdout"], "a\n");
         });
 
-        it("passes long scripts and long standard input unharmed", async () => {
+        it("passes long scripts and long standard input unchanged", async () => {
             const long = "x".repeat(300_000);
             const script = `# ${"y".repeat(25_000)}\nwc -c`;
             const { state } = await suite.create(urnOf(type, "long"), { connection, create: script, stdin: long });
@@ -72,7 +72,7 @@ describe("command plugin: remote.Command", () => {
             });
         });
 
-        it("fails when a signal ends the command", async () => {
+        it("fails when a signal kills the command", async () => {
             const create = suite.create(urnOf(type, "signal"), { connection, create: "kill -TERM $$" });
             await assert.rejects(create, /Process exited with status \d+ from signal TERM/);
         });
@@ -141,7 +141,7 @@ describe("command plugin: remote.Command", () => {
             return suite.plugin.diff(urn, { ...oldInputs, stdout: "", stderr: "" }, oldInputs, newInputs);
         };
 
-        it("finds nothing when nothing changed, whatever is secret, and opens no connection", async () => {
+        it("finds no diff for unchanged inputs, secret or not, and opens no connection", async () => {
             const dials = host.dials;
             const inputs = { stdin: secret("hush"), triggers: [1, "a", { b: secret(true) }], environment: { A: "b" } };
             const { changes, detailed } = await difference(inputs, inputs);
@@ -175,7 +175,7 @@ describe("command plugin: remote.Command", () => {
             assert.deepEqual(detailed, { connection: "update" });
         });
 
-        it("names the trigger that changed, by which the engine replaces", async () => {
+        it("names the changed trigger, so that the engine replaces the resource", async () => {
             const { detailed, changes } = await difference({ triggers: ["a", "b"] }, { triggers: ["a", "c"] });
             assert.equal(changes, true);
             assert.deepEqual(detailed, { "triggers[1]": "update" });
@@ -210,7 +210,7 @@ describe("command plugin: remote.Command", () => {
             assert.equal(state["stdout"], "1");
         });
 
-        it("keeps what ignoreChanges names as it was", async () => {
+        it("keeps the old value of a property in ignoreChanges", async () => {
             const urn = urnOf(type, "ignore");
             const { state, inputs } = await suite.create(urn, { connection, create: "cat", stdin: "old" });
             const news = await suite.checked(urn, { connection, create: "cat; echo", stdin: "new" });
@@ -251,7 +251,7 @@ describe("command plugin: remote.Command", () => {
         assert.equal(host.commands.length, commands);
     });
 
-    it("says the version that the npm package pins", async () => {
+    it("reports the version that the npm package pins", async () => {
         assert.equal(await suite.plugin.version(), "1.2.1");
     });
 });

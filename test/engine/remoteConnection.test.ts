@@ -86,7 +86,7 @@ describe("command plugin: connections", () => {
             });
         });
 
-        it("fails at once, without dialling, for a key that cannot be read", async () => {
+        it("fails immediately, without connecting, for an unreadable key", async () => {
             const host = await suite.host();
             await assert.rejects(
                 run("unreadable", suite.connection(host, { privateKey: "GARBAGE" })),
@@ -98,7 +98,7 @@ describe("command plugin: connections", () => {
             assert.equal(host.dials, 0);
         });
 
-        it("fails at once for an agent that is not there", async () => {
+        it("fails immediately for a missing agent", async () => {
             const host = await suite.host();
             const folder = mkdtempSync(join(tmpdir(), "agent-"));
             const connection = suite.connection(host, { agentSocketPath: join(folder, "none") });
@@ -122,7 +122,7 @@ describe("command plugin: connections", () => {
             assert.deepEqual(host.commands, []);
         });
 
-        it("refuses a line that is no key at once", async () => {
+        it("immediately refuses a line that is not a key", async () => {
             const host = await suite.host();
             await assert.rejects(run("nokey", suite.connection(host, { hostKey: "nonsense" })), /parse host key/);
             assert.equal(host.dials, 0);
@@ -151,7 +151,7 @@ describe("command plugin: connections", () => {
             assert.equal(host.dials, 3);
         });
 
-        it("bounds a host that accepts nothing", async function () {
+        it("times out on a host that accepts no connection", async function () {
             this.timeout(20_000);
             // TEST-NET-1 is routed nowhere; a loopback port without a listener answers at once.
             await assert.rejects(

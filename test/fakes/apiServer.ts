@@ -5,18 +5,18 @@ import type { TestAuthority } from "./testCertificates";
 /** Responses by path. A request for any other path hangs, like a stuck server. */
 export type Answers = Readonly<Record<string, { readonly status?: number; readonly body: string | object }>>;
 
-/** A TLS server on loopback that answers like an API server. */
+/** A fake Kubernetes API server with TLS, on loopback. */
 export interface TestApiServer {
     readonly port: number;
     readonly url: string;
-    /** Authorization headers seen, in order. */
+    /** The Authorization headers received, in order. */
     readonly authorizations: readonly (string | undefined)[];
-    /** Paths with their queries, in order. */
+    /** The requested paths, with their query strings, in order. */
     readonly requests: readonly string[];
     close(): Promise<void>;
 }
 
-/** Without the query and without a trailing slash. */
+/** A URL's path, without the query string or a trailing slash. */
 function pathOf(url: string): string {
     return new URL(url, "https://localhost").pathname.replace(/(.)\/$/, "$1");
 }

@@ -4,7 +4,10 @@ import { findingLines } from "../../maintenance/checks/check";
 import type { Planned } from "../../maintenance/preflight/check";
 import { disruptionFindings } from "../../maintenance/preflight/clusterHealth";
 
-/** A planner's result and further findings, as the operator gets them: a refusal, or a plan with its warnings. */
+/**
+ * Combines a planner's result with other findings, as the CLI does: throws a refusal, or returns the plan with its
+ * warnings.
+ */
 export function checked<P extends Planned>({ findings, ...planned }: P, more: Planned["findings"] = []) {
     const all = [...findings, ...more];
     const objections = findingLines(all.filter(({ severity }) => severity === "problem"));

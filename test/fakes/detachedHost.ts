@@ -10,8 +10,8 @@ import type { Clock } from "../../maintenance/base/clock";
 
 /**
  * A fault of one command. `unreachable`: no connection. `before`: the connection breaks before the command arrives.
- * `during`: it breaks while the step runs. `answer`: it breaks after the step has finished. `shell`: the waiting shell
- * is killed. `reboot`: the host reboots meanwhile. `away`: no connection for 12 s.
+ * `during`: it breaks while the step runs. `answer`: it breaks after the step has finished, so the result is lost.
+ * `shell`: the waiting shell is killed. `reboot`: the host reboots during the step. `away`: no connection for 12 s.
  */
 export type Fault = "unreachable" | "before" | "during" | "answer" | "shell" | "reboot" | "away";
 
@@ -21,7 +21,7 @@ export interface DetachedHostOptions {
     readonly takes?: number;
     /** The faults of the first commands after the boot ID query, in order. */
     readonly faults?: readonly Fault[];
-    /** Fixed output in place of following a run, for cases that no fault produces. */
+    /** Fixed output to return instead of the step's result, for cases that no fault produces. */
     readonly says?: string;
 }
 
@@ -34,8 +34,8 @@ const instantly: Clock = { now: () => new Date(0), monotonic: () => 0, pause: ()
 const AWAY_MS = 12_000;
 
 /**
- * Simulates a host that runs detached steps. Their scripts, and all other commands, go to another remote as plain
- * commands.
+ * Simulates a host that runs detached steps, which outlive their SSH session. It passes their scripts, and all other
+ * commands, to the wrapped remote.
  */
 export class DetachedHost implements Remote {
     /** The attempts whose scripts ran, in order. A duplicate means that one ran twice. */
@@ -119,7 +119,7 @@ interface Follow {
 const FOLLOW =
     /^# unit .*\nfolder=.*\nunit=(\S+)\nattempt=(\S+)\nboot_id=(\S+)\nmode=(begin|follow)\nseconds=(\d+)\nscript=([^]*?)\nenvironment=/;
 
-/** Reads the command back that `followCommand` makes. */
+/** Parses a command that `followCommand` has built. */
 function parseFollow(command: string): Follow | undefined {
     const found = FOLLOW.exec(command);
     if (found === null) return undefined;

@@ -19,12 +19,12 @@ export function withClusterFile<T>(text: string, read: (path: string) => T): T {
     }
 }
 
-/** The inventory that every command gets from `--cluster` for a file with this text. */
+/** Parses a cluster file's text into an inventory, as `--cluster` does. */
 export function readAsCommands(text: string): ClusterInventory {
     return withClusterFile(text, readClusterFile).inventory;
 }
 
-/** `discoverBalancers`, which fails unless commands accept a cluster file with its result. */
+/** Calls `discoverBalancers`, and asserts that `--cluster` accepts a file with the result. */
 export const discoverReadableBalancers: typeof discoverBalancers = async (remote, hosts, controlPlanes, endpoint) => {
     const balancers = await discoverBalancers(remote, hosts, controlPlanes, endpoint);
     const found = [...balancers.haproxy, ...(balancers.keepalived ?? [])].flatMap((entry) => entry.hosts);

@@ -12,9 +12,9 @@ export interface Machine {
     role: "control-plane" | "worker" | "etcd" | "load-balancer";
     /** What describe.sh prints, in addition to the machine's identity. */
     prints: Record<string, string>;
-    /** The SSH destinations that lead to it. */
+    /** The SSH destinations at which the machine is reachable. */
     reachedAt: string[];
-    /** What other scripts print, by their name. */
+    /** The output of other host scripts, by script name. */
     scripts?: Record<string, string>;
     /** Overrides parts of its Node. */
     nodeInfo?: object;
@@ -34,7 +34,7 @@ export const KUBEADM_ETCD = {
     "etcd.healthcheck-client": "/etc/kubernetes/pki/etcd/healthcheck-client",
 };
 
-/** One that SSH reaches by its address. */
+/** A machine at 192.0.2.`last`, reachable over SSH at that address. */
 export function machine(name: string, last: number, role: Machine["role"], prints = {}): Machine {
     return { name: `${name}.example.org`, address: `192.0.2.${last}`, role, prints, reachedAt: [`192.0.2.${last}`] };
 }
@@ -77,12 +77,12 @@ export class ExistingCluster implements Remote {
     dnsServices: Record<string, string> = { "kube-dns": "10.96.0.10" };
     /** Names that the hosts resolve. */
     names: Record<string, string> = {};
-    /** Peer URLs of etcd members on no machine. */
+    /** The peer URLs of stale etcd members, which run on none of the machines. */
     staleMembers: string[] = [];
 
     constructor(private readonly ca: string) {}
 
-    /** By the first label of its name. */
+    /** Finds a machine by its short host name. */
     machine(name: string): Machine {
         return this.machines.find((each) => each.name.startsWith(`${name}.`))!;
     }

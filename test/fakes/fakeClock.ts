@@ -6,7 +6,7 @@ export interface FakeClock extends Clock {
     correct(milliseconds: number): void;
 }
 
-/** A clock on which pauses pass at once. */
+/** A fake clock: a pause advances the time and returns immediately. */
 export function fakeClock(start: Date = NOW): FakeClock {
     let now = start.getTime();
     let passed = 0;

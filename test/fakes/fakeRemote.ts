@@ -31,6 +31,6 @@ export class FakeRemote implements Remote {
     }
 
     close(): void {
-        // Nothing is open.
+        // The fake has no connections to close.
     }
 }

@@ -2,7 +2,7 @@ import { holderText } from "../../maintenance/cluster/lockHolder";
 import { machineName } from "../../maintenance/base/machineName";
 import type { LeaseRecord } from "../../maintenance/cluster/runStore";
 
-/** The lock as a process of this machine has taken it just now. */
+/** The cluster lock's Lease, just acquired by a process on this machine. */
 export function leaseHeldBy(holder: { readonly runId: string; readonly pid: number }): LeaseRecord {
     const now = new Date();
     return {

@@ -11,19 +11,22 @@ interface Lease {
 /** An API server that stores only the cluster lock's Lease. */
 export interface LeaseServer {
     readonly port: number;
-    /** Administrator's access to it. */
+    /** An admin kubeconfig for the server. */
     readonly kubeconfig: string;
     /** Every holder of the lock so far, the current one last. */
     readonly holders: readonly string[];
-    /** From now on the holder has renewed it between any two requests. */
+    /** Simulates a live holder: the Lease is renewed between any two requests. */
     keepRenewing(): void;
     close(): Promise<unknown>;
 }
 
-/** How a broken server treats a request; undefined when it serves it. */
+/** Returns the failure to inject for a request, or undefined to serve it normally. */
 export type Fault = (method: string) => { readonly code: number; readonly message: string } | "hang" | undefined;
 
-/** Starts it on loopback. @param holder who has the lock */
+/**
+ * Starts the server on loopback.
+ * @param holder the initial holder of the lock
+ */
 export async function leaseServer(holder: string, fault: Fault = () => undefined): Promise<LeaseServer> {
     const authority = testAuthority();
     const holders = [holder];

@@ -16,7 +16,7 @@ export class LeaveCluster {
     readonly notReady = new Set<string>();
     /** The addresses of nodes that another machine has registered. */
     readonly nodeAddresses = new Map<string, string>();
-    /** The names of members that another machine has started, by the host that had their address. */
+    /** By host name: the etcd member name of a new machine that has taken over the host's address. */
     readonly memberNames = new Map<string, string>();
     /** The hosts with an etcd member; undefined while there is no quorum. */
     members: Set<string> | undefined = new Set(["cp1", "cp2", "cp3"]);
@@ -37,9 +37,7 @@ export class LeaveCluster {
     readonly warnings: string[] = [];
     /** Makes this change fail once, to simulate an interruption. */
     failAt: string | undefined;
-    /**
-     * The control planes that the cluster was last reached through, and whether the departing host may be contacted.
-     */
+    /** The last connection: the control planes that it used, and whether the host to be removed could be contacted. */
     reached: { readonly through: readonly string[]; readonly isOurs: boolean } | undefined;
 
     readonly clock = fakeClock();
@@ -94,14 +92,14 @@ export class LeaveCluster {
         },
     } as unknown as ClusterPorts;
 
-    /** The host as a request names it. */
+    /** A host in the format of a removal request. */
     host(name: string): LeavingHost {
         const found = sampleInventory().hosts.find((host) => host.name === name);
         if (found === undefined) throw new Error(`no sample host ${name}`);
         return { name, address: found.address, role: found.role, ssh: found.ssh };
     }
 
-    /** The cluster as requests and marks name it. */
+    /** The cluster's identity, as in removal requests and ownership markers. */
     readonly identity = { name: "sample", foundingId: "0f1e2d3c4b5a6978" };
 
     private traces(host: RemoteHost): HostTraces {

@@ -1,11 +1,11 @@
 import type { ExecResult, Remote } from "../../maintenance/adapters/ssh/remote";
 
-/** A remote that simulates the quorate process being killed at some command. */
+/** A remote that simulates a kill of the quorate process before a given command. */
 export class MortalRemote implements Remote {
-    /** Commands so far. */
+    /** The number of commands sent so far. */
     sent = 0;
 
-    /** @param dies before the command of that number, counted from 0 */
+    /** @param dies the index of the command, from 0, before which the process is killed */
     constructor(
         private readonly remote: Remote,
         private readonly dies = Infinity,

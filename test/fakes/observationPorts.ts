@@ -2,7 +2,7 @@ import type { QueryResult } from "../../maintenance/facts/queryResult";
 import type { ClusterFacts } from "../../maintenance/facts/clusterFacts";
 import type { ClusterInventory } from "../../model/inventory";
 
-/** Ports that return these facts, and fail where a fact is a failed query. */
+/** Fake ports that return these facts. Where a fact is a failed query, the port throws. */
 export function observationPorts(inventory: ClusterInventory, facts: ClusterFacts) {
     const hostAt = (address: string) => inventory.hosts.find((host) => host.address === address)?.name ?? "";
     const hostOfServer = (server: string) => hostAt(new URL(server).hostname);

@@ -26,7 +26,7 @@ export function printedGaps(output: string): PrintedGap[] {
     }));
 }
 
-/** A file's content after an edit, made as an operator would. */
+/** Applies the printed advice to a file's content, as an operator would. */
 export function edited(content: string, { under, remove, add }: GapEdit): string {
     const lines = content.trimEnd().split("\n");
     const plain = (line: string) => line.trim().replace(/\s+/g, " ");

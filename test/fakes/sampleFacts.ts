@@ -11,7 +11,7 @@ import { inventoryWithExternalEtcd, sampleInventory } from "./sampleCluster";
 import { CLEAN_PACKAGES } from "./sampleReleases";
 import type { BalancerServer } from "../../maintenance/cluster/balancers";
 
-/** A host without a watchdog or a copy of a manifest. */
+/** The services of a host that has no etcd watchdog and no stray manifest copy. */
 export const QUIET_SERVICES = { watchdog: undefined, ejected: [], manifestCopies: [] };
 
 /** The moment at which the sample cluster is observed. */
@@ -20,7 +20,7 @@ export const NOW = new Date("2026-11-21T12:00:00Z");
 const MEMBER_IDS: Readonly<Record<string, string>> = { cp1: "a1", cp2: "b2", cp3: "c3", e1: "a1", e2: "b2", e3: "c3" };
 const IN_A_YEAR = new Date("2027-11-20T12:00:00Z");
 
-/** A member of the sample cluster, as the live list has it. */
+/** An entry of the sample cluster's etcd member list. */
 export function sampleMember(host: string, change: Partial<EtcdMember> = {}): EtcdMember {
     const members = [sampleInventory(), inventoryWithExternalEtcd()].flatMap(({ etcd }) => etcd.members);
     const member = members.find((candidate) => candidate.host === host);
@@ -58,7 +58,7 @@ export function sampleDisk(change: Partial<MemberDisk> = {}): MemberDisk {
     return { freeBytes: 30 * gibi, totalBytes: 40 * gibi, usualSeconds: 0.004, nowSeconds: 0.002, ...change };
 }
 
-/** A server that is up on a balancer. */
+/** A load balancer's backend server that is up. */
 export function sampleServer(backend: string, name: string, change: Partial<BalancerServer> = {}): BalancerServer {
     const declared = sampleInventory()
         .loadBalancers[0]?.backends.find((candidate) => candidate.name === backend)

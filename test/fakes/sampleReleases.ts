@@ -1,7 +1,7 @@
 import type { PackageState } from "../../maintenance/cluster/hosts";
 import type { Release } from "../../model/release";
 
-/** A host on which updates have left nothing undone. */
+/** The package state of a host with no pending or interrupted updates. */
 export const CLEAN_PACKAGES: PackageState = {
     staleServices: [],
     unconfigured: [],

@@ -50,16 +50,19 @@ export function otherTypeKey(): TestKey {
     return { privateKey: pem, publicLine: `${parsed.type} ${parsed.getPublicSSH().toString("base64")}` };
 }
 
-/** Starts a server that lets `clientKey` in. */
+/** Starts an SSH server that accepts `clientKey`. */
 export async function startSshServer(options: {
     readonly clientKey: TestKey;
     readonly hostKey?: TestKey;
     readonly onCommand?: CommandHandler;
     /** Replaces `onCommand`: handles the raw command and its input, as a login shell does. */
     readonly onLogin?: (sent: string, channel: ServerChannel) => void;
-    /** As a bastion: `silent target` waits for a host that is off; `stuck` accepts logins and then hangs. */
+    /**
+     * A bastion's failure: with `silent target`, forwarding to the target hangs; with `stuck`, it accepts logins and
+     * then hangs.
+     */
     readonly trouble?: "silent target" | "stuck";
-    /** Any free port when left out. */
+    /** Default: any free port. */
     readonly port?: number;
 }): Promise<TestSshServer> {
     const hostKey = options.hostKey ?? testKey();

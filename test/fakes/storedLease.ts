@@ -1,4 +1,4 @@
-/** A Lease as Kubernetes keeps it in etcd. */
+/** A Lease in the protobuf encoding that Kubernetes stores in etcd. */
 export function storedLease(renewed: Date): Buffer {
     const time = number(1, renewed.getTime() / 1000);
     const spec = Buffer.concat([text(1, "cp1_0b9f"), number(2, 15), text(3, "", time), text(4, "", time)]);
@@ -7,7 +7,7 @@ export function storedLease(renewed: Date): Buffer {
     return Buffer.concat([Buffer.from("k8s\0"), text(1, "", kind), text(2, "", lease), text(3, ""), text(4, "")]);
 }
 
-/** A field with a text, or with the bytes of an inner message. */
+/** Encodes a protobuf field that holds a string or a nested message. */
 function text(field: number, value: string, bytes: Buffer = Buffer.from(value)): Buffer {
     return Buffer.concat([varint(field * 8 + 2), varint(bytes.length), bytes]);
 }

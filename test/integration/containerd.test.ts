@@ -98,7 +98,7 @@ describe("a real containerd", function () {
         assert.deepEqual(host.changes(runtime()), []);
     });
 
-    it("pulls from a registry that rejects a Basic header which it has not asked for", async () => {
+    it("pulls from a registry that rejects an unsolicited Basic authorization header", async () => {
         const authority = testAuthority();
         const registry = `127.0.0.1:${await freePort()}`;
         const unrequested = [];

@@ -176,7 +176,7 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
         assert.match(err, /401: Unauthorized/);
     });
 
-    it("does not take every pod for bound to its node if it may not list nodes", async () => {
+    it("does not assume that every pod is bound to its node if it may not list nodes", async () => {
         const found = await report(await asReader("viewer", VIEW));
         assert.deepEqual(names(found).sort(), PLANTED.toSorted());
         assert.deepEqual(

@@ -13,7 +13,7 @@ import { runJob, sshCluster } from "../contract/steps/runOnHosts";
 import { fakeIo } from "../fakes/fakeIo";
 import { leaseServer } from "../fakes/leaseServer";
 
-describe("etcd's members", function () {
+describe("etcd member operations", function () {
     this.timeout(20 * 60_000);
     const cluster = etcdCluster();
 

@@ -138,7 +138,7 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
         assert.equal((await repair()).out, "etcd has no alarm, and nothing was changed\n");
     });
 
-    it("reports what fills the databases if they would be full again at once, and continues once that is deleted", async () => {
+    it("reports what fills the databases if they would be full again immediately, and continues once that is deleted", async () => {
         fill(putEvents);
         await assert.rejects(repair(), (error) => {
             assert.ok(error instanceof RefusedError);
@@ -180,7 +180,7 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
         );
     });
 
-    it("says what to do about a member that is down, and changes nothing", async () => {
+    it("gives advice about a member that is down, and changes nothing", async () => {
         await etcd().stopMember("cp2");
         await assert.rejects(repair(), (error) => {
             assert.ok(error instanceof RefusedError);

@@ -78,7 +78,7 @@ describe("nodes after a restore, on a real API server", function () {
         return stdout;
     }
 
-    it("have the labels, taints and cordons from just before it", () => {
+    it("keep the labels, taints and cordons from just before the restore", () => {
         const managed = { "quorate.dev/taints": "gpu=:NoSchedule a=b:NoExecute" };
         setNodes(
             {
@@ -174,7 +174,7 @@ describe("nodes after a restore, on a real API server", function () {
             );
         });
 
-    it("lose nothing because of the file of the first release, which does not list cordons", () => {
+    it("lose no cordon if the saved file is from the first release, which does not list cordons", () => {
         host().write(NODES_FILE, "label w1 added=\n");
         setNodes({ metadata: { name: "w1", labels: { a: "b" } }, spec: { taints: [taint("c")], unschedulable: true } });
         const [restored] = nodes();

@@ -51,7 +51,7 @@ const startRuntime = (name: string, settings = "") => `printf '%s\\n' 'version =
     containerd --config ~/${name}.toml --address /run/${name}.sock --root /var/${name} --state /run/${name} >~/${name}.log 2>&1 </dev/null &
     retry 120 0.5 grep -q 'successfully booted' ~/${name}.log`;
 
-describe("the trial of a new kubelet", () => {
+describe("the trial run of a new kubelet", () => {
     let host: KubeadmHost, binaries: string;
     const kubelet = unpackedKubelet(`v${TO}`);
     const check = () => {
@@ -88,7 +88,7 @@ describe("the trial of a new kubelet", () => {
             assert.match(warnings.join(), why);
         });
 
-    it("does not keep a volume mounted that the node unmounts meanwhile", async () => {
+    it("does not keep a volume mounted that the node unmounts during the trial", async () => {
         await host.sh(`mount --make-rshared /; mkdir /var/volume; mount -t tmpfs none /var/volume; mkfifo /var/started /var/unmounted
             rm ${kubelet}; printf '#!/bin/sh\\necho >/var/started; cat /var/unmounted; cat /proc/mounts >/var/seen' >${kubelet}; chmod +x ${kubelet}`);
         await Promise.all([check(), host.sh("cat /var/started; umount /var/volume; echo >/var/unmounted")]);

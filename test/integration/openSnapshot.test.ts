@@ -71,7 +71,7 @@ for (const [where, topology] of Object.entries(TOPOLOGIES)) {
             assert.deepEqual([left(), members()], [[], ""]);
         });
 
-        it("leaves nothing if the caller disconnects meanwhile", async () => {
+        it("leaves nothing if the caller disconnects during the verification", async () => {
             isHeard = false;
             await look();
             assert.deepEqual([left(), members()], [[], ""]);

@@ -4,7 +4,10 @@ const HOSTNAME = "kubernetes.io/hostname";
 const READY = { conditions: [{ type: "Ready", status: "True" }] };
 export const PROBED = { readinessProbe: { tcpSocket: { port: 80 } }, ports: [{ containerPort: 80 }] };
 
-/** Writes what controllers and kubelets would, on an API server that has neither. */
+/**
+ * Returns functions that create objects with the status that controllers and kubelets would write, since the test API
+ * server runs neither.
+ */
 export function planter(api) {
     const create = (path, object) => writeJson(api, "POST", { path, object });
     const patch = (path, object) => patchBody(api, "merge", { path, query: {}, object });
@@ -88,7 +91,7 @@ export function planter(api) {
     return { create, patch, node, namespace, workload, budget, endpoints, reader };
 }
 
-/** Three nodes; in `shop`, one workload with each kind of risk; in `fine`, one without. */
+/** Creates three nodes, a workload with each kind of risk in the namespace `shop`, and a safe workload in `fine`. */
 export async function plantShop({ node, namespace, workload, budget, endpoints }) {
     const two = ["w1", "w2"];
     for (const name of [...two, "w3"]) await node(name);

@@ -17,7 +17,7 @@ describe("a cluster that has permanently lost most of its members", function () 
             `[ "$4" != mount ] || { mkdir -p "$6/usr/local/bin"; cp ${cluster().tools.get("etcd")} "$6/usr/local/bin/"; }
             [ "$4" != unmount ] || rm -rf "$6/usr"`,
         );
-        // The stand-ins take the lost members' addresses, which are free on loopback too.
+        // The replacement hosts reuse the lost members' addresses, which are free on loopback too.
         host.fake("unshare", 'exec "${@:2}"');
         host.fake("ip");
     });

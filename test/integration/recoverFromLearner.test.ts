@@ -40,7 +40,7 @@ describe("a cluster of which only a learner is left", function () {
         return recovery.makeData("cp3", "0a", () => undefined);
     }
 
-    it("is not recovered, whether or not the learner still answers", async () => {
+    it("is not recovered, whether or not the learner still responds", async () => {
         await startLearner();
         // The leader lists it as started before it has the data, and it serves no client until then.
         await untilSucceeds("the learner to answer", 60_000, () => ssh().recovery.memberStatus("cp3"));

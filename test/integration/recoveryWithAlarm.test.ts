@@ -37,12 +37,12 @@ describe("an etcd cluster that has an alarm", function () {
         const { tools } = cluster();
         const host = cluster().host("cp1");
         fakeEtcdImage(host, tools.get("etcd")!);
-        // The stand-ins take the lost members' addresses, which are free on loopback too.
+        // The replacement hosts reuse the lost members' addresses, which are free on loopback too.
         host.fake("unshare", 'exec timeout 90 "${@:2}"');
         host.fake("ip");
     }
 
-    /** Replays the log of cp1 as a recovery does that has another survivor. */
+    /** Replays cp1's log, as a recovery does when there is another survivor. */
     async function replayIntact(): Promise<void> {
         const { recovery } = ssh().recovery;
         await recovery.keepProgram("cp1", "0a");
@@ -50,7 +50,7 @@ describe("an etcd cluster that has an alarm", function () {
         await recovery.makeData("cp1", "0a", () => undefined, { mustBeIntact: true });
     }
 
-    it("is recovered from a survivor whose data has it", async () => {
+    it("is recovered from a survivor whose data contains the alarm", async () => {
         raise("NOSPACE", await idOf("cp1"));
         raise("CORRUPT", await idOf("cp2"));
         keepOnlyFirst();

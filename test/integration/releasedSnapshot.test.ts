@@ -42,7 +42,7 @@ describe("a snapshot of the released version", function () {
     const manifest = releasedJson(`snapshot/${files[0]}`);
     const { name } = manifest;
 
-    /** cp1 of that cluster with today's snapshot program, the snapshot on its disk, and no etcd running. */
+    /** Sets up cp1 of that cluster with the current snapshot script, the snapshot on its disk, and no etcd running. */
     function controlPlane() {
         const stack = releasedStack("snapshots");
         const config = parseClusterConfig(JSON.parse(stack.config["quorate:cluster"]!));
@@ -149,7 +149,7 @@ describe("a snapshot of the released version", function () {
         );
     });
 
-    it("can be made of the data that a restore of that version set aside, to undo the restore", async () => {
+    it("can be created from the data that a restore of that version set aside, to undo the restore", async () => {
         const { cluster, ports } = controlPlane();
         const [directory = ""] = releasedNames("etcd");
         mkdirSync(host().at(`/var/lib/etcd/${directory}/snap`), { recursive: true });

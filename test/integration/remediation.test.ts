@@ -87,7 +87,7 @@ describe("node remediation, on a real API server", function () {
         assert.equal(await labelsOf("a"), undefined);
     });
 
-    it("tells an absent operator from a forbidden list, and reads the checks that can act", async () => {
+    it("distinguishes an absent operator from a forbidden list, and reads the health checks that can remediate", async () => {
         const [nodes, restricted] = [openNodeControl(server.api), await restrictedNodes()];
         for (const each of [nodes, restricted])
             assert.deepEqual(await each.remediators(), { healthChecks: [], machines: [] });

@@ -27,7 +27,7 @@ describe("a member of external etcd", function () {
         // Each attempt is killed later, and starts from the state that the previous one left.
         for (const dies of [22, 26, 30, 34]) {
             await replace(dies).catch(() => undefined);
-            // As a boot would.
+            // Starts the member, as a boot would.
             members().host("e2").run("systemctl start --no-block quorate-etcd");
         }
         await replace();

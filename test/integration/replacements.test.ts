@@ -17,7 +17,7 @@ const labels = { app: "app" };
 const ADMISSION = "/apis/admissionregistration.k8s.io/v1";
 const POD_CREATION = { apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] };
 
-describe("what a plan asks of a real API server", function () {
+describe("a plan's server-side dry runs, on a real API server", function () {
     this.timeout(10 * 60_000);
     let server;
     before(async () => {

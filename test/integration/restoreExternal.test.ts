@@ -23,7 +23,7 @@ describe("a snapshot on external etcd", function () {
         return stdout;
     };
 
-    /** The first etcd host stands in for the control plane that decrypted the snapshot. */
+    /** The first etcd host also acts as the control plane that decrypted the snapshot. */
     function makeData(): void {
         const { inventory } = members();
         run("e1", "mkdir -p /var/lib/quorate/; touch /var/lib/quorate/database-0a");

@@ -86,7 +86,7 @@ describe("a snapshot that is to be restored", function () {
         assert.ok(revisionMade("0a") >= 1_000_000_000);
     });
 
-    it("has later revisions each time it is restored, whatever the cluster has written meanwhile", async () => {
+    it("gets higher revisions each time it is restored, whatever the cluster has written in between", async () => {
         const looked = await look();
         const [first, later] = ["2026-11-28T10:00:00Z", "2026-11-28T10:01:00Z"].map((time) =>
             restoreId(new Date(time)),
@@ -96,7 +96,7 @@ describe("a snapshot that is to be restored", function () {
         assert.ok(revisionMade(later) > revisionMade(first) + 100_000);
     });
 
-    it("can be made from a member's previous data, to undo a restore", async () => {
+    it("can be created from a member's previous data, to undo a restore", async () => {
         cpSync(host().at("/var/lib/etcd/member"), host().at("/var/lib/etcd/before-0a"), { recursive: true });
         member().etcdctl("del", "/registry/namespaces/default");
         assert.ok((await ports().formerRevision("cp1", "0a")) > 1);
@@ -111,7 +111,7 @@ describe("a snapshot that is to be restored", function () {
             externalEtcd(input);
             input.snapshots = { recipients: [recipient] };
         });
-        // One directory stands for both hosts.
+        // One directory simulates both hosts.
         const both: Remote = {
             ...remote(),
             exec: (host, command, ...rest) =>
@@ -147,7 +147,7 @@ describe("a snapshot that is to be restored", function () {
         assert.equal(host().run(`stat -c %a ${staged}`).stdout, "600\n");
         assert.equal(host().exists("/var/lib/quorate/database-0b"), false);
 
-        // What a restore has set aside on an etcd host becomes a snapshot on a control plane.
+        // The data that a restore set aside on an etcd host becomes a snapshot on a control plane.
         cpSync(host().at("/var/lib/etcd/member"), host().at("/var/lib/etcd/before-0c"), { recursive: true });
         utimesSync(host().at("/var/lib/etcd/before-0c/snap/db"), 0, new Date("2026-01-02T03:04:05Z"));
         assert.ok((await ports.formerRevision("e3", "0c")) > 1);

@@ -19,7 +19,7 @@ import { testAuthority } from "../fakes/testCertificates";
 const ROOT = join(__dirname, "../..");
 const execute = promisify(execFile);
 
-/** The CLI, and two commands for what only a run on real hosts would reach. */
+/** The CLI, plus two test commands for code that only a run on real hosts would reach. */
 const WITH_TEST_COMMANDS = `
 import { run } from "./maintenance/cli/main";
 import { runProcess } from "./maintenance/cli/processIo";

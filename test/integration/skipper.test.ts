@@ -69,7 +69,7 @@ describe("Skipper, with five pods as endpoints", function () {
         for (const index of pods.keys()) stop(index);
     });
 
-    it("avoids three that are lost, and uses one again when it returns", async () => {
+    it("avoids three lost pods, and uses one again when it returns", async () => {
         for (const index of [0, 1, 2]) stop(index);
         // With its one retry alone, 72 of 200 requests fail on average.
         await reaches(({ ok }) => !ok, 0, 20);

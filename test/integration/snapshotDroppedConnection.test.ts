@@ -57,7 +57,7 @@ describe("a scheduled snapshot over connections that drop once in each direction
         const [, name] = /^newest (\S+) offsite$/m.exec(member().stateText()) ?? [];
         host().write("/key", identity);
         for (const store of [s3.bucket, directory]) {
-            // versitygw keeps a directory of its own in the bucket.
+            // versitygw keeps its own directory in the bucket.
             const files = readdirSync(store).filter((file) => file !== ".sgwtmp");
             assert.deepEqual(files.sort(), [`${name}.json`, `${name}.tar.zst.age`]);
             const extract = `set -o pipefail; age -d -i ${host().at("/key")} ${store}/*.age | zstd -dq | tar -xO etcd.db`;

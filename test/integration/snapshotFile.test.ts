@@ -27,7 +27,10 @@ describe("a snapshot of which only the pulled files are left", function () {
     const member = snapshotHost(host);
     const uploads = () => readdirSync(host().at(UPLOADS), { recursive: true }).filter((name) => name.includes(".age"));
 
-    /** One directory is every host. @param intercept sees each command first */
+    /**
+     * Simulates all hosts with one directory.
+     * @param intercept sees each command first
+     */
     async function disaster({ stores = [], topology = ignore, intercept = ignore } = {}) {
         const { identity, recipient } = ageKeys();
         const install = (configured: []) =>

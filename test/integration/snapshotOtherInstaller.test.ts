@@ -155,7 +155,7 @@ describe("a snapshot of another installer's cluster", function () {
         ]);
     });
 
-    it("is made of the data from before a restore, to undo that", async () => {
+    it("is created from the data from before a restore, to undo that", async () => {
         // etcd commits to its database file every 100 ms, and before a defragmentation.
         member().etcdctl("defrag");
         cpSync(host().at("/var/lib/etcd/member"), host().at("/var/lib/etcd/before-0a"), { recursive: true });
@@ -166,7 +166,7 @@ describe("a snapshot of another installer's cluster", function () {
         assert.ok(snapshot.contents.includes("quorate/encryption.yaml"));
     });
 
-    it("says what to install where etcd is a unit without its tools", async () => {
+    it("reports what to install where etcd is a unit without its tools", async () => {
         renameSync(host().at("/etc/kubernetes/manifests/etcd.yaml"), host().at("/var/etcd.yaml"));
         useHostEtcdctl();
         const { snapshots } = open({ encryptionFile: FILE, etcdUnit: "etcd" });

@@ -16,7 +16,7 @@ import { FILES, StoreHost } from "../contract/steps/storeHost";
 const OK = { code: 0, stdout: "", stderr: "" };
 const MEBI = 2 ** 20;
 
-/** A bucket with default KMS encryption answers with ETags that look like MD5 sums and are not. */
+/** A bucket with default KMS encryption responds with ETags that look like MD5 sums and are not. */
 async function withKmsEtags(port: number): Promise<Server> {
     const server = createServer((asked, response) => {
         const { method, url: path, headers } = asked;

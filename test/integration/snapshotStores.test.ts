@@ -27,7 +27,7 @@ describe("snapshots in stores", function () {
 
     const inFolder = (folder: string) => readdirSync(folder).sort();
     const files = {
-        // The server keeps a hidden directory of its own there.
+        // The server keeps a hidden directory there.
         offsite: () => inFolder(s3.bucket).filter((name) => !name.startsWith(".")),
         backup1: () => inFolder(sftp.at("srv/etcd")),
     };

@@ -22,7 +22,7 @@ describe("a snapshot of an etcd that has an alarm", function () {
     const member = snapshotHost(host);
     const ownId = () => member().etcdctl("member", "list").split(",")[0] ?? "";
     const raise = (alarm: "NOSPACE" | "CORRUPT", id = ownId()) => raiseAlarm(host(), member().url, alarm, id);
-    // The script as it is, but without waiting for members that are down or refused.
+    // The real script, without its wait for members that are down or refused.
     const create = () => {
         const impatient = `s/^patience=.*/patience=0/; s|^members=.*|members=(${member().url})|`;
         return host().run(`source <(sed '${impatient}' /usr/local/lib/quorate/snapshot) create`);
@@ -64,7 +64,7 @@ describe("a snapshot of an etcd that has an alarm", function () {
         }
         const stopRestored = () => host().run('kill -KILL "$(cat /run/etcd.pid)"');
 
-        it("leaves no alarm, and room for writes", async () => {
+        it("leaves no alarm, and free space for writes", async () => {
             const { identity: identities, recipient } = ageKeys();
             const all = member().install((input) => (input.snapshots = { recipients: [recipient] }));
             const inventory = { ...all, etcd: { ...all.etcd, members: all.etcd.members.slice(0, 1) } };

@@ -28,7 +28,7 @@ describe("a cluster on the lab", function () {
         assert.match(stdout, /cluster lab is healthy/);
     });
 
-    describe("once it is made", () => created(lab));
+    describe("once it is created", () => created(lab));
     describe("by default", () => {
         cisBenchmark(lab);
         hardened(lab);

@@ -11,7 +11,10 @@ const LOOK_MS = 20;
 
 /** A fault to inject into the quorate process. */
 export interface Disturbance {
-    /** The phases still to be disturbed, by `phaseKey`. A phase is removed once it has been disturbed. */
+    /**
+     * The phases in which a fault is still to be injected, by `phaseKey`. A phase is removed once it has been
+     * disturbed.
+     */
     readonly pending: Set<string>;
     /** Whether each quorate process is disturbed at most once. */
     readonly once: boolean;

@@ -8,7 +8,10 @@ import { TYPESCRIPT } from "../runner/typescript";
 
 const DRIVER = [...TYPESCRIPT, path.join(__dirname, "detachedStepDriver.ts")];
 
-/** How to run a step: the SSH user, an optional bastion, and whether it stays inside the SSH session. */
+/**
+ * The connection options of a step: the SSH user, an optional bastion, and whether the step runs inside the SSH
+ * session.
+ */
 export interface Way {
     readonly user: string;
     readonly bastion?: true;

@@ -4,10 +4,10 @@ import { readFileSync, readdirSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { kill } from "../../lab/processes";
 
-/** How long a program may take to exit after the signal. */
+/** The time limit for a process to exit after SIGINT. */
 const STOP_MS = 120_000;
 
-/** Kills a program and all its descendants at once, as a crash of the machine would. */
+/** Kills a process and all its descendants with SIGKILL, to simulate a crash of the machine. */
 export async function crash(child: ChildProcess): Promise<void> {
     const ended = child.exitCode === null && child.signalCode === null ? once(child, "exit") : undefined;
     // List them before the first kill, because orphans get another parent.
@@ -15,7 +15,7 @@ export async function crash(child: ChildProcess): Promise<void> {
     await ended;
 }
 
-/** Signals a program to stop, as a user at a terminal would, and kills it if it does not exit in time. */
+/** Sends SIGINT, as Ctrl-C would, and kills the process if it does not exit in time. */
 export async function interrupt(child: ChildProcess): Promise<void> {
     if (child.exitCode !== null || child.signalCode !== null) return;
     const ended = once(child, "exit");

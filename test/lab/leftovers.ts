@@ -12,7 +12,7 @@ export function labProcesses(state: string): string[] {
         .filter((commandLine) => commandLine.includes(`${state}/hosts/`));
 }
 
-/** After `down`: no process, mount, control group, network interface or file of the lab exists. */
+/** Asserts that after `down`, no process, mount, control group, network interface or file of the lab exists. */
 export async function assertNothingLeft(hosts: HostsLab): Promise<void> {
     assert.deepEqual(labProcesses(hosts.state), []);
     assert.ok(!read("/proc/self/mountinfo").includes(hosts.state));

@@ -10,8 +10,8 @@ import { newestRun } from "./cluster/runFolders";
 import type { ClusterLab } from "./clusterLab";
 
 /**
- * The cluster and its clients share two cores, so late requests and slow responses still count. These tests do not
- * measure the machine's speed.
+ * Generous prober limits. The cluster and its clients share two cores, and these tests do not measure the machine's
+ * speed, so late requests and slow responses still count as successes.
  */
 const PATIENCE = { stall: "4s", answer: "15s" };
 /** The same limits, as options of `quorate probe` and of a run's prober. */
@@ -20,14 +20,14 @@ export const PATIENT_RUN: readonly string[] = ["--max-stall", PATIENCE.stall, "-
 
 /**
  * Requests a second to the application during a run. Use `full` only in long tests: it needs two fast cores, and a
- * slower machine fails requests by itself.
+ * slower machine fails requests even without a disruption.
  */
 export const RATE = { light: 20, full: 100 } as const;
 
 /** The route that a run checks through each host's ingress. */
 export const ROUTE: readonly string[] = ["--ingress-host", applicationHost, "--ingress-path", "/hostname"];
 
-/** Options of a run whose prober sends the application so many requests a second, half of them POSTs, and probes the API. */
+/** Run options for probing the API, and the application at this many requests per second, half of them POSTs. */
 export function underLoad(rate: number, host = applicationHost, scheme?: Scheme): string[] {
     return [...probeOptions(rate, host, scheme), ...GETS_AND_POSTS, ...PATIENT_RUN];
 }
@@ -40,7 +40,7 @@ export const APPLICATION: readonly string[] = [
 /** 20 API reads and writes a second, and a watch. Five control planes on two cores can serve about 25. */
 export const API: readonly string[] = ["--api-rate", "20"];
 
-/** The counts of the newest run's prober. */
+/** The request counts from the newest run's prober. */
 export function countedInRun(lab: Pick<ClusterLab, "runs">): Counted {
     const text = readFileSync(path.join(newestRun(lab), "availability/report.json"), "utf8");
     return counted(probeReportSchema.parse(JSON.parse(text)));

@@ -5,7 +5,8 @@ import { removedApisInUse } from "../../maintenance/adapters/kubernetes/upgradeO
 import { Duration } from "../../model/duration";
 import { Version } from "../../model/version";
 
-// No API that a quorate cluster serves is removed in these versions, so the table has a custom resource. Arguments: each API server's metrics.
+// A test driver for the check for removed APIs. No API that a quorate cluster serves is removed in these versions, so
+// it uses a custom resource. Arguments: each API server's metrics.
 const access = readKubeconfig({ subject: "KUBECONFIG", text: readFileSync(process.env["KUBECONFIG"]!, "utf8") });
 const api = openApiCaller(access, [access.server], Duration.seconds(30));
 const table = [{ apiVersion: "example.org/v1beta1", resource: "widgets", removedIn: "1.36" }];

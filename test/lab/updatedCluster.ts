@@ -88,7 +88,7 @@ function updatesFrom(suite: Suite, commit: string, version: string): void {
     });
 
     // Not under load: the reboot has replaced every pod of the snapshot, so the application is down until they are recreated.
-    it("restores the snapshot that that release took", async () => {
+    it("restores a snapshot from that release", async () => {
         await restore(lab, snapshot.name);
         await assertRestored(lab, snapshot);
     });
@@ -113,7 +113,7 @@ async function killDuringReboot(lab: ClusterLab): Promise<void> {
     }
 }
 
-/** From now on the lab is operated with today's code, and the same stack files. */
+/** Switches the lab from the released version to this checkout, with the same stack files. */
 async function updateQuorate(lab: ClusterLab): Promise<void> {
     for (const stack of [lab.stack, workloadsStackName(lab.state)]) {
         copyFileSync(lab.stackFile(stack), stackConfigFile(stack));

@@ -56,7 +56,7 @@ export const veleroImages: readonly ImageRecipe[] = [
     },
 ];
 
-/** What a test needs of Velero. */
+/** The paths of the Velero build. */
 export interface BuiltVelero {
     /** The Velero CLI. */
     readonly program: string;

@@ -93,7 +93,10 @@ function shellFiles(root: string, directory = ""): string[] {
     });
 }
 
-/** A file that a step installs is a script of its own: inside the step it is a here-document, which nothing checks. */
+/**
+ * A file that a step installs is checked as a separate script: inside the step it is a here-document, which nothing
+ * checks.
+ */
 function textsOf({ steps, maintenance }: Rendered): string[] {
     const bodies = steps.map((step) => renderHostScript({ ...step, files: [], bringsLibrary: true }));
     const installed = steps.flatMap(({ files = [] }) => files.map(({ content }) => content));

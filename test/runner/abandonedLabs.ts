@@ -41,7 +41,7 @@ function removeNamespace(name: string): void {
         try {
             process.kill(Number(pid), "SIGKILL");
         } catch {
-            // It has exited meanwhile.
+            // The process has already exited.
         }
     }
     spawnSync("ip", ["netns", "delete", name], { stdio: "inherit" });

@@ -10,8 +10,8 @@ const { EVENT_RUN_END, EVENT_SUITE_BEGIN, EVENT_SUITE_END, EVENT_TEST_FAIL, EVEN
 const LAST_LINES = 30;
 
 /**
- * The first stack frame in this repository, if there is one. A failed `assert.ok` without a message says only `false == true`: Node.js
- * looks for its expression in the source file, at a position in the compiled code.
+ * The first stack frame in this repository, if there is one. A failed `assert.ok` without a message reports only `false
+ * == true`: Node.js looks for its expression in the source file, at a position in the compiled code.
  */
 function locationOf({ stack, message }: Error): string[] {
     // The message may quote another process's stack.
@@ -46,7 +46,7 @@ class CountingReporter extends Mocha.reporters.Spec {
             const counts: Counts = { passed: this.stats.passes, failed, skipped, reasons };
             process.send?.(counts);
         });
-        // The first signal lets the tests clean up, which Mocha does not do by itself. The second exits at once.
+        // The first signal lets the tests clean up, which Mocha does not do by default. The second exits immediately.
         for (const signal of ["SIGINT", "SIGTERM"] as const) {
             process.once(signal, () => {
                 failed.push(`interrupted by ${signal}`);

@@ -18,7 +18,7 @@ const TITLES: Partial<Record<Part, string>> = {
     simulation: "@simulation",
 };
 
-/** These wait for nothing, and share a process because Pulumi's SDK takes seconds to load. */
+/** These tests never wait for I/O, and share a process because Pulumi's SDK takes seconds to load. */
 const PULUMI_MOCKS = /^test\/contract\/(components|policies)\//;
 
 /** Contract test files share processes, because most of them load the Kubernetes client, which takes a second. */

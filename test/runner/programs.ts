@@ -11,7 +11,7 @@ export type Output = "inherit" | number;
 const GRACE_MS = 60_000;
 /** With Node.js's default of at most 16 MB, the simulations spend a tenth of their time collecting garbage. */
 const YOUNG_GENERATION = ["--min-semi-space-size=32", "--max-semi-space-size=64"];
-/** These run by name only. */
+/** Long tests, which run only when named. */
 const LONG = "test/lab/long/";
 /** The repository's root. */
 export const checkout = path.resolve(__dirname, "../..");

@@ -26,7 +26,7 @@ export class SuiteTimes {
         if (suite !== undefined) suite.milliseconds = this.now() - suite.began;
     }
 
-    /** A line for each suite that took long, in the order in which they ran. */
+    /** A line for each slow suite, in the order in which the suites ran. */
     lines(): string[] {
         return this.all
             .filter(({ depth, milliseconds }) => milliseconds >= (WORTH_MS[depth] ?? Infinity))

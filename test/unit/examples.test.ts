@@ -61,7 +61,7 @@ describe("examples", () => {
         });
     }
 
-    it("the small one has two load balancers, three control planes and workers", () => {
+    it("the small example has two load balancers, three control planes and workers", () => {
         assert.deepEqual(counts(example("Pulumi.small.yaml")), {
             "load-balancer": 2,
             "control-plane": 3,
@@ -79,7 +79,7 @@ describe("examples", () => {
         assert.deepEqual(proxyWarnings({ ...workloads, ingress }, clusterInventory(compact, "")), []);
     });
 
-    it("the bigger one shows five control planes, zones, pools, a bastion, a mirror, vxlan and ingress hosts", () => {
+    it("the bigger example shows five control planes, zones, pools, a bastion, a mirror, vxlan and ingress hosts", () => {
         const site = example("Pulumi.site.yaml");
         assert.equal(counts(site)["control-plane"], 5);
         assert.ok(site.hosts.every((host) => host.zone !== undefined));

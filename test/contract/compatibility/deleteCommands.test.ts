@@ -21,7 +21,10 @@ describe("a delete command that the released version stored", function () {
     this.timeout(120_000);
     const host = bashHost();
 
-    /** Runs the stored command as the provider does, with its stored request. Only cp1 is left in it, and is on loopback. */
+    /**
+     * Runs the stored command with its stored request, as the provider does. The request is reduced to cp1, at a
+     * loopback address.
+     */
     async function run(purpose: string, change = {}) {
         assert.ok(existsSync(path.join(CHECKOUT, "dist")), "the stored command runs dist/; run npm run build");
         const { inputs } = leaveCommands("default").find(({ inputs }) => {
@@ -64,13 +67,13 @@ describe("a delete command that the released version stored", function () {
         host().write(RESET, `#!/bin/bash\necho "reset $*" >>${host().at("/calls")}\n`, 0o755);
     });
 
-    it("for the cluster resets the host that has the stored owner file", async () => {
+    it("resets the host that has the stored owner file, when the whole cluster is destroyed", async () => {
         const { code, stderr, foundingId } = await run("destroy");
         assert.equal(code, 0, stderr);
         assert.deepEqual(host().calls(), [`reset lab ${foundingId}`]);
     });
 
-    it("for a host recognizes it as the cluster's, and refuses to remove the last control plane", async () => {
+    it("recognizes a host as part of the cluster, and refuses to remove the last control plane", async () => {
         const { code, stderr } = await run("leave");
         assert.match(stderr, /removal of cp1 refused: no other control plane would be left/);
         assert.deepEqual([code, host().calls()], [4, []]);
@@ -83,7 +86,7 @@ describe("a delete command that the released version stored", function () {
         assert.deepEqual([code, host().calls()], [1, []]);
     });
 
-    it("for a node's own load balancer runs with today's step library on the host", () => {
+    it("runs with the current step library, when a node-local load balancer is removed", () => {
         const scripts = releasedStack("local-balancer")
             .resources.filter(({ type, inputs }) => type === "command:remote:Command" && inputs?.delete)
             .map(({ inputs }) => readInput(inputs!.stdin)!.script)

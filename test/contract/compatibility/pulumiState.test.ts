@@ -9,7 +9,7 @@ import { isSecret, plain, settled } from "../components/support/recordedProgram"
 
 type Stack = ReturnType<typeof releasedStack>;
 
-/** A resource as today's program registers it. */
+/** A resource as the current program registers it. */
 interface Registered {
     inputs: Record<string, unknown>;
     ignoreChanges: string[];
@@ -20,7 +20,10 @@ interface Registered {
 /** The engine creates or reads these resources itself. */
 const isRegistered = ({ type, urn }: StoredResource) =>
     !type.startsWith("pulumi:pulumi:") && !/::default(_[\d_]+)?$/.test(urn);
-/** Now part of a host's other steps. Without a delete command, they only leave the state. */
+/**
+ * Resources that were merged into a host's other steps. They have no delete command, so they are only dropped from the
+ * state.
+ */
 const isMerged = ({ type, urn, inputs }: StoredResource) =>
     /(Artifacts|ContainerRuntime)$/.test(type) ||
     (inputs?.delete === undefined &&
@@ -29,7 +32,9 @@ const nameOf = (urn: string) => urn.split("::").at(-1);
 const revealed = (value: object) =>
     JSON.parse(JSON.stringify(value, (_, inner) => (isSecret(inner) ? plain(inner) : inner)));
 
-/** Runs today's program on a stored stack. Each resource returns its stored outputs, as an unchanged resource does. */
+/**
+ * Runs the current program on a stored stack. Each resource returns its stored outputs, as an unchanged resource does.
+ */
 async function up({ config, resources }: Stack, cluster: Stack) {
     const inputsOf = new Map<string, object>();
     const stack = resources[0]!.urn.split(/::?/)[2];
@@ -96,7 +101,7 @@ describe("the Pulumi state of the released version", function () {
 
     for (const profile of PROFILES) {
         for (const layer of ["cluster", "workloads"] as const) {
-            it(`has no resource that today's program would replace, or delete with any effect: ${profile}, ${layer}`, async () => {
+            it(`has no resource that the current program would replace, or delete with any effect: ${profile}, ${layer}`, async () => {
                 const stack = releasedStack(profile, layer);
                 const { registered, outputs } = await up(stack, releasedStack(profile));
                 const stored = stack.resources.filter(isRegistered);
@@ -112,7 +117,7 @@ describe("the Pulumi state of the released version", function () {
                 assert.deepEqual(problems, []);
 
                 const values = await settled(pulumi.output(outputs));
-                // It stands for the text of all steps on load balancers and control planes.
+                // `turn` is excluded because it is a digest of all steps on load balancers and control planes.
                 assert.deepEqual(
                     lostFields(stack.outputs, values).filter(
                         (at) => !["/inventory/turn", "/inventory/kubeconfigEdition"].includes(at),

@@ -8,7 +8,7 @@ import { type Recorded, plain, settled } from "./support/recordedProgram";
 
 const recorded = (foundingId?: string) => clusterInventory(configWith(), "sha256:0a", foundingId);
 
-/** The text of a step as its host gets it. */
+/** The script that a step sends to its host. */
 function script({ inputs }: Pick<Recorded, "inputs">): string {
     return readInput(plain<string>(inputs["stdin"]))?.script ?? "";
 }
@@ -44,14 +44,14 @@ describe("the preflight checks of hosts", () => {
         assert.deepEqual(program.get("w2-accept").options.ignoreChanges, ["environment"]);
     });
 
-    it("let hosts of an earlier version's cluster prove that they belong to it", async () => {
+    it("let the hosts of a cluster from an earlier version verify that they belong to it", async () => {
         const { program } = await record(undefined, { recorded: recorded() });
         const text = (name: string) => preflight(program.get(`${name}-accept`));
         assert.match(text("w1"), /^known_ca=sha256:0a$/m);
         assert.match(text("lb1"), /^known_servers=\(10\.89\.0\.21:6443 10\.89\.0\.22:6443 10\.89\.0\.23:6443\)$/m);
     });
 
-    it("write the marker that every other step requires", async () => {
+    it("write the ownership marker that every other step requires", async () => {
         const { program } = await usual();
         const steps = program.ofType(REMOTE);
         assert.ok(steps.length > 0);

@@ -18,7 +18,7 @@ describe("the version of quorate in a stack", () => {
         assert.equal(parseInventory(await settled(recorded.cluster.inventory)).appliedBy, QUORATE_VERSION);
     });
 
-    it("is in no step, not even those that store the inventory, so a new version alone reruns none", () => {
+    it("appears in no step, not even those that store the inventory, so a new version alone reruns no step", () => {
         const steps = commands(recorded.program).map(({ name, inputs }) => ({ name, text: JSON.stringify(inputs) }));
         const containing = (word: string) => steps.filter(({ text }) => text.includes(word)).map(({ name }) => name);
         assert.equal(containing("securityPreset").length, 4, "the ConfigMap, and each control plane's snapshots");

@@ -5,8 +5,8 @@ import { hostInput } from "../../unit/model/sampleConfig";
 import { RECORDED, REMOTE, record, settledCluster } from "./support/recordedCluster";
 import { type Recorded, type RecordedProgram, isSecret, plain } from "./support/recordedProgram";
 
-describe("a changed configuration", () => {
-    it("of the balancers' checks touches no other host, and brings the record up to date", async () => {
+describe("a configuration change", () => {
+    it("to the load balancers' health checks changes no other host, and updates the stored inventory", async () => {
         const [before, after] = [
             await settledCluster(),
             await changedTo((input) => (input.endpoint.apiCheck = { interval: "500ms" })),
@@ -18,7 +18,7 @@ describe("a changed configuration", () => {
         ]);
     });
 
-    it("with one more worker touches no other host but by labels, checks, the token and the approvers' list", async () => {
+    it("that adds a worker changes only labels, checks, the join token and the CSR approvers' list on other hosts", async () => {
         const [before, after] = [
             await settledCluster(),
             await changedTo((input) => input.hosts.push(hostInput("worker", "w4", 34)), ["w4"]),
@@ -33,7 +33,7 @@ describe("a changed configuration", () => {
         ]);
     });
 
-    it("shows in the preview as that setting, without the host scripts", async () => {
+    it("appears in the preview as the changed setting, without the host scripts", async () => {
         const [before, after] = [
             await settledCluster(),
             await changedTo((input) => (input.kubelet = { ...input.kubelet, extraConfig: { maxPods: 99 } })),
@@ -49,7 +49,7 @@ describe("a changed configuration", () => {
         assert.ok(!isSecret(after.program.get("lb1-load-balancer").inputs["stdin"]));
     });
 
-    it("without any change gives the same text again", async () => {
+    it("that changes nothing renders identical scripts", async () => {
         const [before, after] = [await settledCluster(), await changedTo(() => undefined)];
         assert.deepEqual(changed(before.program, after.program), []);
     });
@@ -68,7 +68,7 @@ function changed(before: RecordedProgram, after: RecordedProgram): readonly stri
         .sort();
 }
 
-/** The script of a step, without the secrets behind it. */
+/** A step's script, without the secrets that follow it on standard input. */
 function script({ inputs }: Pick<Recorded, "inputs">): string | undefined {
     return readInput(plain<string>(inputs["stdin"]))?.script;
 }

@@ -18,7 +18,7 @@ import { awaited, isSecret, plain, publicText, RecordedProgram, settled } from "
 const sshPrivateKey = testKey().privateKey;
 const COMPONENT = "quorate:index:HaCluster";
 
-/** Runs a program whose machines print a value each; a preview does not know it. */
+/** Runs a program whose machine resources each output one value, which is unknown in a preview. */
 async function run(settings, { preview = false, recorded = undefined, printed = {} } = {}) {
     let cluster;
     const machines = Object.fromEntries(Object.entries(printed).map(([name, stdout]) => [name, { stdout }]));
@@ -185,7 +185,7 @@ describe("HaCluster with settings", function () {
     });
 
     describe("that are secrets", () => {
-        it("keeps them out of the state's clear text", async () => {
+        it("keeps them out of the state's plaintext", async () => {
             const name = "hidden.example.org";
             const settings = () => ({
                 ...plainSettings(),
@@ -219,7 +219,7 @@ describe("HaCluster with settings", function () {
             assert.equal(await pulumi.isSecret(cluster.inventory), false);
         });
 
-        it("does not quote a wrong one", () =>
+        it("does not quote an invalid secret in its error", () =>
             assert.rejects(
                 run(() => ({ ...plainSettings(), ssh: { user: pulumi.secret("hunter 2") } })),
                 ({ message }) => /ssh\.user: is not valid/.test(message) && !message.includes("hunter"),
@@ -227,19 +227,19 @@ describe("HaCluster with settings", function () {
     });
 
     describe("refuses", () => {
-        it("an Output where a plain value is needed, and says so", () =>
+        it("an Output where a plain value is needed, and explains why", () =>
             assert.rejects(
                 run((vm) => ({ ...plainSettings(), hosts: [{ ...sampleInput().hosts[0], name: vm("vm") }] })),
                 /hosts\[0\]\.name: is an Output or a promise, .*pass a plain value/,
             ));
 
-        it("a wrong plain value without waiting for the Outputs", () =>
+        it("an invalid plain value, without waiting for the Outputs", () =>
             assert.rejects(
                 run(() => ({ ...onMachines(() => new Promise(() => undefined)), protect: "perhaps", dsn: {} })),
                 /2 problems.*protect: .*dsn/s,
             ));
 
-        it("a wrong Output once it resolves", () =>
+        it("an invalid Output, once it resolves", () =>
             assert.rejects(
                 run(onMachines, { printed: { ...PRINTED, "w1-vm": "192.168.0.1" } }),
                 /hosts\[5\]\.address: 192\.168\.0\.1 is outside/,
@@ -247,13 +247,13 @@ describe("HaCluster with settings", function () {
 
         const otherNetwork = () => inputWith((input) => (input.network.pods = "10.200.0.0/16"));
 
-        it("another pod network although the program exports no inventory", () =>
+        it("a changed pod network, even if the program exports no inventory", () =>
             assert.rejects(
                 run(() => ({ ...otherNetwork(), sshPrivateKey }), { recorded: RECORDED }),
                 /network\.pods: .* cannot be changed/,
             ));
 
-        it("the same with clusterArgs", () =>
+        it("a changed pod network with clusterArgs", () =>
             assert.rejects(
                 run(() => clusterArgs(otherNetwork()), { recorded: RECORDED, preview: true }),
                 /network\.pods: .* cannot be changed/,
@@ -332,7 +332,7 @@ describe("HaCluster with settings", function () {
             });
         const isAbove = (one, other) => one !== other && isWithin(keyPath(other), keyPath(one));
 
-        it("refuses nothing for that reason, whichever value it is", async () => {
+        it("reports no error when any one value is unknown", async () => {
             await RecordedProgram.of(() => undefined, { preview: true });
             const unknown = new local.Command("vm", {}).stdout;
             const inventory = recorded();

@@ -37,8 +37,8 @@ function again(before: RecordedProgram, after: RecordedProgram): readonly string
 
 const TOKENS = ["sample-join-token", "sample-withdraw-tokens"];
 
-describe("a second up", () => {
-    it("changes nothing after a successful first one", async () => {
+describe("a second pulumi up", () => {
+    it("changes nothing if the first succeeded", async () => {
         assert.deepEqual(again((await usual()).program, (await settledCluster()).program), []);
     });
 
@@ -50,7 +50,7 @@ describe("a second up", () => {
         for (const name of TOKENS) assert.ok(!again((await usual()).program, moved.program).includes(name), name);
     });
 
-    it("makes a new token when the first has failed, however long ago", async () => {
+    it("creates a new join token if the first up failed, however long ago", async () => {
         const retried = (await record()).program;
         assert.deepEqual(again((await usual()).program, retried), TOKENS);
         assert.deepEqual(retried.get("w1-joined").options.ignoreChanges ?? [], []);
@@ -80,7 +80,7 @@ describe("a second up", () => {
         );
     });
 
-    it("makes no token when only control planes join, which make their own", async () => {
+    it("creates no token when only control planes join, because they create their own", async () => {
         const { program } = await later(["cp2"]);
         assert.deepEqual(again((await usual()).program, program), ["cp2-identity"]);
     });
@@ -99,7 +99,7 @@ describe("the identity of a cluster", () => {
         assert.equal(stdin(program, "cp2-identity"), `founding cp1=x\netcd-token quorate-x\nidentity ${IDENTITY}\n`);
     });
 
-    it("bootstraps no member once the cluster is recorded, since a host without its data would form another", async () => {
+    it("bootstraps no member once the cluster is recorded, since a host without its data would form a second cluster", async () => {
         const { program } = await later(["cp2"]);
         assert.equal(stdin(program, "cp2-identity"), `founding none\netcd-token none\nidentity ${IDENTITY}\n`);
     });
@@ -111,7 +111,7 @@ describe("the member steps of control planes", () => {
         input.hosts.push(hostInput("control-plane", "cp5", 25));
     };
 
-    it("start with those that join, one at a time", async () => {
+    it("start with the joining control planes, one at a time", async () => {
         const { program } = await later(["cp4", "cp5"], grow);
         const order = ["cp4", "cp5", "cp1", "cp2", "cp3"].map((name) => `${name}-member`);
         for (const [index, name] of order.slice(1).entries()) {
@@ -119,7 +119,7 @@ describe("the member steps of control planes", () => {
         }
     });
 
-    it("are in the order of the hosts in a new cluster", async () => {
+    it("follow the host order in a new cluster", async () => {
         const { program } = await record(grow);
         assert.ok(program.inTurn("cp4-member", "cp1-member"));
         assert.ok(program.inTurn("cp3-member", "cp5-member"));

@@ -16,7 +16,7 @@ describe("secrets of a cluster", () => {
         }
     });
 
-    it("are the connections, and the standard input that holds them", () => {
+    it("are limited to the SSH connections and the standard input of steps", () => {
         for (const { name, inputs } of program.ofType(REMOTE)) assert.ok(isSecret(inputs["connection"]), name);
         for (const { name, inputs } of commands(program)) {
             if (inputs["stdin"] === undefined) continue;
@@ -25,7 +25,7 @@ describe("secrets of a cluster", () => {
         }
     });
 
-    it("are the outputs of the steps that print them, which are not logged either", () => {
+    it("include the outputs of the steps that print them, which are not logged", () => {
         const secretive = program
             .ofType(REMOTE)
             .filter(({ options }) => options.additionalSecretOutputs?.includes("stdout"))
@@ -40,13 +40,13 @@ describe("secrets of a cluster", () => {
         }
     });
 
-    it("reach control planes whole, and workers without keys", () => {
+    it("reach control planes in full, and workers without private keys", () => {
         const stdin = (name: string) => readInput(plain(program.get(name).inputs["stdin"]))?.stdin ?? "";
         assert.ok(stdin("cp2-identity").includes(IDENTITY));
         assert.equal(stdin("w1-joined"), `token ${TOKEN}\nauthority Y2E=\n`);
     });
 
-    it("reach hosts in steps that do nothing else, so that all others can be read", () => {
+    it("are delivered by dedicated steps, so that all other steps stay readable in previews", () => {
         const given = program.ofType(REMOTE).filter(({ inputs }) => isSecret(inputs["stdin"]));
         assert.deepEqual(
             given.map(({ name }) => name).sort(),
@@ -67,7 +67,7 @@ describe("secrets of a cluster", () => {
             assert.match(plain<string>(withFiles.get(name).inputs["stdin"]), /^token: hunter2$/m);
     });
 
-    it("that change rerun no step of a host that has joined", async () => {
+    it("rerun no step on a joined host when they change", async () => {
         const { program: settled } = await settledCluster();
         for (const { name, inputs, options } of settled.ofType(REMOTE)) {
             if (isSecret(inputs["stdin"])) assert.deepEqual(options.ignoreChanges, ["stdin"], name);

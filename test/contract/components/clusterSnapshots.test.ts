@@ -48,7 +48,7 @@ describe("the snapshots of a cluster", () => {
         }
     });
 
-    it("need no credentials on control planes' own disks", async () => {
+    it("need no credentials if snapshots stay on the control planes' local disks", async () => {
         const { program } = await record((input) => (input.snapshots = { recipients: [RECIPIENTS[0]] }));
         assert.deepEqual(names(program), ["cp1-snapshots", "cp2-snapshots", "cp3-snapshots"]);
     });

@@ -14,7 +14,7 @@ describe("connections to hosts", () => {
         for (const { host, hostKey } of connections(program)) assert.match(hostKey ?? "", /^ssh-ed25519 AAAA/, host);
     });
 
-    it("pin the bastion's key as well", async () => {
+    it("pin the bastion's key too", async () => {
         const { program } = await behindBastion();
         for (const { proxy } of connections(program)) {
             assert.equal(proxy?.host, "bastion.example");
@@ -38,7 +38,7 @@ describe("connections to hosts", () => {
         }
     });
 
-    it("leave signing to the agent when there is no key", async () => {
+    it("use the SSH agent when no private key is configured", async () => {
         const { program } = await record(undefined, { agent: true });
         for (const connection of connections(program)) assert.ok(!("privateKey" in connection));
     });
@@ -56,11 +56,11 @@ describe("steps", () => {
         }
     });
 
-    it("are the same for a user who is not root, who becomes root without a password", async () => {
+    it("are the same for a non-root user with passwordless sudo", async () => {
         const [root, admin] = [await usual(), await forAdmin()];
         for (const { name, inputs } of admin.program.ofType(REMOTE)) {
             assert.equal(inputs["create"], remoteCommand("admin"));
-            // It records the login user.
+            // This step differs because it records the login user.
             if (name === "sample-inventory") continue;
             const asRoot = plain<string>(root.program.get(name).inputs["stdin"]);
             assert.equal(withoutRun(plain(inputs["stdin"])), withoutRun(asRoot), name);
@@ -78,12 +78,12 @@ describe("steps", () => {
         });
     }
 
-    it("have an empty result if they were left out", async () => {
+    it("have an empty result if they were skipped", async () => {
         assert.equal(await settled(await askedAfter({ stdout: undefined })), "");
     });
 });
 
-/** The result of a step whose host printed this. */
+/** Returns a step's parsed result, given its host's output. */
 async function askedAfter(said: object): Promise<pulumi.Output<string>> {
     const config = configWith();
     let asked: pulumi.Output<string> | undefined;

@@ -39,7 +39,7 @@ describe("the order of a cluster's creation", () => {
         together(...["lb1", "lb2", "cp1", "cp2", "cp3", "w1", "w2", "w3"].map((name) => `${name}-prepare`));
     });
 
-    it("takes each node from prepared to runtime", () => {
+    it("prepares each node before it installs the container runtime", () => {
         for (const name of ["cp1", "w3"]) inTurn(`${name}-prepare`, `${name}-runtime`);
     });
 
@@ -58,13 +58,13 @@ describe("the order of a cluster's creation", () => {
         inTurn("cp3-found", "cp3-member");
     });
 
-    it("writes into the cluster once, when members and balancers are there", () => {
+    it("creates the cluster's objects once, after the members and load balancers are ready", () => {
         for (const name of ["cp1-found", "cp2-found", "cp3-found", "lb1-load-balancer", "lb2-load-balancer"]) {
             inTurn(name, "sample-control-plane-initialise");
         }
     });
 
-    it("joins workers when the cluster is formed, all at the same time", () => {
+    it("joins all workers concurrently, once the control plane is up", () => {
         for (const name of ["w1", "w2", "w3"]) {
             inTurn("sample-control-plane-initialise", "sample-join-token", `${name}-joined`);
             inTurn(`${name}-joined`, "sample-withdraw-tokens");
@@ -130,8 +130,8 @@ describe("the order in which external etcd is created", () => {
     });
 });
 
-describe("the order of a creation with load balancers on the control planes", () => {
-    it("starts the control planes first, which need none, and forms the cluster through them", async () => {
+describe("the creation order with load balancers on the control planes", () => {
+    it("starts the control planes first, which need no load balancer, and then forms the cluster through the load balancers", async () => {
         const { program } = await record(onControlPlanes);
         const order = ["cp3-found", "cp3-member", "cp1-load-balancer", "cp2-load-balancer", "cp3-load-balancer"];
         for (const [index, name] of [...order.slice(1), "sample-control-plane-initialise"].entries()) {
@@ -143,7 +143,7 @@ describe("the order of a creation with load balancers on the control planes", ()
 describe("the order in which kubelets get their timing settings", () => {
     const fast = (input: ClusterConfigInput) => (input.failureDetection = { preset: "fast" });
 
-    it("is arbitrary in a new cluster, where all have them before they join", async () => {
+    it("is unconstrained in a new cluster, where every node gets them before it joins", async () => {
         const { program } = await record(fast);
         for (const [kubelet, joined] of [
             ["cp2-runtime", "cp2-found"],
@@ -163,7 +163,7 @@ describe("the order in which kubelets get their timing settings", () => {
         assert.ok(program.inTurn("sample-turn", "cp2-runtime"));
     });
 
-    it("lets a control plane that joins wait for them, too", async () => {
+    it("makes a joining control plane wait for the kubelets, too", async () => {
         const grown = (input: ClusterConfigInput) => {
             fast(input);
             input.hosts.push(hostInput("control-plane", "cp4", 24), hostInput("control-plane", "cp5", 25));
@@ -180,7 +180,7 @@ describe("the order in which nodes get node-local load balancers", () => {
         input.hosts.push(hostInput("control-plane", "cp4", 24), hostInput("control-plane", "cp5", 25));
     };
 
-    it("is before a node joins, and its kubelet is switched afterwards", async () => {
+    it("installs the load balancer before a node joins, and switches its kubelet afterwards", async () => {
         const { program } = await record(local);
         assert.ok(program.inTurn("cp2-local-balancer", "cp2-found"));
         assert.ok(program.inTurn("cp2-finalize", "cp2-kubelet-server"));
@@ -190,7 +190,7 @@ describe("the order in which nodes get node-local load balancers", () => {
         assert.ok(!program.inTurn("w1-kubelet-server", "w2-kubelet-server"));
     });
 
-    it("is all of them first in a running cluster, then kube-proxy, then kubelets one at a time", async () => {
+    it("in a running cluster, installs all load balancers first, then switches kube-proxy, then kubelets one at a time", async () => {
         const { program } = await record(local, { joining: [], recorded: RECORDED });
         const kubelets = ["cp1", "cp2", "cp3", "w1", "w2", "w3"].map((name) => `${name}-kubelet-server`);
         for (const balancer of ["cp3-local-balancer", "w3-local-balancer"]) {
@@ -256,20 +256,20 @@ describe("the order of a cluster's growth", () => {
         }
     });
 
-    it("tells the running load balancers of a new one before it starts, wherever it is in the configuration", async () => {
+    it("configures the running load balancers with a new peer before it starts, whatever its position in the configuration", async () => {
         const first = (input: ClusterConfigInput) => input.hosts.unshift(hostInput("load-balancer", "lb0", 9));
         const { program } = await record(first, { joining: [], recorded: RECORDED });
         assert.ok(program.inTurn("lb1-load-balancer", "lb2-load-balancer"));
         assert.ok(program.inTurn("lb2-load-balancer", "lb0-load-balancer"));
     });
 
-    it("is that of a creation while the record has no CA, as after an up --target of the load balancers", async () => {
+    it("follows the creation order while the inventory has no CA, as after an up --target of the load balancers", async () => {
         const { program } = await record(undefined, { recorded: { ...RECORDED, caHash: "" } });
         assert.ok(program.inTurn("lb2-load-balancer", "sample-control-plane-initialise"));
         assert.ok(!program.inTurn("cp1-member", "lb1-load-balancer"));
     });
 
-    it("sets balancers up before anybody joins through them when all of them are new", async () => {
+    it("sets up the load balancers before any host joins through them, if all of them are new", async () => {
         const hosts = RECORDED.hosts.filter(({ role }) => role !== "load-balancer");
         const { program } = await grow({ ...RECORDED, hosts });
         assert.ok(program.inTurn("lb2-load-balancer", "sample-control-plane-initialise"));

@@ -34,12 +34,12 @@ describe("the removal of hosts", () => {
         }
     });
 
-    it("takes control planes one at a time", async () => {
+    it("removes control planes one at a time", async () => {
         const { program } = await usual();
         chained(program, ["cp1", "cp2", "cp3"]);
     });
 
-    it("takes control planes one at a time, whichever hosts are listed between them", async () => {
+    it("removes control planes one at a time, whichever hosts are listed between them", async () => {
         const { program } = await record((input) => {
             const [lb1, lb2, cp1, cp2, cp3, w1, w2, w3] = input.hosts;
             assert.ok(lb1 && lb2 && cp1 && cp2 && cp3 && w1 && w2 && w3);
@@ -48,7 +48,7 @@ describe("the removal of hosts", () => {
         chained(program, ["cp1", "cp2", "cp3"]);
     });
 
-    it("takes control planes one at a time if one between them stays", async () => {
+    it("removes control planes one at a time if one between them stays", async () => {
         const { program } = await usual();
         assert.ok(departure(program, "cp3").dependsOn.includes("cp1-departure"));
     });
@@ -72,7 +72,7 @@ describe("the removal of hosts", () => {
         assert.ok(!program.inTurn("w1-accept", "sample-departure"));
     });
 
-    it("names the cluster that its hosts are marked with", async () => {
+    it("names the cluster ID in its hosts' ownership markers", async () => {
         const { program } = await usual();
         for (const name of ["lb1-departure", "w3-departure", "sample-departure"]) {
             const request = JSON.parse(plain<string>(program.get(name).inputs["stdin"])) as { cluster: object };
@@ -80,7 +80,7 @@ describe("the removal of hosts", () => {
         }
     });
 
-    it("is one request for all when the whole cluster goes, in place of the others", async () => {
+    it("is a single request for all hosts when the whole cluster is destroyed", async () => {
         const { program } = await usual();
         const whole = program.get("sample-departure");
         const request = JSON.parse(plain<string>(whole.inputs["stdin"])) as { purpose: string; hosts: object[] };

@@ -12,7 +12,7 @@ describe("the resources of a cluster", () => {
         ({ program, cluster } = await usual());
     });
 
-    it("are few: a handful for each host, and some for the cluster", () => {
+    it("number only a few for each host, plus some for the cluster", () => {
         const count = (suffix: string) => [...program.resources.keys()].filter((name) => name.endsWith(suffix)).length;
         assert.deepEqual(
             {
@@ -54,7 +54,7 @@ describe("the resources of a cluster", () => {
         assert.equal(program.ofType(REMOTE).length, 8 + 6 * 2 + 2 + 3 * 6 + 8);
     });
 
-    it("all belong to the cluster, through components of ours", () => {
+    it("all descend from the cluster component, through quorate's components", () => {
         const [whole, ...components] = program.components;
         assert.deepEqual([whole?.type, whole?.name, whole?.parent], ["quorate:index:HaCluster", "sample", undefined]);
         for (const { name, type, parent } of components) {

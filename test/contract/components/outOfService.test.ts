@@ -52,7 +52,7 @@ describe("a cluster with an ingress worker out of service", () => {
         );
     });
 
-    it("names it in the inventory, and to its removal and pulumi destroy", () => {
+    it("lists it in the inventory, and in the requests for its removal and for pulumi destroy", () => {
         assert.deepEqual(inventory.outOfService, ["w3"]);
         const request = (name: string) => parseLeaveRequest(plain(program.get(`${name}-departure`).inputs["stdin"]));
         assert.equal(request("w3").outOfService, true);

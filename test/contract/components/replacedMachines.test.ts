@@ -30,7 +30,7 @@ describe("the step that removes replaced machines", () => {
             assert.ok(program.get(step).dependsOn.includes(REPLACE), step);
     });
 
-    it("leaves one reinstalled member to its join, and removes two, which would wait for each other", async () => {
+    it("lets a single reinstalled member be replaced by its join, but removes two, whose joins would block each other", async () => {
         const reinstalled = { hostKey: OTHER_HOST_KEY };
         assert.deepEqual(addresses(await replacing(["cp3", "w3"], reinstalled)), []);
         assert.deepEqual(addresses(await replacing(["cp2", "cp3"], reinstalled)), [

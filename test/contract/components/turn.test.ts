@@ -34,11 +34,11 @@ describe("the guard step of pulumi up", () => {
         assert.deepEqual(request.loadBalancers, ["lb1", "lb2"]);
     });
 
-    it("comes before every step on balancers and control planes that serve, and no worker waits for it", async () => {
+    it("runs before every step on active load balancers and control planes, and blocks no worker", async () => {
         const { program } = await settledCluster();
         for (const host of ["lb1", "lb2", "cp1", "cp2", "cp3"])
             assert.ok(program.inTurn(TURN, `${host}-prepare`), host);
-        // Not by the order in time: a step that waits for nothing may still start late.
+        // Checks dependencies, not timing: a step without dependencies may still start late.
         const awaits = (name) => program.get(name).dependsOn.flatMap((other) => [other, ...awaits(other)]);
         assert.ok(awaits("cp1-prepare").includes(TURN));
         for (const host of ["w1", "w2", "w3"]) assert.deepEqual(awaits(`${host}-prepare`), [`${host}-accept`]);
@@ -49,7 +49,7 @@ describe("the guard step of pulumi up", () => {
         for (const { name, dependsOn } of program.resources.values()) assert.ok(!dependsOn.includes(TURN), name);
     });
 
-    it("comes before new balancers serve when none of the old ones stays", async () => {
+    it("runs before new load balancers start serving, if all old ones are replaced", async () => {
         const { program } = await record(replaceBalancers, { joining: [], recorded: RECORDED });
         assert.ok(program.inTurn(TURN, "lb3-load-balancer"));
     });
@@ -85,7 +85,7 @@ describe("the guard step of pulumi up", () => {
             return stdin(program);
         };
 
-        it("with changed settings of balancers or control planes, and with other balancers", async () => {
+        it("when the settings of load balancers or control planes change, or load balancers are replaced", async () => {
             const changes: readonly ((input: ClusterConfigInput) => unknown)[] = [
                 (input) => (input.endpoint.apiCheck = { interval: "500ms" }),
                 (input) => (input.apiServer = { shutdownDelay: "12s" }),
@@ -95,7 +95,7 @@ describe("the guard step of pulumi up", () => {
             for (const change of changes) assert.notEqual(await after(change), asked, String(change));
         });
 
-        it("with the same ones after an up that has not finished", async () => {
+        it("with unchanged settings, after an unfinished up", async () => {
             const { program } = await record(undefined, { joining: [], recorded: RECORDED });
             assert.notEqual(stdin(program), asked);
         });

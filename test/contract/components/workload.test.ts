@@ -25,7 +25,7 @@ const stateful: Build = (options) => new HaStatefulWorkload("store", statefulArg
 const ingress: Build = (options) =>
     new HaIngress("proxy", { ...ingressArgs(), admission: [{ expression: "true", message: "nothing" }] }, options);
 
-/** Types of what a component makes, by name. */
+/** The types of a component's child resources, by name. */
 async function children(build: Build, preview = false) {
     const program = await RecordedProgram.of(build, { preview });
     const types = [...program.resources.values()].map(({ name, type }) => [name, type] as const);
@@ -77,7 +77,7 @@ const KINDS: readonly (readonly [string, string, Build, Readonly<Record<string, 
 
 for (const [kind, name, build, expected] of KINDS) {
     describe(`the resources of ${kind}`, () => {
-        it("are all there, also in a preview, and belong to it", async () => {
+        it("are all registered as its children, also in a preview", async () => {
             const { program, types } = await children(build);
             assert.deepEqual(types, expected);
             assert.deepEqual((await children(build, true)).types, expected);
@@ -86,14 +86,14 @@ for (const [kind, name, build, expected] of KINDS) {
             for (const { parent } of program.resources.values()) assert.equal(parent, name);
         });
 
-        it("have the names that arguments gave, not generated ones", async () => {
+        it("have the names from the arguments, not generated names", async () => {
             const { program } = await children(build);
             for (const { name: child, inputs } of program.resources.values()) {
                 assert.match((inputs["metadata"] as { name: string }).name, new RegExp(`\\b${name}\\b`), child);
             }
         });
 
-        it("all go to the cluster whose provider the component was given", async () => {
+        it("all use the provider that the component was given", async () => {
             const found = await providers(build);
             assert.deepEqual([...found.keys()].sort(), Object.keys(expected).sort());
             for (const [child, provider] of found) assert.match(provider, /::cluster::/, child);
@@ -148,7 +148,7 @@ describe("the order of a workload's resources", () => {
     });
 });
 
-describe("refused arguments", () => {
+describe("invalid arguments", () => {
     const wrong: Readonly<Record<string, Build>> = {
         HaWorkload: (options) => new HaWorkload("shop", { ...workloadArgs(), replicas: 1 }, options),
         HaStatefulWorkload: (options) => new HaStatefulWorkload("store", { ...statefulArgs(), replicas: 1 }, options),

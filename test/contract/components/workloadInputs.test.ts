@@ -96,7 +96,7 @@ for (const { Component, args, plain: plainArgs } of RICH) {
             });
         });
 
-        it("creates the same objects and shows nothing of it when any one argument is a secret", async () => {
+        it("creates the same objects, and leaks nothing, when any one argument is a secret", async () => {
             await forEachPart(async ({ keys, value }) => {
                 const path = keyPath(keys);
                 const inputs = await run(() => new Component("app", withPart(args, keys, pulumi.secret(value))));
@@ -182,7 +182,7 @@ describe("a workload component with Outputs", () => {
         assert.deepEqual(await run(() => shop(given)), await run(() => shop({ replicas: 4, image: "shop:2" })));
     });
 
-    it("reports all wrong plain values at once", () => {
+    it("reports all invalid plain values together", () => {
         const wrong = { replicas: 1, minReady: "soon", priorityClassName: "system-node-critical", imag: unknown() };
         const resources = { qos: unknown(), requests: { cpu: "1", memory: "1Gi" }, limits: { memory: "2Gi" } };
         const problems = problemsOf(() => shop({ ...wrong, resources, namespace: unknown(), ingress: unknown() }));
@@ -202,7 +202,7 @@ describe("a workload component with Outputs", () => {
         await run(() => new HaIngress("proxy", { ...ingressArgs(), ports, health }), true);
     });
 
-    it("reports wrong Outputs when they resolve, before any object is created", async () => {
+    it("reports invalid Outputs when they resolve, before any object is created", async () => {
         const wrong = () => ({ image: pulumi.output("shop:latest"), replicas: pulumi.output(1) });
         const message = /HaWorkload shop: 2 problems\n {2}image: "shop:latest" has the mutable.*\n {2}replicas: 1 rep/;
         assert.match(await refusal(() => shop(wrong())), message);

@@ -37,13 +37,13 @@ describe("volumes that a drained node waits for", () => {
         return openNodeControl(server.api);
     }
 
-    it("are those of the given PVCs, except those that a pod there still uses", async () => {
+    it("are the volumes of the given PVCs, except volumes that a pod on the node still uses", async () => {
         const nodes = await open();
         const claims = ["shop/data-db-0", "shop/data-db-1", "shop/log", "other/orphan"];
         assert.deepEqual(await nodes.volumesAttached("w1", claims), ["pv-db"]);
     });
 
-    it("are none, without a query, if no evicted pod had any", async () => {
+    it("are empty, without an API query, if no evicted pod had a volume", async () => {
         assert.deepEqual(await (await open()).volumesAttached("w1", []), []);
         assert.deepEqual(server?.asked, []);
     });

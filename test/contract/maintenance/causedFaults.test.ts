@@ -36,7 +36,7 @@ describe("a fault that a run has caused", () => {
                 assert.match(await reboot(options, 4, [1, 0, 0]), /refused: not recovered since run \S+: .* shop\/app/);
         });
 
-    it("is accepted as the refusal advises, which does not accept the next run's fault", async () => {
+    it("can be accepted as the refusal advises, without accepting the next run's fault", async () => {
         fragile();
         await reboot({}, 4, [1, 0, 0]);
         const accept = advised(await reboot({}, 4, [1, 0, 0]));
@@ -47,7 +47,7 @@ describe("a fault that a run has caused", () => {
         assert.doesNotMatch(await reboot({ host: ["w3"] }, 4, [1, 1, 0]), /app-w1/);
     });
 
-    it("is forgotten once it is gone, so that a later fault is only a warning", async () => {
+    it("is cleared once it is fixed, so that a later fault is only a warning", async () => {
         const [pod] = fragile();
         await reboot({}, 4, [1, 0, 0]);
         cluster.operator = () => undefined;
@@ -59,14 +59,14 @@ describe("a fault that a run has caused", () => {
         assert.equal(cluster.faultRecord, undefined);
     });
 
-    it("does not stop the reboot of a load balancer, and outlasts it", async () => {
+    it("does not block the reboot of a load balancer, and stays recorded afterwards", async () => {
         fragile();
         await reboot({}, 4, [1, 0, 0]);
         await reboot({ role: ["load-balancer"] }, 0, [1, 0, 0]);
         await reboot({}, 4, [1, 0, 0]);
     });
 
-    it("includes a replacement that is on no node, after a forced run that succeeded", async () => {
+    it("includes an unscheduled replacement pod, after a forced run that succeeded", async () => {
         const pod = cluster.add("Deployment/web", "web", "w1");
         cluster.webhook = (_, isDryRun) => void (isDryRun || (cluster.schedule = () => undefined));
         await reboot({ host: ["w1"], policy: "force" }, 0, [1, 0, 0]);
@@ -81,14 +81,14 @@ describe("a fault that a run has caused", () => {
         for (const server of cluster.world.ingress.keys()) cluster.world.ingress.set(server, "ready");
     }
 
-    it("includes a DaemonSet's pod, after a run that never ended", async () => {
+    it("includes a DaemonSet's pod, after a run that never finished", async () => {
         fragile("DaemonSet/agent");
         await reboot({}, 1, [1, 0, 0]);
         cleanUpByHand();
         assert.match(await reboot({}, 4, [1, 0, 0]), /not recovered .*pod-w1/);
     });
 
-    it("includes what a node no longer reaches on the operator's own pod network", async () => {
+    it("includes lost connectivity of a node on an operator-managed pod network", async () => {
         const { world, ports } = cluster;
         world.inventory = { ...world.inventory, network: { ...world.inventory.network, mode: "none" } };
         ports.hosts.reachable = async () => ({ pods: [], silentNodes: ["w3"], dns: true });

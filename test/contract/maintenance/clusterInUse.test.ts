@@ -32,7 +32,7 @@ describe("maintenance of a cluster that is in use", () => {
             [],
         );
 
-    /** Switches over when the primary's node is cordoned and has no replica left. */
+    /** Adds a database that switches over when the primary's node is cordoned and has no replica left. */
     function database(nodes, owner = "Database/db") {
         const pods = nodes.map((node, index) =>
             cluster.add(owner, `db-${index}`, node, { pin: "volume", startSeconds: 20 }),
@@ -46,7 +46,7 @@ describe("maintenance of a cluster that is in use", () => {
         };
     }
 
-    /** A CephCluster that rebuilds for so long after an OSD's return, and reports every 25 s. */
+    /** Adds a CephCluster that rebuilds for the given time after an OSD returns, and updates its status every 25 s. */
     function ceph(rebuildSeconds) {
         const osds = onEach("Deployment/osd-*", { pin: "selector" });
         const isClean = () =>
@@ -140,7 +140,7 @@ describe("maintenance of a cluster that is in use", () => {
             assertOneAtATime();
         });
 
-        it("refuses a PDB that allows nothing, although another counts an interrupted eviction", async () => {
+        it("refuses a PDB that allows no disruption, although another counts an interrupted eviction", async () => {
             onEach("Deployment/web");
             const cart = cluster.add("Deployment/cart", "cart", "w1");
             budget("web", 0, (pod) => pod !== cart);
@@ -149,14 +149,14 @@ describe("maintenance of a cluster that is in use", () => {
             expect(await cluster.reboot(), 4, [0, 0, 0], /shop\/web blocks [^;]*run more replicas/);
         });
 
-        it("refuses a PDB that will still allow nothing when an interrupted eviction expires", async () => {
+        it("refuses a PDB that will still allow no disruption when an interrupted eviction expires", async () => {
             onEach("Deployment/web")[1].isBroken = true;
             budget("web", 1);
             cluster.budgets[0].disruptedPods = { "pod-w1": new Date(0) };
             expect(await cluster.reboot(), 4, [0, 0, 0], /pods that are not ready \(pod-w2 on w2\)/);
         });
 
-        it("refuses a Deployment whose PDB allows nothing, unless an operator manages that PDB", async () => {
+        it("refuses a Deployment whose PDB allows no disruption, unless an operator manages that PDB", async () => {
             onEach("Deployment/web");
             budget("web", 0);
             expect(await cluster.reboot(), 4, [0, 0, 0], /run more replicas[^]*nothing was changed/);
@@ -202,7 +202,7 @@ describe("maintenance of a cluster that is in use", () => {
             expect(await cluster.reboot({ host: ["w1"], dryRun: true }), 0, [0, 0, 0]);
         });
 
-        it("takes no second pod down while the first has not returned, even with --policy force", async () => {
+        it("evicts no second pod before the first has returned, even with --policy force", async () => {
             onEach("Deployment/osd-*", { pin: "selector", startSeconds: Infinity });
             budget("osd", 1);
             const stuck = /timed out after 60s .*Deployment shop\/osd-w1 has 0 of 1/;
@@ -241,7 +241,7 @@ describe("maintenance of a cluster that is in use", () => {
             assert.deepEqual(cluster.removed, []);
         });
 
-        it("continues without the copy of a database that was deleted meanwhile", async () => {
+        it("continues without the replica of a database that was deleted during the run", async () => {
             onEach("Database/db", { pin: "volume" });
             budget("db", 1);
             cluster.operator = () => cluster.boots()[0] > 0 && (cluster.pods = []);
@@ -275,7 +275,7 @@ describe("maintenance of a cluster that is in use", () => {
             assert.deepEqual(unclean, []);
         });
 
-        it("stops with every host in service if storage never recovers, and neither resume nor force excuses that", async () => {
+        it("stops with every host in service if storage never recovers, even on resume or with force", async () => {
             ceph(100_000);
             expect(await cluster.reboot(), 4, [1, 0, 0], /timed out after 60s .*HEALTH_WARN/);
             expect(await cluster.resume(), 4, [1, 0, 0], /HEALTH_WARN/);
@@ -324,7 +324,7 @@ describe("maintenance of a cluster that is in use", () => {
             ["restart", "True"],
             ["crash", "False"],
         ])
-            it(`does not take the moment after a ${moment} for health`, async () => {
+            it(`does not mistake the moment after a ${moment} for a healthy state`, async () => {
                 const conditions = [{ type: "Ready", status, lastTransitionTime: new Date() }];
                 cluster.add("Deployment/tenant", "crashing", "w1", {
                     status: { conditions, containerStatuses: [{ restartCount: 9 }] },
@@ -394,7 +394,7 @@ describe("maintenance of a cluster that is in use", () => {
             expect(await cluster.renew(), 0, [0, 0, 0], /warning: w3 is down/, /cp1: done/);
         });
 
-        it("skips a selected worker that is off only if the flag or the stack says so", async () => {
+        it("skips a selected worker that is powered off only if the flag or the stack allows it", async () => {
             cluster.world.hosts.get("w3").upAt = Infinity;
             expect(await cluster.reboot(), 4, [0, 0, 0], /pass --out-of-service w3/);
             expect(await cluster.reboot({ outOfService: ["w3"] }), 0, [1, 1, 0], /w3 is out of service/);
@@ -421,7 +421,7 @@ describe("maintenance of a cluster that is in use", () => {
             expect(await cluster.reboot({ outOfService: ["w3"] }), 0, [1, 1, 0]);
         });
 
-        it("excuses no control plane", async () => {
+        it("never skips a control plane that is down", async () => {
             expect(
                 await cluster.reboot({ outOfService: ["cp1"] }),
                 2,

@@ -88,7 +88,11 @@ export class ClusterInUse {
     isReady = ({ node, readyAt, isBroken }) =>
         node !== undefined && !isBroken && this.isUp(node) && this.world.now >= readyAt;
 
-    /** @param more `pin` is "selector", "volume" or "nodeName"; `isBroken`, `startSeconds`, `spec` and `status` */
+    /**
+     * Adds a pod.
+     * @param more optional fields: `pin` ("selector", "volume" or "nodeName"), `isBroken`, `startSeconds`, `spec` and
+     * `status`
+     */
     add(owner, name, node, more = {}) {
         const pod = { owner, name, node, home: node, uid: name, readyAt: 0, startSeconds: 2, ...more };
         this.pods.push(pod);

@@ -5,7 +5,7 @@ import { quietWorld } from "../../unit/maintenance/engine/simulation/world";
 import { ClusterInUse, WORKERS } from "./clusterInUse";
 
 export const NODE_PORT = 30080;
-/** The time until a health check, or a speaker, detects a change. */
+/** The delay until an HAProxy health check or a MetalLB speaker detects a change. */
 const LAG_MS = 3000;
 
 /** The sample cluster, with its ingress backend at a port of the workers. */
@@ -22,7 +22,10 @@ export function inventoryWithNodePort() {
     return { ...inventory, hosts, loadBalancers };
 }
 
-/** A cluster in use with the Service `edge`. A subclass adds to `failures` whatever would fail a client's request. */
+/**
+ * A simulated cluster with the Service `edge`. Subclasses record in `failures` every event that would fail a client's
+ * request.
+ */
 class ClusterWithService extends ClusterInUse {
     policy = "Local";
     failures = new Set();

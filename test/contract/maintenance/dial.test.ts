@@ -6,7 +6,7 @@ import { dialDirectly, useDial } from "../../../maintenance/adapters/kubernetes/
 import { Duration } from "../../../model/duration";
 import { testAuthority } from "../../fakes/testCertificates";
 
-describe("an HTTPS agent with its own dial", () => {
+describe("an HTTPS agent with a custom dial function", () => {
     let server;
     before(async () => {
         const identity = testAuthority().issue("127.0.0.1", new Date(Date.now() + 3_600_000));
@@ -16,7 +16,7 @@ describe("an HTTPS agent with its own dial", () => {
     after(() => server.close());
 
     // Only Node.js 22 and later fail the request otherwise, and only if the server is fast enough.
-    it("sends nothing before the request has its socket", async () => {
+    it("sends nothing before the request has a socket", async () => {
         let connection, sent;
         const agent = new Agent({ rejectUnauthorized: false });
         useDial(agent, async (...target) => (connection = await dialDirectly(...target)), Duration.seconds(10));

@@ -40,7 +40,7 @@ describe("ingress servers of an existing cluster that are down before a run", fu
         return result.text;
     }
 
-    it("are a warning, get no request, and refuse only a strict run", async () => {
+    it("cause a warning, get no request, and block a run only with --strict", async () => {
         await serving(["w1", "w2"]);
         await reboot({ strict: true }, 4, [0, 0, 0]);
         assert.match(await reboot({}, 0, [1, 1, 1]), /backend \S+ is down on w3/);
@@ -54,13 +54,13 @@ describe("ingress servers of an existing cluster that are down before a run", fu
     });
 
     for (const listed of [["w1"], ["w1", "w2", "w3"]])
-        it(`need consent to stop the only one of ${listed.length} that is up`, async () => {
+        it(`need confirmation before the only healthy server of ${listed.length} is stopped`, async () => {
             await serving(["w1"], listed);
             assert.match(await reboot({}, 4, [0, 0, 0]), /is down while w1.*--accept-downtime/);
             await reboot({ host: ["w1"], acceptDowntime: true }, 0, [1, 0, 0]);
         });
 
-    it("announce the only server also without an admin socket, unless its port is closed", async () => {
+    it("warn about the only server even without an admin socket, unless its port is closed", async () => {
         await serving(["w1"], ["w1"]);
         const { observe } = cluster.ports.balancers;
         const closed = (await observe())[0].servers.filter(({ purpose }) => purpose === "ingress");
@@ -72,13 +72,13 @@ describe("ingress servers of an existing cluster that are down before a run", fu
         assert.doesNotMatch(await reboot({ dryRun: true }, 0, [0, 0, 0]), /Downtime:/);
     });
 
-    it("do not excuse one that fails during the run", async () => {
+    it("do not include a server that fails during the run", async () => {
         await serving(["w1", "w2"]);
         cluster.operator = () => (cluster.firewalled = cluster.boots()[2] > 0 ? ["w2"] : []);
         assert.match((await cluster.reboot({ host: ["w3"] })).text, /\/w2 is down/);
     });
 
-    it("do not include one that an earlier run broke", async () => {
+    it("do not include a server that an earlier run broke", async () => {
         await serving(["w1", "w2", "w3"]);
         cluster.operator = () => (cluster.firewalled = cluster.boots()[0] > 0 ? ["w1"] : []);
         await cluster.reboot({ host: ["w1"] });

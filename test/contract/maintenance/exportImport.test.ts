@@ -78,7 +78,7 @@ describe("quorate export and import", function () {
             .sort();
     const wishes = ({ objects }: ObjectApi) => [...objects].sort().map(([, object]) => declared(object));
 
-    it("bring the same objects into an empty cluster, and change nothing the second time", async () => {
+    it("copy the same objects into an empty cluster, and change nothing the second time", async () => {
         const { code, out, err } = await exported({ secrets: true });
         assert.equal(code, EXIT.ok);
         assert.match(out, /^8 objects in [^]* configmaps +2\n/);
@@ -102,14 +102,14 @@ describe("quorate export and import", function () {
         ]);
     });
 
-    it("leave Secrets out unless they are asked for", async () => {
+    it("omit Secrets unless they are requested", async () => {
         const { out, err } = await exported();
         assert.match(out, /secrets +would be written unencrypted/);
         assert.equal(err.includes("unencrypted"), false);
         assert.equal(existsSync(path.join(folder(), "shop/secrets")), false);
     });
 
-    it("take a namespace, or what has a label, with its namespace", async () => {
+    it("export one namespace, or the objects with a label together with their namespace", async () => {
         await exported({ namespace: ["other"] });
         assert.deepEqual(files(), ["other/configmaps/settings.yaml", "other/namespaces/other.yaml"]);
         rmSync(folder(), { recursive: true });
@@ -165,7 +165,7 @@ describe("quorate export and import", function () {
         assert.match(out, /NOT READ metrics\.example\.org\/v1: /);
     });
 
-    it("bring back any string, number and key unchanged", async () => {
+    it("preserve any string, number and key", async () => {
         from.isExact = to.isExact = true;
         const specs = fc.sample(awkwardSpec, { seed: 29, numRuns: 150 });
         for (const [index, spec] of specs.entries())

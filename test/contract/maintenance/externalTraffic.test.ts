@@ -82,7 +82,7 @@ describe("external traffic during a drain", function () {
             assertNoFailure();
         });
 
-        it("treats a Deployment with a host port alike", async () => {
+        it("treats a Deployment with a host port the same way", async () => {
             cluster.hasService = false;
             cluster.deploy(["w1", "w3"], { spec: { containers: [{ ports: [{ hostPort: NODE_PORT }] }] } });
             await reboot({ host: ["w1"] }, 0, [1, 0, 0]);
@@ -112,7 +112,7 @@ describe("external traffic during a drain", function () {
             assertNoFailure();
         });
 
-        it("with --policy force, waits only once for traffic that does not follow", async () => {
+        it("with --policy force, waits only once for traffic that does not move", async () => {
             const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "certificates" } }];
             cluster.deploy(["w1", "w1"], { spec: { volumes } });
             cluster.firewalled = ["w2", "w3"];

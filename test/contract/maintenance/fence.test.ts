@@ -9,7 +9,7 @@ import { list, refusal, startRebootApi, type Answer, type Asked, type RebootApi 
 const LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
 const MINUTE = 60_000;
 
-describe("a change over the Kubernetes API", () => {
+describe("the lock check on Kubernetes API writes", () => {
     const clock = fakeClock();
     let server: RebootApi;
     let lease: { metadata: { resourceVersion: string }; spec: { holderIdentity?: string } } | undefined;

@@ -14,7 +14,7 @@ import { killAndWait } from "../steps/killAndWait";
 import { powerPrograms, RedfishServer } from "./redfishServer";
 
 const PASSWORD = "s3cret=$(x)'y";
-/** `freePort` holds the UDP port on 127.0.0.1. */
+/** Not 127.0.0.1, where `freePort` holds the UDP port as its lock. */
 const BMC_ADDRESS = "127.0.62.3";
 
 describe("the real fence agents", function () {
@@ -92,7 +92,7 @@ describe("the real fence agents", function () {
             assert.equal(read("bmc/commands"), "");
         });
 
-        it("does not take a dead BMC for a host that is off", async () => {
+        it("does not mistake an unreachable BMC for a powered-off host", async () => {
             simulator.kill("SIGSTOP");
             await fails(agent({ power_timeout: 2 }).off(), /did not report the power status/);
         });
@@ -118,7 +118,7 @@ describe("the real fence agents", function () {
             assert.deepEqual(server.commanded, []);
         });
 
-        it("does not take an unknown system for one that is off", async () => {
+        it("does not mistake an unknown system for a powered-off one", async () => {
             const agent = open("fence_redfish", shared(), { systems_uri: uri("unknown") });
             await fails(agent.off(), /did not report the power status/);
         });

@@ -16,7 +16,7 @@ import { serviceProxy } from "./serviceProxy";
 
 const TIMEOUT = Duration.seconds(20);
 
-/** Reboots a simulated host, whose gate is real. */
+/** Reboots a simulated host, with a real health gate. */
 const reboot = (gate, api = undefined, timeout = TIMEOUT) => runGated(gate, gateBlockers(api, systemClock, timeout));
 
 async function blocks(run: ReturnType<typeof reboot>, reason: RegExp) {

@@ -101,7 +101,10 @@ describe("a hand-written HAProxy", function () {
     let inventory: ClusterInventory;
     const file = (name: string) => path.join(folder, name);
 
-    /** Only lb1 runs anything: its shell has no socat, and no view of this machine's own keepalived or control plane. */
+    /**
+     * A fake SSH port on which only lb1 runs commands. Its shell has no socat, and cannot see this machine's keepalived
+     * or control plane.
+     */
     const remote: Remote = {
         close() {},
         exec({ name }, command, { stdin = "" } = {}) {
@@ -243,7 +246,7 @@ describe("a hand-written HAProxy", function () {
         assert.doesNotMatch(outputs.join(""), /hunter2/);
     });
 
-    it("stops no run without an admin socket, but does while it is down", async () => {
+    it("does not block a run without an admin socket, but does while HAProxy is down", async () => {
         const control = openBalancerControl(remote, inventory);
         await control.setApi("cp1", "drain");
         assert.equal(await control.endApiConnections("cp1"), 0);
@@ -262,7 +265,7 @@ describe("a hand-written HAProxy", function () {
         await eventually("cp1 alone to be down", states, (seen) => /^cp1 ready down,cp2 ready up/.test(seen.join()));
     });
 
-    it("gets no lines for a check that an API server fails, or that cannot be tried", async () => {
+    it("gets no suggested lines for a health check that an API server fails, or that cannot be tested", async () => {
         const gap = async () => (await availabilityGaps(remote, inventory)).find(({ id }) => id === "readyz-check")!;
         unready.push("cp2");
         assert.deepEqual((await gap()).edits, []);
@@ -273,7 +276,7 @@ describe("a hand-written HAProxy", function () {
         assert.match((await gap()).next, /cannot try/);
     });
 
-    it("is drained through Perl or Python, and asks for socat where there is neither", async () => {
+    it("is drained through Perl or Python, and advises installing socat if the host has neither", async () => {
         await closeGaps();
         await openBalancerControl(remote, inventory).setApi("cp2", "drain");
         rmSync(file("bin/perl"));

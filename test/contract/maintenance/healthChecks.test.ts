@@ -53,7 +53,7 @@ describe("health checks in a run", () => {
         expect(await cluster.reboot({ host: ["w2"], acceptFaults }), 0, [1, 1, 0]);
     });
 
-    it("say how to get past a new warning, which a resumed run would wait for again", async () => {
+    it("explain how to accept a new warning, which a resumed run would wait for again", async () => {
         ceph(() => ["MON_DISK_LOW", ...(cluster.boots()[0] > 0 ? ["PG_NOT_SCRUBBED"] : [])]);
         const advice = /timed out .*PG_NOT_SCRUBBED.*--accept-faults ([\w-]+)/;
         const stopped = await cluster.reboot();
@@ -61,7 +61,7 @@ describe("health checks in a run", () => {
         expect(await cluster.reboot({ host: ["w2"], acceptFaults: advice.exec(stopped.text).slice(1) }), 0, [1, 1, 0]);
     });
 
-    it("accept a complete database that waits for its user, unless that is new", async () => {
+    it("accept a fully replicated database that waits for user action, unless that state is new", async () => {
         const phaseOf = { data: () => "Waiting for user action", other: () => "Cluster in healthy state" };
         cluster.resources = () =>
             Object.entries(phaseOf).map(([name, phase]) => ({
@@ -75,7 +75,7 @@ describe("health checks in a run", () => {
         expect(await cluster.reboot(), 4, [1, 1, 0], /shop\/other has a new warning: Waiting for user action/);
     });
 
-    it("refuse it for a namespace without objects, unless that is allowed", async () => {
+    it("refuse a run if a namespace has no matching objects, unless that is allowed", async () => {
         ceph(() => ["RECENT_CRASH"]);
         respond("/namespaces/kafak/", list());
         for (const name of ["own", "rook-ceph"]) {
@@ -95,7 +95,7 @@ describe("health checks in a run", () => {
     });
 
     for (const part of ["/objects", CEPH.apiVersion])
-        it(`refuse it if ${part} cannot be read`, async () => {
+        it(`refuse a run if ${part} cannot be read`, async () => {
             ceph(() => ["RECENT_CRASH"]);
             respond(part, refusal(403, "forbidden"));
             expect(await cluster.reboot(), 4, [0, 0, 0], /rook-ceph: CephCluster cannot be read/);

@@ -21,7 +21,7 @@ const listening = (more = {}) => ({ spec: { containers: [{ name: "app", ports: [
 const EMPTY_DIR = mounting({ emptyDir: {} });
 const HOST_PATH = mounting({ hostPath: { path: "/srv/db" } });
 
-describe("what a plan says that users will notice", () => {
+describe("a plan's forecast of user impact", () => {
     let cluster;
     beforeEach(async () => (cluster = await new ClusterInUse().start()));
     afterEach(() => cluster.close());
@@ -108,7 +108,7 @@ describe("what a plan says that users will notice", () => {
         assert.equal(await effects(), "fails-requests: container app");
     });
 
-    it("is printed once with its fix, also by a run that does not ask", async () => {
+    it("is printed once with its fix, also by a run that needs no confirmation", async () => {
         add("StatefulSet/db", TWO, EMPTY_DIR);
         for (const options of [{ dryRun: true, strict: true }, { yes: true }]) {
             const { code, text } = await cluster.reboot(options);

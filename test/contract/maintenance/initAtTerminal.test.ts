@@ -16,7 +16,7 @@ describe("quorate init at a terminal", function () {
     });
     after(() => rmSync(folder, { recursive: true }));
 
-    it("asks any number of questions in order, and prints nothing else", async () => {
+    it("prompts for any number of answers in order, and prints nothing else", async () => {
         const node = [process.execPath, ...TYPESCRIPT, "maintenance/cli/main.ts"];
         const words = [...node, "init", "--cwd", folder].join(" ");
         const terminal = spawn("script", ["--quiet", "--return", "--command", words, "/dev/null"], {

@@ -21,7 +21,7 @@ type Behaviour = "answers" | "closes" | "says nothing";
 describe("connections to the Kubernetes API", () => {
     let servers: Server[];
     let connections: Socket[];
-    /** Methods of the requests, each with the index of its server. */
+    /** The method of each request, with the index of the server that received it. */
     let asked: string[];
     let behaviour: (server: number, request: IncomingMessage, isReused: boolean) => Behaviour;
 
@@ -82,7 +82,7 @@ describe("connections to the Kubernetes API", () => {
         assert.equal(connections.length, 2);
     });
 
-    it("are replaced when the server has closed one meanwhile", async () => {
+    it("are replaced when the server has closed an idle connection", async () => {
         const api = await start();
         behaviour = (_, __, isReused) => (isReused ? "closes" : "answers");
         await readBody(api, QUESTION);
@@ -102,7 +102,7 @@ describe("connections to the Kubernetes API", () => {
         assert.equal(asked.length, 2);
     });
 
-    it("are new for a change, which is not resent if the server closes without a response", async () => {
+    it("are not reused for a write, which is not resent if the server closes without a response", async () => {
         const api = await start();
         await readBody(api, QUESTION);
         behaviour = () => "closes";
@@ -111,7 +111,7 @@ describe("connections to the Kubernetes API", () => {
         assert.equal(connections.length, 2);
     });
 
-    it("cost a read only one timeout if the server has silently gone", async () => {
+    it("cost a read only one timeout if the server has become unreachable", async () => {
         const api = await start(2, Duration.seconds(1));
         await readBody(api, QUESTION);
         behaviour = (server) => (server === 0 ? "says nothing" : "answers");

@@ -34,7 +34,7 @@ const FILES = {
             location / { proxy_pass https://127.0.0.1:6443; } }
         server { listen 443 ssl; ssl_certificate /etc/server.pem; ssl_certificate_key /etc/server.pem;
             keepalive_time 15s; location / { proxy_pass https://127.0.0.1:6443; } } }`,
-    // In place of systemd. A timer is a file, and never fires.
+    // A fake systemd. A timer is a file, and never fires.
     "bin/systemd-run": '#!/bin/sh\ntouch "/run/${3#--unit=}.timer"\n',
     "bin/systemctl": `#!/bin/bash
         case "$*" in
@@ -50,7 +50,7 @@ export class KeepalivedHosts implements Remote {
     private readonly files = new BashHost();
     private readonly hosts = new Map<string, ChildProcess>();
 
-    /** @param root of Debian's services */
+    /** @param root the directory with the unpacked Debian packages of keepalived and nginx */
     async start(root: string): Promise<void> {
         const { files } = this;
         const { cert, key } = testAuthority().issue(VIP, new Date(Date.now() + 3600_000));

@@ -30,7 +30,10 @@ Promise.all(JSON.parse(process.argv[2]).map(client)).then((all) => console.log(J
 const RECONNECTING = { keepAlive: false, interval: 200 };
 const KEEP_ALIVE = [1500, 2000].map((interval) => ({ keepAlive: true, interval }));
 
-/** Holds an idle connection, like a watch. Prints how it ended, or `silent` if it outlives /run/stop by two seconds. */
+/**
+ * Holds an idle connection, like a watch. Prints how it was closed, or `silent` if it outlives /run/stop by two
+ * seconds.
+ */
 const WATCHER = `const fs = require("fs"), end = (how) => (console.log(how), process.exit());
 require("tls").connect({ host: "${VIP}", port: 6443, rejectUnauthorized: false }, () => fs.writeFileSync("/run/started", ""))
     .on("error", ({ code }) => end(code)).on("close", () => end("closed")).resume();
@@ -122,7 +125,7 @@ describe("real keepalived without HAProxy", function () {
         assert.ok(isMisled);
     });
 
-    it("moves the VIP to one backup, even if backups of equal priority do not hear each other at once", async () => {
+    it("moves the VIP to one backup, even if backups of equal priority miss each other's first advertisement", async () => {
         const { vip, owner } = await open(6443);
         const backups = Object.keys(ADDRESSES).filter((name) => name !== owner);
         // Each misses the other's first advertisement, as if the two had crossed on the network.
@@ -147,7 +150,7 @@ describe("real keepalived without HAProxy", function () {
         await assertMoves(vip, owner, 443, Array(4).fill({ keepAlive: true, interval: 70, countsResets: true }));
     });
 
-    it("resets an idle connection at once where nft is missing, and warns", async () => {
+    it("resets an idle connection immediately if nft is missing, and warns", async () => {
         const warnings: string[] = [];
         const withoutNft: Remote = {
             exec: (host, command) => hosts.exec(host, command.replaceAll(/\bnft\b/g, "missing-nft")),

@@ -15,22 +15,25 @@ import { killAndWait } from "../steps/killAndWait";
 import { loopbackKubeconfig } from "./probeCluster";
 
 const START = Duration.seconds(300);
-/** As in `loopbackKubeconfig`. */
+/** The admin user in the static token file, with the token of `loopbackKubeconfig`. */
 const ADMINISTRATOR = "t0ken,admin,admin,system:masters\n";
 const ISSUER = "--service-account-issuer=https://kubernetes.default.svc";
 
-/** A real API server with an etcd of its own, on loopback. No controllers, no scheduler and no nodes. */
+/** A real kube-apiserver and etcd on loopback, without controllers, scheduler or nodes. */
 export class KubeApiServer {
     private constructor(
         readonly api: ApiCaller,
-        /** A file. */
+        /** The path of the admin kubeconfig. */
         readonly kubeconfig: string,
         private readonly folder: string,
         private readonly children: ChildProcess[],
         private readonly startWith: (flags: readonly string[]) => ChildProcess,
     ) {}
 
-    /** @param programs paths of both @param flags of the API server; they must name an issuer */
+    /**
+     * @param programs the paths of etcd and kube-apiserver
+     * @param flags API server flags, which must include a service account issuer
+     */
     static async start(
         programs: { readonly etcd: string; readonly apiServer: string },
         flags: readonly string[] = [ISSUER],
@@ -102,7 +105,7 @@ export class KubeApiServer {
         rmSync(this.folder, { recursive: true, force: true });
     }
 
-    /** Also waits for the objects that it creates at startup. */
+    /** Waits until the API server is ready and has created its bootstrap objects. */
     private async ready(): Promise<void> {
         await until({
             what: "the API server to be ready",

@@ -97,7 +97,7 @@ describe("kube-vip's VIP on a real network", function () {
         await assertOnlyOwner("cp1");
     });
 
-    it("ends up on one host if quorate dies, even though kube-vip preserves it", async () => {
+    it("ends up on exactly one host if quorate is killed, even though kube-vip preserves it", async () => {
         const [{ pid }] = await readKubeVip(hosts, inventory.hosts[0]);
         await hosts.run("cp1", "touch preserve");
         await hosts.run("cp1", keepServingScript(inventory.endpoint, inventory.hosts[0].address, true));
@@ -108,7 +108,7 @@ describe("kube-vip's VIP on a real network", function () {
         await assertOnlyOwner(hosts.holder());
     });
 
-    it("cannot be won by a host whose API server is stopped, until that is started again", async () => {
+    it("cannot be acquired by a host whose API server is stopped, until the server restarts", async () => {
         const [cp1, cp2] = inventory.hosts;
         await hosts.run("cp2", "touch cp3.stuck; mkdir services; cp /bin/sleep services/kube-vip");
         await hosts.run("cp2", "cp_enable=false svc_enable=true services/kube-vip 100 &>/dev/null &");

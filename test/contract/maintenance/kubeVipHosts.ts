@@ -19,7 +19,10 @@ done
 echo ready
 read -r`;
 
-/** The Lease is a file, and a host with a file `HOST.stuck` cannot take it. A fork would look like a second kube-vip. */
+/**
+ * A fake kube-vip. Its Lease is a file, which a host cannot acquire while `HOST.stuck` exists. It never forks, because
+ * a child process would look like a second kube-vip.
+ */
 const KUBE_VIP = `ip addr del $address/32 dev eth0
 exec 3<> <(:)
 trap 'exit' TERM
@@ -31,7 +34,7 @@ ip addr add $address/32 dev eth0 preferred_lft 0
 ip -n client neighbour replace $address lladdr $(</sys/class/net/eth0/address) dev eth0 nud reachable
 while :; do read -rt 0.2 -u 3; done`;
 
-/** An active unit is a file; that of a timer holds its command. */
+/** Fake host commands. An active systemd unit is a file, and a timer's file contains its command. */
 const PROGRAMS = {
     "kube-vip": KUBE_VIP,
     "systemd-run": `while [[ $1 == --* ]]; do [[ $1 != --unit=* ]] || unit=\${1#*=}; shift; done; printf '%q ' "$@" >$HOST.$unit.timer`,

@@ -140,7 +140,7 @@ describe("a kubeconfig that works with kubectl", function () {
         );
     });
 
-    it("says that a plugin needs a terminal", async function () {
+    it("reports that a plugin needs a terminal", async function () {
         if (process.stdin.isTTY) return this.skip();
         await assert.rejects(plugin({ interactiveMode: "Always" })(), /needs a terminal/);
         assert.ok(!existsSync(join(directory, "plugin.log")));

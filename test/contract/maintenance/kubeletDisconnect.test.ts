@@ -19,7 +19,9 @@ describe("disconnecting a worker's kubelet", () => {
         host().fake("busctl", "echo b false");
     });
 
-    /** In a network namespace of its own, kubelet has one connection to the API server, and kube-proxy another. */
+    /**
+     * Runs in a separate network namespace, in which kubelet and kube-proxy each have one connection to the API server.
+     */
     function withConnections(address: string, server: string, steps: string): string[] {
         host().write("/kubeconfig", `clusters:\n- cluster:\n    server: ${server}\n`);
         host().write("/disconnect", DISCONNECT_KUBELET);

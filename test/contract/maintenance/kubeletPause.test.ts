@@ -82,7 +82,7 @@ describe("the pods that need a delayed SIGTERM", () => {
     let server;
     afterEach(() => server.close());
 
-    it("include one whose hook is no sleep action, or only a sidecar's", async () => {
+    it("include a pod whose preStop hook is not a sleep action, or is only on a sidecar", async () => {
         const hooked = { lifecycle: { preStop: { sleep: { seconds: 5 } } } };
         const exec = { lifecycle: { preStop: { exec: { command: ["sh", "-c", "sleep 10"] } } } };
         const pods = [[hooked], [{}, hooked], [exec], [{}]].map((containers) => ({

@@ -25,7 +25,7 @@ describe("long lists over the Kubernetes API", () => {
         );
     });
 
-    it("are read again as a whole if the continue token has expired", async () => {
+    it("are relisted from the start if the continue token has expired", async () => {
         let isForgotten = false;
         const seen = await names((next) => {
             if (next !== null) isForgotten = true;
@@ -47,7 +47,7 @@ describe("long lists over the Kubernetes API", () => {
         );
     });
 
-    it("fail when a part of them does", async () => {
+    it("fail if any page fails", async () => {
         const seen = names((next) => (next === null ? page("two", "w1") : refusal(500, "etcd is gone")));
         await assert.rejects(seen, /etcd is gone/);
     });

@@ -19,13 +19,13 @@ import { packageRoot, sshdRoot } from "../steps/openSshServer";
 /** With characters that shells, printf and `read` treat specially. */
 export const SUDO_PASSWORD = ` s3cret '"$(id)\\n%s ü `;
 
-/** `deploy` needs no password for sudo, and `other` has another one than `admin`. */
+/** The test accounts. `deploy` has passwordless sudo; `admin` and `other` have different passwords. */
 const USERS = { root: 0, deploy: 61001, admin: 61002, other: 61003, sshd: 61004 };
 
 /** The size of one failure in a file of pam_faillock. */
 const TALLY_BYTES = 64;
 
-/** The roots of the distribution's sshd and sudo. */
+/** The directories that contain the distribution's sshd and sudo. */
 export async function loginPrograms(): Promise<string[]> {
     return [await sshdRoot(), await packageRoot("sudo", "/usr/bin/sudo")];
 }
@@ -39,7 +39,9 @@ export class LoginServer {
         readonly port: number,
     ) {}
 
-    /** Accepts the key `client`, and certificates of the key `ca`, which has also signed its host key. */
+    /**
+     * Starts sshd. It accepts the key `client`, and user certificates signed by `ca`, which also signs the host key.
+     */
     static async start({ sshd = "", sudoers = "" } = {}): Promise<LoginServer> {
         const server = new LoginServer(mkdtempSync(path.join(os.tmpdir(), "quorate-login-")), await freePort());
         chmodSync(server.directory, 0o755);
@@ -55,7 +57,7 @@ export class LoginServer {
         return path.join(this.directory, name);
     }
 
-    /** Empty for a file that does not exist. */
+    /** Reads one of the server's files; returns an empty string if it is missing. */
     read(name: string): string {
         return existsSync(this.file(name)) ? readFileSync(this.file(name), "utf8").trim() : "";
     }

@@ -14,7 +14,7 @@ import { startedForEachTest } from "../steps/startedForEachTest";
 
 const START_MS = 120_000;
 
-/** Adapts etcdctl to these hosts, which lack their own address, certificates and a dedicated machine. */
+/** An etcdctl wrapper that adapts its flags to test hosts, which share one machine and have no certificates. */
 const ETCDCTL = (program: string, url: string) => `
 arguments=()
 for argument in "$@"; do
@@ -50,7 +50,7 @@ interface Member {
     process?: ChildProcess;
 }
 
-/** The three control planes of the sample cluster without API servers, whose etcd members are real. */
+/** The sample cluster's three control planes, with real etcd members and no API servers. */
 export class LoopbackEtcd {
     readonly cluster: HostsOfCluster;
 

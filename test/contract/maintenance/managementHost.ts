@@ -28,7 +28,7 @@ export class ManagementHost {
     /** The ConfigMap quorate-unattended. */
     stored = undefined;
     isStoreDown = false;
-    /** Returns what the prober has found. */
+    /** Returns the prober's finding that the error budget is exceeded, if any. */
     exceeded = () => "";
     /** Runs before each request to a port, with a name such as `hosts.reboot` and the arguments. */
     before = (_request, ..._args): unknown => undefined;
@@ -59,7 +59,7 @@ export class ManagementHost {
         return this.api.close();
     }
 
-    /** After `kill()`, as after SIGKILL, no request returns and no error handler runs. */
+    /** Runs a command line. `kill()` simulates SIGKILL: no request returns afterwards, and no error handler runs. */
     async quorate(...words) {
         let isDead = false;
         const killed = new Promise((resolve) => (this.kill = () => resolve((isDead = true) && "killed")));

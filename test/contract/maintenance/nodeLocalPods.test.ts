@@ -56,7 +56,7 @@ describe("a node's DaemonSet and static pods over the Kubernetes API", () => {
     });
     afterEach(() => server.close());
 
-    /** What is reported as unready for these pods. */
+    /** Returns what is reported as unready for these pods. */
     const unready = async (seen: object[], before?: NodeLocalPods) => {
         pods = seen;
         return (await nodes.unreadyLocalPods("w1", before)).join("; ");
@@ -129,7 +129,7 @@ describe("a node's DaemonSet and static pods over the Kubernetes API", () => {
         assert.deepEqual(await nodes.missingLocalPods("w1", before), []);
     });
 
-    it("are not missing if they were replaced, or their DaemonSet was deleted or changed meanwhile", async () => {
+    it("are not missing if they were replaced, or their DaemonSet was deleted or changed during the reboot", async () => {
         const before = await noted(pod("c-1", "True"));
         pods = [pod("c-2", "False", { name: "flannel-2", uid: "u-2" })];
         assert.deepEqual(await nodes.missingLocalPods("w1", before), []);

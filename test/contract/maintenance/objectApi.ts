@@ -15,11 +15,11 @@ const DEFINITIONS = kind("apiextensions.k8s.io/v1", "customresourcedefinitions",
 const exactInteger = (_: unknown, value: unknown) =>
     typeof value === "bigint" && Number.isSafeInteger(Number(value)) ? Number(value) : value;
 
-/** As much of an API server as exports and imports need: discovery, lists, and server-side apply of objects in memory. */
+/** A minimal API server for exports and imports: discovery, lists and server-side apply, with objects in memory. */
 export class ObjectApi {
-    /** By path. */
+    /** The stored objects, by API path. */
     readonly objects = new Map<string, ApiObject>();
-    /** API versions whose servers do not answer. */
+    /** API versions whose aggregated API server is unavailable. */
     readonly silent = new Set<string>();
     readonly kinds: ApiResource[] = [
         kind("v1", "namespaces", "Namespace", false),
@@ -54,7 +54,7 @@ export class ObjectApi {
         return this.server!.api;
     }
 
-    /** Paths of what was changed, in their order. */
+    /** The paths of the changed objects, in order. */
     get applied(): readonly string[] {
         return this.server!.asked.filter(({ method, query }) => method !== "GET" && !query.has("dryRun")).map(
             ({ path }) => path,
@@ -133,7 +133,7 @@ export class ObjectApi {
         return { status: before === undefined ? 201 : 200, body: isSame ? before : this.put(object, manager) };
     }
 
-    /** The kind is served a moment later. */
+    /** Registers a custom resource kind. As on a real API server, it is served after a short delay. */
     private define({ spec }: ApiObject): void {
         const { group, names } = spec as { group: string; names: { plural: string; kind: string } };
         setTimeout(() => this.kinds.push(kind(`${group}/v1`, names.plural, names.kind)), 100);

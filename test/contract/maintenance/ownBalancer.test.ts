@@ -120,7 +120,7 @@ describe("the hook of an external load balancer", function () {
         });
     });
 
-    describe("as the contract says", () => {
+    describe("under the documented contract", () => {
         it("has its output read if it responded while the caller was stalled", async () => {
             const limit = Duration.milliseconds(100);
             const hook = { program: program("quick", "#!/bin/bash\necho done") };
@@ -151,7 +151,7 @@ describe("the hook of an external load balancer", function () {
             );
         });
 
-        it("fails with the last line that it has written to standard error", async () => {
+        it("fails with the last line of its standard error", async () => {
             const failing = program("failing", "#!/bin/bash\necho first >&2; echo 'no such pool' >&2; exit 7");
             await assert.rejects(
                 callHook({ program: failing })("ready", [cp1]),
@@ -160,7 +160,7 @@ describe("the hook of an external load balancer", function () {
             await assert.rejects(callHook({ program: join(folder, "none") })("state", []), /cannot be run: .*ENOENT/);
         });
 
-        it("leaves nothing running behind", async () => {
+        it("leaves no process running", async () => {
             const file = join(folder, "pid");
             const leaving = program("leaving", `#!/bin/bash\nsleep 600 & echo $! >'${file}'`);
             assert.equal(await callHook({ program: leaving })("drain", [cp1]), "");

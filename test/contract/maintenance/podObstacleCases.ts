@@ -53,9 +53,9 @@ const quota = (used: string, hard: string) =>
 
 const HOSTNAME = "kubernetes.io/hostname";
 const web = { matchLabels: { app: "web" } };
-/** The response for a query of one node. The evaluated pod comes first. */
+/** The response to a pod list that is filtered by node: only the first pod, which is the pod under test. */
 export const onlyFirst = (answer: Answer) => list(...itemsOf(answer).slice(0, 1));
-/** The pod and others of its owner, all with the same rule, on these nodes. */
+/** The pod under test and its sibling replicas on these nodes, all with the same scheduling rule. */
 const replicas = (spec: object, ...others: readonly string[]) =>
     list(
         pod({ labels: { app: "web" } }, spec),
@@ -79,7 +79,8 @@ const hostPort = { containers: [{ ports: [{ containerPort: 8080, hostPort: 80 }]
 const tainted = node("cp1", { taints: [{ key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" }] });
 
 /**
- * What the cluster has besides two plain workers, and the expected obstacles; `!` marks those that would block a drain.
+ * Test cases: a title, the API objects in addition to two default workers, and the expected findings. `!` marks a
+ * finding that blocks a drain.
  */
 export const CASES: readonly (readonly [title: string, around: Answers, expected: readonly RegExp[]])[] = [
     ["nothing of a plain pod", { pods: list(pod()) }, []],

@@ -3,7 +3,7 @@ import { openPodControl } from "../../../maintenance/adapters/kubernetes/podCont
 import { CASES, node, onlyFirst, type Answers } from "./podObstacleCases";
 import { list, startRebootApi, type RebootApi } from "./rebootApi";
 
-describe("the obstacles to moving a pod, from the API's objects", () => {
+describe("reasons why a pod cannot be moved, derived from API objects", () => {
     let server: RebootApi | undefined;
     afterEach(() => server?.close());
 

@@ -100,7 +100,7 @@ describe("owners of evicted pods over the Kubernetes API", () => {
         ],
         ["ReplicationController", { app: "web" }, "app=web"],
     ] as const) {
-        it(`lack a pod as soon as it is evicted, even if their status lags: ${kind}`, async () => {
+        it(`are missing a pod as soon as it is evicted, even if their status lags: ${kind}`, async () => {
             const ready = { conditions: [{ type: "Ready", status: "True" }] };
             const pods = [
                 { metadata: { name: "a" }, status: ready },
@@ -123,7 +123,7 @@ describe("owners of evicted pods over the Kubernetes API", () => {
         });
     }
 
-    it("lack nothing if they are gone, or do not report their desired replicas", async () => {
+    it("are not missing pods if they were deleted, or do not report their desired replicas", async () => {
         server = await startRebootApi(() => refusal(404, "not found"));
         const pods = openPodControl(server.api);
         assert.deepEqual(await pods.lacking({ namespace: "shop", owner: "Deployment/web" }), []);

@@ -20,7 +20,7 @@ interface ConfigMap {
 export class ApiState {
     readonly objects = new Map<string, ConfigMap>();
     readonly watches = new Set<ServerResponse>();
-    /** Undefined if they may not be listed. */
+    /** The Ingresses; undefined if listing them is forbidden. */
     ingresses: object[] | undefined;
     patches = 0;
     /** The name of the object that each numbered write went to. */
@@ -29,7 +29,7 @@ export class ApiState {
     quota = Infinity;
     /** Whether watches get events for patches. */
     telling = true;
-    /** Status for reads and writes instead of doing them. */
+    /** If set, every read and write fails with this HTTP status. */
     failing: number | undefined;
     /** Called after each read and write, with their number so far. */
     onAnswered: (count: number) => void = () => undefined;
@@ -38,7 +38,7 @@ export class ApiState {
     private oldest = 0;
     private saved: readonly ConfigMap[] = [];
 
-    /** Keeps the present state, for `restore`. */
+    /** Saves the current state for `restore`. */
     backUp(): void {
         this.saved = structuredClone([...this.objects.values()]);
     }

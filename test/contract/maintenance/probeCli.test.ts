@@ -160,7 +160,7 @@ describe("quorate probe", function () {
         ["a share above 1", ["--min-rate", "2"], /expected a number, 0 or more and at most 1/],
         ["a budget that is no count", ["--budget-failed", "1.5"], /expected a whole number, 0 or more/],
     ] as const) {
-        it(`refuses ${what} with 2`, async () => {
+        it(`refuses ${what} with exit code 2`, async () => {
             const { code, stderr } = await probe(...args);
             assert.equal(code, 2);
             assert.match(stderr, message);
@@ -168,7 +168,7 @@ describe("quorate probe", function () {
     }
 
     for (const signal of ["SIGINT", "SIGTERM"] as const) {
-        it(`stops at ${signal} with its report and its verdict`, async () => {
+        it(`stops on ${signal} with its report and its verdict`, async () => {
             const { child, ended } = await cluster.startProber(PATIENT);
             child.kill(signal);
             assert.equal(await ended, 0);
@@ -177,7 +177,7 @@ describe("quorate probe", function () {
         });
     }
 
-    it("is invalid when the prober itself was stopped meanwhile, although every request succeeded", async () => {
+    it("is invalid if the prober process was paused, although every request succeeded", async () => {
         const { child, ended } = await cluster.startProber(["--max-stall", "500ms", "--timeout", "1m"]);
         child.kill("SIGSTOP");
         await pause(1500);

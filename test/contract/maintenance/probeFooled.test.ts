@@ -21,7 +21,7 @@ const TRICKS = {
 } as const;
 
 /** Each case could hide an outage, or blame the cluster for the prober's own trouble. */
-describe("quorate probe is not fooled", function () {
+describe("quorate probe is not misled", function () {
     this.timeout(10 * 60_000);
     let authority: TestAuthority;
     let cluster: ProbedCluster;
@@ -42,7 +42,7 @@ describe("quorate probe is not fooled", function () {
         return prober;
     }
 
-    /** Lets the prober send some more, then stops it. @returns its exit status */
+    /** Lets the prober send more requests, then stops it. @returns its exit status */
     async function endedAfterMore({ child, ended }: ProberChild, requests = 40): Promise<unknown> {
         const before = cluster.web.requests;
         while (cluster.web.requests < before + requests) await pause(20);
@@ -74,7 +74,7 @@ describe("quorate probe is not fooled", function () {
         assert.match(stdout, /308 [\d.]+ %/);
     });
 
-    it("by an application that redirects from the start: it reports that at once, unless redirects are expected", async () => {
+    it("by an application that redirects from the start: it reports that immediately, unless redirects are expected", async () => {
         cluster.web.manner = redirect;
         const args = [...cluster.ingress, "--no-api", "--duration", "1s"];
         const { code, stderr } = await cluster.probe(...args);
@@ -111,14 +111,14 @@ describe("quorate probe is not fooled", function () {
         assert.match(stdout, /lost acknowledged write \d+ was lost/);
     });
 
-    it("by its own resolver: names are looked up once", async () => {
+    it("by a failure of its DNS resolver: names are resolved only once", async () => {
         const url = cluster.web.url.replace("127.0.0.1", "shop.test");
         const prober = await tricked("nameless", ...PATIENT, "--ingress-url", url);
         const code = await endedAfterMore(prober);
         assert.deepEqual([cluster.report().failures, cluster.report().invalid, code], [[], [], 0]);
     });
 
-    it("by its own stall: what it could not read in time is no failure", async () => {
+    it("by its own stall: a response that it read late is not a failure", async () => {
         cluster.web.manner = late(300);
         // The prober then sends its overdue requests at once, and this process must respond to all of them in time.
         const prober = await cluster.startProber([...PATIENT, "--rate", "10", "--api-rate", "2"]);

@@ -77,7 +77,7 @@ describe("requests to a server that misbehaves", () => {
         server = await startProbeServer();
     });
 
-    it("fail at their deadline when it hangs, whether before or in the middle of an answer", async () => {
+    it("fail at their deadline when it hangs, before or during a response", async () => {
         const halfway = ({ response }: Parameters<typeof hang>[0]) => {
             response.writeHead(200);
             response.write("some");
@@ -90,7 +90,7 @@ describe("requests to a server that misbehaves", () => {
         }
     });
 
-    it("do not wait for each other on a keep-alive connection: a busy one gets a second", async () => {
+    it("do not queue on a busy keep-alive connection, but open a second one", async () => {
         const kept = client("reused");
         await kept();
         server.manner = hang;

@@ -74,7 +74,7 @@ describe("the prober's HTTP/2 client", function () {
         assert.deepEqual([await post(), await post()], [{ ...FRESH, resent: true }, FRESH]);
     });
 
-    it("resends to a connection of its own, which no other request can use up", async () => {
+    it("resends on a dedicated connection, which no other request can use up", async () => {
         const used = new WeakSet();
         web.handle = (request, response) => {
             if (used.has(request.stream.session!)) return refuse(request, response);
@@ -134,7 +134,7 @@ describe("the prober's HTTP/2 client", function () {
         });
     }
 
-    it("leaves a connection on which a request has timed out", async () => {
+    it("abandons a connection on which a request has timed out", async () => {
         await post();
         next(() => undefined);
         assert.deepEqual([(await post(500)).error, await post()], ["timeout", FRESH]);
@@ -145,7 +145,7 @@ describe("the prober's HTTP/2 client", function () {
         assert.equal((await post()).error, "refused");
     });
 
-    it("falls back at a server without HTTP/2, and says so", async () => {
+    it("falls back to HTTP/1.1 if the server lacks HTTP/2, and reports that", async () => {
         await web.close();
         web = await startTlsServer(certificate, { http2: false });
         const ask = { ...parseEndpoint(web.url, undefined), method: "GET", secureContext } as const;

@@ -150,7 +150,7 @@ describe("quorate probe over TLS", function () {
     });
 
     for (const variable of ["NODE_EXTRA_CA_CERTS", "NODE_TLS_REJECT_UNAUTHORIZED"]) {
-        it(`obeys ${variable}, and exits by itself`, async () => {
+        it(`obeys ${variable}, and exits without being killed`, async () => {
             const env = { ...process.env, [variable]: variable.endsWith("CERTS") ? file(authority.pem) : "0" };
             const main = [...TYPESCRIPT, join(__dirname, "../../../maintenance/cli/main.ts")];
             const urls = [...shop(), "--ingress-url", web.url.replace("https", "wss")];
@@ -204,7 +204,7 @@ describe("quorate probe over TLS", function () {
             }
         });
 
-        it("measures when only some handshakes meet it", async () => {
+        it("keeps measuring if only some handshakes get that certificate", async () => {
             web.server.setSecureContext(selfSigned());
             const good = authority.issue("shop.test", TOMORROW);
             web.server.once("connection", () => setImmediate(() => web.server.setSecureContext(good)));

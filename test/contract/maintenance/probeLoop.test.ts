@@ -9,7 +9,7 @@ import { TYPESCRIPT } from "../../runner/typescript";
 const ROOT = join(__dirname, "../../..");
 const never = new AbortController().signal;
 
-describe("the open loop", () => {
+describe("the prober's open-loop request scheduler", () => {
     const lane = (send: Lane["send"], rate = 100): Lane => ({ name: "x", rate, channels: 3, send });
     const loop = (lanes: readonly Lane[], change: Partial<OpenLoop> = {}): OpenLoop => {
         const start = preciseNow();
@@ -82,7 +82,7 @@ describe("the open loop", () => {
         assert.ok(sent < 60);
     });
 
-    it("stops at once when told to", async () => {
+    it("stops immediately on request", async () => {
         const stop = new AbortController();
         let sent = 0;
         const send = () => {
@@ -96,8 +96,8 @@ describe("the open loop", () => {
     });
 });
 
-describe("the stall watch", () => {
-    /** Runs a program with the stall watch, and returns the stalls. */
+describe("the prober's stall detector", () => {
+    /** Runs a program with the stall detector, and returns the stalls. */
     function stallsOf(work: string): { milliseconds: number }[] {
         const program = `
             const { watchStalls } = require(${JSON.stringify(join(ROOT, "maintenance/probe/stallWatch.ts"))});
@@ -111,14 +111,14 @@ describe("the stall watch", () => {
 
     const END = `process.stdout.write(JSON.stringify(watch.stop()));`;
 
-    it("sees that the event loop was blocked, and for how long", () => {
+    it("detects a blocked event loop, and its duration", () => {
         const block = `setTimeout(() => { const end = Date.now() + 900; while (Date.now() < end); }, 300);`;
         const stalls = stallsOf(`${block} setTimeout(() => { ${END} }, 1600);`);
         const longest = Math.max(...stalls.map(({ milliseconds }) => milliseconds));
         assert.ok(longest >= 800, JSON.stringify(stalls));
     });
 
-    it("sees that the whole process was stopped", () => {
+    it("detects that the whole process was paused", () => {
         const stalls = stallsOf(`
             process.on("SIGCONT", () => setTimeout(() => { ${END} process.exit(); }, 50));
             setTimeout(() => require("node:child_process").exec(

@@ -11,7 +11,7 @@ import { pause, ProbedCluster } from "./probedCluster";
 import { TOMORROW } from "./probeTlsServer";
 import { skipWithoutRoot } from "../steps/startedForEachTest";
 
-/** Ends each connection after 3 requests, with GOAWAY or `Connection: close`. */
+/** An nginx configuration that closes each connection after 3 requests, with GOAWAY or `Connection: close`. */
 function configuration(port: number): string {
     const temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path ${name};`);
     return `daemon off; master_process off; pid pid; events {}
@@ -22,7 +22,7 @@ function configuration(port: number): string {
                 location /large { root .; error_page 405 =200 $uri; } } }`;
 }
 
-describe("quorate probe at nginx, which limits the requests of a connection", function () {
+describe("quorate probe against nginx with a request limit per connection", function () {
     this.timeout(600_000);
     let cluster: ProbedCluster;
     let nginx: ChildProcess;

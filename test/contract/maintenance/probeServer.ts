@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 
-/** How the next request is treated. `count` is the request's number on its connection, from 1. */
+/** A request handler. `count` is the request's number on its connection, starting at 1. */
 export type Manner = (exchange: {
     readonly request: IncomingMessage;
     readonly response: ServerResponse;
@@ -13,9 +13,9 @@ export type Manner = (exchange: {
 export interface ProbeServer {
     readonly port: number;
     readonly url: string;
-    /** Requests seen. */
+    /** The requests received so far. */
     readonly requests: number;
-    /** Connections seen. */
+    /** The connections accepted so far. */
     readonly connections: number;
     manner: Manner;
     close(): Promise<void>;

@@ -11,7 +11,7 @@ import { startProbeServer, type ProbeServer } from "./probeServer";
 
 const ROOT = join(__dirname, "../../..");
 
-/** The machine that runs the tests may be busy; whether the prober stalled is tested on its own. */
+/** Generous prober limits, because the test machine may be busy. Stall detection has separate tests. */
 export const PATIENT = ["--max-stall", "1m", "--min-rate", "0.1"];
 
 /** What a command line printed, and its exit status. */

@@ -65,7 +65,7 @@ describe("the prober of a run", function () {
         return (await prober.stop()).summary;
     }
 
-    it("says that only the API was measured, and suggests a route that then measures the application", async () => {
+    it("reports that only the API was measured, and suggests a route that then measures the application", async () => {
         const rules = ["gone", "shop"].map((name) => ({
             host: `${name}.example.org`,
             http: { paths: [{ path: "/cart" }] },
@@ -141,7 +141,7 @@ describe("the prober of a run", function () {
         }
     });
 
-    it("exits with 1 over the budget, and already says so while it runs", async () => {
+    it("exits with 1 over the error budget, and reports that while it is still running", async () => {
         const prober = await started(40);
         await untilMeasured();
         assert.equal(await prober.exceededSoFar(), "");
@@ -154,7 +154,7 @@ describe("the prober of a run", function () {
         await assert.rejects(prober.exceededSoFar(), /has exited/);
     });
 
-    it("reports its counts by itself, and they agree with its verdict", async () => {
+    it("reports its counts periodically, and they match its verdict", async () => {
         const prober = await started(40);
         let counts = { requests: 0, failed: 0 };
         prober.onCounts((latest) => (counts = latest));

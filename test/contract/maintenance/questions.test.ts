@@ -8,7 +8,7 @@ import { TYPESCRIPT } from "../../runner/typescript";
 const ROOT = join(__dirname, "../../..");
 const CTRL_D = "\u0004";
 
-describe("questions at a terminal", function () {
+describe("prompts at a terminal", function () {
     this.timeout(300_000);
     let folder: string;
     beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "quorate-questions-"))));
@@ -37,7 +37,7 @@ describe("questions at a terminal", function () {
             assert.equal(JSON.parse(readFileSync(join(folder, "state.json"), "utf8")).boots, boots);
         });
 
-    it("all get empty answers after Ctrl-D, and the exit status says that nothing was done", async () => {
+    it("all get empty answers after Ctrl-D, and the exit status shows that nothing was done", async () => {
         writeFileSync(join(folder, "Pulumi.yaml"), "name: shop\nruntime: nodejs\n");
         const quorate = `${process.execPath} ${TYPESCRIPT.join(" ")} maintenance/cli/main.ts`;
         const command = `exec ${quorate} init --cwd ${folder}`;

@@ -7,22 +7,22 @@ import { openApiCaller, type ApiCaller } from "../../../maintenance/adapters/kub
 import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/kubeconfig";
 import { testAuthority } from "../../fakes/testCertificates";
 
-/** A request as the server has read it. */
+/** A request that the fake API server has received. */
 export interface Asked {
     readonly method: string;
-    /** Without the query. */
+    /** The URL path, without the query string. */
     readonly path: string;
     readonly query: URLSearchParams;
     readonly accept: string | undefined;
     readonly contentType: string | undefined;
     readonly body: Record<string, unknown>;
-    /** The body as it was sent. */
+    /** The raw request body. */
     readonly text: string;
 }
 
 export interface Answer {
     readonly status?: number;
-    /** Bytes are sent as they are. */
+    /** The response body. A Buffer is sent unchanged. */
     readonly body: object | Buffer;
     /** The delay of the response; none by default. */
     readonly milliseconds?: number;

@@ -78,7 +78,7 @@ describe("nodes over the Kubernetes API", () => {
         assert.deepEqual(cluster.node.spec, { unschedulable: false, taints: [taints[0]] });
     });
 
-    it("leaves a node alone that someone else has cordoned (TRAPS 36)", async () => {
+    it("leaves a node alone that an operator has cordoned (TRAPS 36)", async () => {
         const cluster = new SingleNodeApi(node({ unschedulable: true }));
         const nodes = await open(cluster);
         await nodes.cordon("w1", "run-1");
@@ -110,7 +110,7 @@ describe("nodes over the Kubernetes API", () => {
         const LABEL = "remediation.medik8s.io/exclude-from-remediation";
         const patches = () => server!.asked.filter(({ method }) => method === "PATCH").length;
 
-        it("comes and goes in the same patch as the cordon, so that no kill separates them", async () => {
+        it("is set and removed in the same patch as the cordon, so that a kill cannot separate them", async () => {
             const cluster = new SingleNodeApi(node());
             const nodes = await open(cluster);
             await nodes.cordon("w1", "run-1");
@@ -121,7 +121,7 @@ describe("nodes over the Kubernetes API", () => {
         });
 
         for (const value of ["true", "false", ""])
-            it(`stays as it is if an operator has set it to "${value}"`, async () => {
+            it(`is unchanged if an operator has set it to "${value}"`, async () => {
                 const cluster = new SingleNodeApi(node());
                 cluster.node.metadata.labels[LABEL] = value;
                 const nodes = await open(cluster);
@@ -187,7 +187,7 @@ describe("nodes over the Kubernetes API", () => {
         await assert.rejects(nodes.uncordon("w1", "run-1"), /500: etcdserver: mvcc: database space exceeded/);
     });
 
-    it("gives the API server time to ask webhooks about a change", async () => {
+    it("allows the API server time to call admission webhooks", async () => {
         const cluster = new SingleNodeApi(node());
         const answer = (asked: Asked) => ({
             ...cluster.answer(asked),
@@ -221,7 +221,7 @@ describe("nodes over the Kubernetes API", () => {
         ]);
     });
 
-    it("distinguishes a control plane that takes pods from one that does not", async () => {
+    it("distinguishes a schedulable control plane from an unschedulable one", async () => {
         const key = "node-role.kubernetes.io/control-plane";
         for (const [taints, reserved] of [
             [[], false],

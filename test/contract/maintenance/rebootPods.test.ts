@@ -242,7 +242,7 @@ describe("pods over the Kubernetes API", () => {
         assert.deepEqual(await pods.unsettled([db0]), [], "noted by a version that kept no uids");
     });
 
-    it("knows which pods may come back to a cordoned node", async () => {
+    it("identifies the pods that may return to a cordoned node", async () => {
         const key = "node.kubernetes.io/unschedulable";
         const tolerations: Record<string, object[]> = {
             none: [],
@@ -264,7 +264,7 @@ describe("pods over the Kubernetes API", () => {
         );
     });
 
-    it("counts the disruptions that a budget allows, with the pods that it selects", async () => {
+    it("counts the disruptions that a PDB allows, with the pods that it selects", async () => {
         const pods = await evictionRefused({ body: {} }, budget("shop", 1));
         assert.deepEqual(await pods.budgets(), [
             {
@@ -278,7 +278,7 @@ describe("pods over the Kubernetes API", () => {
     });
 });
 
-describe("the run's Lease and mirror", () => {
+describe("the run's Lease and its mirror in a ConfigMap", () => {
     let server: RebootApi | undefined;
     afterEach(() => server?.close());
     const at = new Date("2026-11-21T12:00:00.000Z");

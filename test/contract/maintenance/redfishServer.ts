@@ -61,7 +61,7 @@ export class RedfishServer {
         });
     }
 
-    /** The systems that were sent a power command. */
+    /** The IDs of the systems that have received a power command. */
     get commanded(): string[] {
         return [...this.log.matchAll(/POST \/redfish\/v1\/Systems\/([^/]+)\/Actions/g)].map(([, id]) => id);
     }

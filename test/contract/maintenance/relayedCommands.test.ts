@@ -59,7 +59,7 @@ describe("commands on a machine without a route to the API", function () {
         [["probe"], 2],
         [["drill", "--yes"], 4],
     ])
-        it(`${words[0]} says that it needs a direct route`, async () =>
+        it(`${words[0]} reports that it needs a direct route`, async () =>
             assert.match(
                 await quorate(words, `https://127.0.0.1:${await freePort()}`, proxy.address().port),
                 new RegExp(`^${code} .*direct route`, "s"),

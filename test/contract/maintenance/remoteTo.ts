@@ -1,7 +1,10 @@
 import { UnreachableError, type Remote } from "../../../maintenance/adapters/ssh/remote";
 import type { BashHost } from "../../unit/steps/bashHost";
 
-/** SSH to one local test host; all others are unreachable. @param sent collects everything that is sent to it */
+/**
+ * A fake SSH port that runs commands on one local test host; all other hosts are unreachable.
+ * @param sent collects every command and its input
+ */
 export function remoteTo(name: string, machine: BashHost, sent: string[] = []): Remote {
     return {
         async exec(host, command, { stdin = "" } = {}) {

@@ -70,7 +70,7 @@ describe("the replacements of evicted pods", function () {
             await reboot({ host: ["w1"], acceptDowntime: true }, 0, [1, 0, 0]);
         });
 
-        it("are required if the verdict does not last", async () => {
+        it("are waited for if the pod is only briefly unschedulable", async () => {
             const pods = deploy(["w1", "w1"], { pin: "rule" });
             let evictedAt;
             cluster.operator = () => {

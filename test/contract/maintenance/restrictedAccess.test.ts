@@ -33,7 +33,7 @@ describe("a real sshd with restrictions", function () {
         ssh: { user, port: sshd.port, hostKey: sshd.read("host.pub") },
     });
 
-    /** A proxy that is down stands for the missing route. */
+    /** An unreachable proxy simulates the missing route to the API. */
     async function withoutRoute(ca = authority.pem) {
         const kubeconfig = kubeconfigOf(api.url, ca, { "proxy-url": `http://127.0.0.1:${await freePort()}` });
         const inventory = { caHash: "", hosts: [host()], endpoint: { address: "127.0.0.1", port: api.port } };

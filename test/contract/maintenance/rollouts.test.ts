@@ -16,7 +16,7 @@ interface Change {
     readonly metadata?: object;
 }
 
-/** A Deployment of one pod whose rollout is complete. */
+/** A single-replica Deployment whose rollout is complete. */
 const deployment = ({ spec, pod, status, metadata }: Change = {}) => ({
     metadata: { name: "web", namespace: "shop", generation: 3, resourceVersion: "7", ...metadata },
     spec: {
@@ -28,7 +28,7 @@ const deployment = ({ spec, pod, status, metadata }: Change = {}) => ({
     status: { observedGeneration: 3, replicas: 1, updatedReplicas: 1, availableReplicas: 1, ...status },
 });
 
-describe("Deployments of one pod over the Kubernetes API", () => {
+describe("single-replica Deployments over the Kubernetes API", () => {
     let server: RebootApi | undefined;
     afterEach(() => server?.close());
 
@@ -154,7 +154,7 @@ describe("Deployments of one pod over the Kubernetes API", () => {
             if (reason) assert.match(found[0].reason, reason);
         });
 
-    it("say what their rollout lacks, until the old pod is gone", async () => {
+    it("report what their rollout is waiting for, until the old pod is gone", async () => {
         const quota = { type: "ReplicaFailure", status: "True", message: "exceeded quota: small" };
         const stages: readonly (readonly [status: object, lacks: string])[] = [
             [{ observedGeneration: 2 }, "is being updated"],

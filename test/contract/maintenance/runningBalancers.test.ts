@@ -201,7 +201,7 @@ describe("real HAProxy and keepalived, as others configure them", function () {
     });
 
     for (const api of [API_SERVERS, "server-template cp 2 workers:6443"])
-        it(`asks for a socket if there is none, with a variable port and ${api.split(" ")[0]} lines`, async () => {
+        it(`advises adding an admin socket if there is none, with a variable port and ${api.split(" ")[0]} lines`, async () => {
             await haproxy({ global: "", bind: '":${PORT}"', api });
             assert.match((await gap(await balancers(), "admin-socket")).edits[0].add[0], /stats socket/);
         });
@@ -412,7 +412,7 @@ describe("real HAProxy and keepalived, as others configure them", function () {
             await eventually("nopreempt", read, (found) => found?.nopreempt);
         });
 
-        it("does not lend its host a VIP with a longer prefix", async () => {
+        it("does not treat a VIP with a longer prefix as its host's address", async () => {
             const login = { remote, ssh: {}, destinations: {}, timeout: Duration.seconds(60) };
             const [{ entry, found }] = await findBalancerHosts(
                 login,

@@ -11,7 +11,10 @@ import { quietWorld } from "../../unit/maintenance/engine/simulation/world";
 import { ManagementHost } from "./managementHost";
 import { list, refusal, startRebootApi } from "./rebootApi";
 
-/** What the API server responds to each selector. test/integration/nodeSelector.test.ts has a real one. */
+/**
+ * The nodes that the fake API server returns for each selector. test/integration/nodeSelector.test.ts uses a real API
+ * server.
+ */
 const MATCHES = {
     "disk=ssd": ["cp1", "w2", "w3"],
     "disk=ssd,rack in (a, b)": ["w3"],
@@ -65,7 +68,7 @@ describe("--selector", () => {
     });
 
     for (const words of [...MANY_HOSTS, ...ONE_HOST, ["reboot", "--unattended"]])
-        it(`never means all hosts: ${words.join(" ")}`, async () => {
+        it(`never falls back to all hosts: ${words.join(" ")}`, async () => {
             const before = changeable(world);
             assert.match(await exits(2, ...words, "-l", " "), /expected a label selector/);
             assert.match(await exits(2, ...words, "-l", "gpu=yes"), /"gpu=yes": matches no node/);

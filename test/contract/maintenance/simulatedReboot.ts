@@ -10,7 +10,7 @@ import { random } from "../../unit/maintenance/engine/simulation/random";
 import { simPorts } from "../../unit/maintenance/engine/simulation/simPorts";
 import { quietWorld } from "../../unit/maintenance/engine/simulation/world";
 
-/** What the process writes into `state.json` when its run has ended. */
+/** The final cluster state, which the process writes to `state.json` after its run. */
 export interface EndState {
     readonly code: number;
     readonly boots: number;

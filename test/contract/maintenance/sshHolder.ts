@@ -3,7 +3,7 @@ import { openSystemSsh } from "../../../maintenance/adapters/openssh/systemSsh";
 import { askSecret } from "../../../maintenance/cli/askSecret";
 import { Duration } from "../../../model/duration";
 
-/** A process to be signalled. Runs each line of its input on the host `target`, and prints the output. */
+/** A child process for signal tests. Runs each input line over SSH on the host `target`, and prints the output. */
 async function hold(configFile: string): Promise<void> {
     process.on("SIGINT", () => console.log("interrupted"));
     const remote = openSystemSsh({ environment: process.env, configFile, minTimeout: Duration.seconds(100) });

@@ -124,7 +124,7 @@ describe("SSH to a real sshd", function () {
                 assert.rejects(open().exec(at(alias), "true"), { name, message }));
         }
 
-        it("calls a host unreachable only if the jump host is not at fault", async () => {
+        it("reports a host as unreachable only if the jump host is not at fault", async () => {
             const remote = open({ dialTimeout: Duration.seconds(8) });
             const fails = (alias: string, name: string) =>
                 assert.rejects(remote.exec(at(alias), "true"), { name, message: /Connection refused/ });

@@ -54,7 +54,7 @@ describe("unattended runs", () => {
         return result.text;
     }
 
-    /** Once, before the next such request that is no dry run. */
+    /** Runs a callback once, before the next such request that is not a dry run. */
     function at(wanted, work) {
         host.before = (request, _subject, options) => {
             if (request !== wanted || options?.dryRun) return undefined;
@@ -137,7 +137,7 @@ describe("unattended runs", () => {
         assert.deepEqual([host.stored, host.notices, files("")], [undefined, [], []]);
     });
 
-    it("say in a dry run that their window is closed, also with nothing due", async () => {
+    it("report in a dry run that their window is closed, also with nothing due", async () => {
         tomorrowAt(12);
         assert.match(await exits(0, ...REBOOT, ...WINDOW, "--dry-run"), /the window .* is closed/);
     });
@@ -161,7 +161,7 @@ describe("unattended runs", () => {
     describe("with a drained host", () => {
         const rebooted = () => [...world.hosts].flatMap(([name, each]) => (each.boots > 0 ? name : [])).sort();
 
-        it("patch the hosts that the cluster can afford, and then report the others", async () => {
+        it("patch the hosts that can safely go down, and then report the others", async () => {
             await exits(0, "drain", "cp1");
             assert.doesNotMatch(await exits(0, ...PATCH, "--dry-run"), /cp2 \(/);
             await exits(0, ...PATCH, "--out-of-service", "w3");
@@ -428,7 +428,7 @@ describe("unattended runs", () => {
             assert.deepEqual(outcomes(), Array(2).fill("refused 2 not measured"));
         });
 
-        it("of an unchanged refusal daily, and of another at once", async () => {
+        it("of an unchanged refusal daily, and of a new refusal immediately", async () => {
             const { io } = fakeIo({ environment: { XDG_STATE_HOME: host.home } });
             const invocation = { url: host.url, command: "reboot", source: "prod", unattended: true };
             for (let hour = 0; hour < 30; hour++, world.now += HOUR) {

@@ -2,7 +2,7 @@ import type { GraphResource } from "../../../policies/graph/resource";
 import type { Value } from "../../../policies/graph/value";
 import { type RecordedProgram, plain } from "../components/support/recordedProgram";
 
-/** What a program registered, as rules read it. */
+/** Converts a program's recorded resources to the format that policy rules read. */
 export function graphResources(program: RecordedProgram): readonly GraphResource[] {
     return [...program.components, ...program.resources.values()].map(({ type, name, inputs, options }) => ({
         urn: name,

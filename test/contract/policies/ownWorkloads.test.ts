@@ -23,7 +23,7 @@ function workloads(options: pulumi.ComponentResourceOptions): void {
 }
 
 describe("policy rules on quorate's own workloads", () => {
-    it("find nothing", async () => {
+    it("report no finding", async () => {
         const resources = graphResources(await RecordedProgram.of(workloads));
         assert.ok(resources.some(({ type }) => type === "kubernetes:apps/v1:Deployment"));
         const found = RULES.flatMap((rule) =>
@@ -32,7 +32,7 @@ describe("policy rules on quorate's own workloads", () => {
         assert.deepEqual(found, []);
     });
 
-    it("find only what is wrong in a preview with unknown namespaces and images", async () => {
+    it("report only real faults in a preview with unknown namespaces and images", async () => {
         const unknown = pulumi.output(pulumi.unknown) as never;
         const given = { namespace: unknown, image: unknown };
         const program = () => [

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync } from "node:fs";
 import type { BashHost, Finished } from "../../unit/steps/bashHost";
 
-/** A package that is installed in version 1; `suite` has version 2. */
+/** A test package. Version 1 is installed, and the repository `suite` offers version 2. */
 export interface TestPackage {
     readonly name: string;
     readonly suite: "stable" | "stable-security";
@@ -11,7 +11,7 @@ export interface TestPackage {
     readonly postinst?: string;
     /** A binary that version 1 has installed. */
     readonly file?: string;
-    /** Of version 2. */
+    /** The dependencies of version 2. */
     readonly depends?: string;
 }
 

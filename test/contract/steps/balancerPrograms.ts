@@ -3,7 +3,7 @@ import { ensureDebianFiles } from "../../../lab/artifacts/debian";
 import { ensurePrograms } from "../../../lab/programs";
 import { Progress } from "../../../lab/progress";
 
-/** What starts each program, and its first arguments. */
+/** The command line prefix that starts each load balancer. */
 export type BalancerPrograms = Readonly<
     Record<"haproxy" | "pound" | "poundctl" | "socat", readonly [string, ...string[]]>
 >;
@@ -13,7 +13,10 @@ const [LIBRARIES, LOADER] =
         ? ["usr/lib/aarch64-linux-gnu", "ld-linux-aarch64.so.1"]
         : ["usr/lib/x86_64-linux-gnu", "ld-linux-x86-64.so.2"];
 
-/** Starts a program among extracted Debian packages with their libraries, which may be newer than this machine's. */
+/**
+ * The command line that runs a binary from unpacked Debian packages with their libraries, which may be newer than this
+ * machine's.
+ */
 export function debianProgram(root: string, file: string): readonly [string, ...string[]] {
     const libraries = [LIBRARIES, "usr/lib"].map((directory) => path.join(root, directory)).join(":");
     return [path.join(root, LIBRARIES, LOADER), "--library-path", libraries, path.join(root, file)];

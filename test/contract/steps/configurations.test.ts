@@ -25,7 +25,7 @@ describe("a running service whose configuration has changed on disk", function (
         host().write("/accounts/passwd", "root:x:0:0::/:\nsshd:x:9:9::/:\nnobody:x:9:9::/:\n");
         host().write("/accounts/group", "root:x:0:\nnogroup:x:9:\n");
         cpSync(`${root}/etc/keepalived`, host().at("/accounts/keepalived"), { recursive: true });
-        // The real programs, in namespaces of their own.
+        // The real programs, in separate namespaces.
         const setUp = `mount --bind ${host().at("/accounts")} /etc && mount -t tmpfs run /run && mkdir /run/sshd && ip link add e0 type veth`;
         for (const name of ["haproxy", "pound", "keepalived", "nginx", "sshd"])
             host().fake(
@@ -64,7 +64,7 @@ describe("a running service whose configuration has changed on disk", function (
         assert.match(obstacles("haproxy", args, broken, { state: "dead", units: ["edge"] }), /missing.http/);
     });
 
-    it("names the way to give a slow configuration test more time", () => {
+    it("explains how to give a slow configuration test more time", () => {
         host().fake("haproxy", "exec tail -f /dev/null");
         assert.match(obstacles("haproxy", "", HAPROXY, { seconds: 1 }), /timed out after 1s; a longer --timeout/);
     });
@@ -99,7 +99,7 @@ describe("a running service whose configuration has changed on disk", function (
         assert.match(obstacles("haproxy", "", ""), /timed out/);
     });
 
-    it("does not have a credential quoted", () => {
+    it("never has a credential quoted in the refusal", () => {
         host().fake("containerd", "echo 'line 3: password = hunter2' >&2; exit 1");
         assert.match(obstacles("containerd", "", ""), /\(line 3: password \[hidden\]\)/);
     });

@@ -14,7 +14,7 @@ describe("package updates with the real dnf", () => {
     const upgraded = () => lines("rpm --query --all | sed -nE 's/-(2-1|1.35.5).*//p'");
     beforeEach(() => host.run("echo 'exclude=haproxy keepalived database' >>/etc/dnf/dnf.conf"));
 
-    it("are those of the scope, with the packages that quorate excludes, and without the operator's", () => {
+    it("are the updates in scope, including the packages that quorate excludes, but not those that the operator excludes", () => {
         host.run("rpm --erase dependent");
         for (const [scope, listed, all] of [
             ["security", ["glibc", "haproxy"], ["glibc", "haproxy"]],

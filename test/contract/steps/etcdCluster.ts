@@ -13,7 +13,7 @@ import { startedForEachTest } from "./startedForEachTest";
 
 const NAMES = ["cp1", "cp2", "cp3"] as const;
 const MANIFEST = "/etc/kubernetes/manifests/etcd.yaml";
-/** Where kubelet keeps it. */
+/** The path at which kubelet stores the etcd container's log. */
 const LOG = "/var/log/pods/kube-system_etcd-sample_0f1e/etcd/0.log";
 const LOCAL = "https://127.0.0.1:2379";
 const START_MS = 120_000;
@@ -27,10 +27,10 @@ export function etcdCluster(): () => EtcdCluster {
     });
 }
 
-/** Control planes in directories, each with a loopback address and a real etcd member. */
+/** Test control planes, each with a directory as its file system, a loopback address and a real etcd member. */
 export class EtcdCluster {
     readonly hosts = new Map<string, BashHost>(NAMES.map((name) => [name, new BashHost()]));
-    /** Hosts that are gone. */
+    /** Hosts that are permanently unreachable. */
     readonly lost = new Set<string>();
 
     private constructor(
@@ -46,7 +46,7 @@ export class EtcdCluster {
         return cluster;
     }
 
-    /** SSH to all that are not lost. */
+    /** A fake SSH port to every host that is not in `lost`. */
     readonly remote: Remote = {
         exec: async (host, command, { stdin = "" } = {}) => {
             if (this.lost.has(host.name)) throw new UnreachableError(host.name, "no SSH");
@@ -110,7 +110,7 @@ export class EtcdCluster {
         }
     }
 
-    /** Makes a host's member the leader. */
+    /** Transfers etcd leadership to a host's member. */
     lead(name: string): Promise<void> {
         return sshCluster(this.remote, this.inventory).recovery.membership.moveLeaderTo(name);
     }
@@ -149,7 +149,7 @@ export class EtcdCluster {
         }
     }
 
-    /** As kubeadm writes it. */
+    /** An etcd static pod manifest in kubeadm's format. */
     private manifest(name: string): string {
         const { clientUrl, peerUrl } = this.member(name);
         const at = (path: string) => this.host(name).at(path);
@@ -160,7 +160,8 @@ export class EtcdCluster {
             `--cert-file=${pki}/server.crt`,
             "--client-cert-auth=true",
             `--data-dir=${at("/var/lib/etcd")}`,
-            // A leader that has lost the others accepts writes for so long, on a busy machine, too.
+            // The election timeout is long, so a leader without quorum keeps accepting writes for a while, even on a
+            // busy machine.
             "--election-timeout=8000",
             "--heartbeat-interval=500",
             `--initial-advertise-peer-urls=${peerUrl}`,
@@ -193,7 +194,7 @@ export class EtcdCluster {
 
 const addressOf = (name: string) => `127.0.1.${name.slice(-1)}`;
 
-/** The sample's, whose control planes are on loopback. */
+/** The sample inventory, with loopback addresses for its control planes. */
 function inventoryAt(clientPort: number, peerPort: number): ClusterInventory {
     const inventory = sampleInventory();
     return parseInventory({

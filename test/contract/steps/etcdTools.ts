@@ -5,7 +5,7 @@ import { ensureDebianFiles } from "../../../lab/artifacts/debian";
 import { ensurePrograms } from "../../../lab/programs";
 import { Progress } from "../../../lab/progress";
 
-/** Paths of etcd's programs by their names. */
+/** The paths of etcd's binaries, by name. */
 export async function etcdTools(): Promise<ReadonlyMap<string, string>> {
     const found = new Map<string, string>();
     for (const artifact of clusterArtifacts.filter(({ name }) => name.startsWith("etcd"))) {

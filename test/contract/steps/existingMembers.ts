@@ -25,7 +25,10 @@ type Tools = ReadonlyMap<string, string>;
 
 const addressOf = (name: string) => `127.0.2.${name.slice(-1)}`;
 
-/** Creates such a cluster for each test of a suite. @param tools the binaries of etcd's image, or of the hosts */
+/**
+ * Creates an {@link ExistingMembers} cluster for each test of a suite.
+ * @param tools the etcd binaries, which kubeadm has in an image and Kubespray on the hosts
+ */
 export function existingMembers(installer: Installer, tools: () => Promise<Tools>): () => ExistingMembers {
     return startedForEachTest({
         tools,
@@ -35,8 +38,9 @@ export function existingMembers(installer: Installer, tools: () => Promise<Tools
 }
 
 /**
- * Three control planes made of directories, with real etcd members on loopback. With kubeadm they are static pods that have joined one at
- * a time, and only their image has etcd's binaries. With Kubespray they are units. kubelet, systemd and the API servers are fakes.
+ * Three control planes of a cluster from another installer, with real etcd members on loopback. With kubeadm the
+ * members are static pods, and etcd's binaries exist only in their image. With Kubespray they are systemd units. Each
+ * host is a directory; kubelet, systemd and the API servers are fakes.
  */
 export class ExistingMembers {
     private readonly hosts = new Map(NAMES.map((name) => [name, new BashHost()]));
@@ -63,7 +67,7 @@ export class ExistingMembers {
         close: () => undefined,
     });
 
-    /** As `quorate discover` has described the healthy cluster. */
+    /** The inventory that `quorate discover` would write for the healthy cluster. */
     inventory(more: object = {}): ClusterInventory {
         const hosts = NAMES.map((name) => ({
             ...{ name, role: "control-plane", address: addressOf(name) },
@@ -90,7 +94,7 @@ export class ExistingMembers {
         return NAMES.map((name) => new Map([...this.host(name).tree()].filter(([path]) => path.startsWith("/etc"))));
     }
 
-    /** Starts a member as a boot does. */
+    /** Simulates a boot of the host, which starts its member. */
     boot(name: string): void {
         this.host(name).run("systemctl start kubelet; systemctl start --no-block etcd");
     }
@@ -99,13 +103,13 @@ export class ExistingMembers {
         this.host(name).run(stopEtcd("KILL"));
     }
 
-    /** The host never comes back. */
+    /** Simulates the permanent loss of a host. */
     lose(name: string): void {
         this.kill(name);
         this.lost.add(name);
     }
 
-    /** The host boots without its etcd data. */
+    /** Simulates a host that boots without its etcd data. */
     wipe(name: string): void {
         this.kill(name);
         rmSync(this.host(name).at(`${DATA}/member`), { recursive: true });
@@ -239,14 +243,14 @@ export class ExistingMembers {
 
 const DETACHED = `</dev/null >>${LOG} 2>&1 & ${SAVE_PID}`;
 
-/** Starts etcd from a manifest, of which there must be only one. */
+/** A fake kubelet that starts etcd from its manifest, and fails if there is more than one. */
 const KUBELET = `
     [ "$*" = "start kubelet" ] && ! pgrep etcd >/dev/null || exit 0
     mapfile -t flags < <(cat ${MANIFESTS}/*etcd*.yaml 2>/dev/null | sed -n 's/^ *- \\(--.*\\)/\\1/p')
     [ \${#flags[@]} != 0 ] || exit 0
     setsid "\${0%/*}/../image/etcd" "\${flags[@]}" ${DETACHED}`;
 
-/** Knows the unit and its drop-ins as of the last daemon-reload. */
+/** A fake systemctl that uses the unit and its drop-ins as of the last daemon-reload. */
 const SYSTEMD = `
     files() { sed -n 's/^EnvironmentFile=-\\?//p' /run/loaded; }
     case "$*" in

@@ -16,7 +16,7 @@ import { startedForEachTest } from "./startedForEachTest";
 /** Members listen on etcd's standard ports, so each test process has its own part of the loopback range. */
 const NETWORK = `127.${128 + ((process.pid >> 8) % 128)}.${process.pid % 256}.`;
 
-/** The sample with external etcd hosts e1 and so on. */
+/** The sample configuration with the external etcd hosts e1, e2 and so on. */
 export function withEtcdHosts(...indices: readonly number[]): ClusterConfig {
     return configWith((input) => {
         input.etcd = { topology: "external" };
@@ -24,7 +24,7 @@ export function withEtcdHosts(...indices: readonly number[]): ClusterConfig {
     });
 }
 
-/** The sample's inventory, whose three hosts of etcd are on loopback. */
+/** The sample inventory with three external etcd hosts on loopback. */
 function inventoryOnLoopback(): ClusterInventory {
     const inventory = inventoryWithExternalEtcd();
     const hosts = inventory.hosts.map((host) =>
@@ -34,13 +34,13 @@ function inventoryOnLoopback(): ClusterInventory {
     return { ...inventory, hosts, etcd: { ...inventory.etcd, members } };
 }
 
-/** External etcd hosts in directories, each with a loopback address and a real member. */
+/** External etcd test hosts, each with a directory as its file system, a loopback address and a real member. */
 export class ExternalMembers {
     private readonly hosts = new Map<string, BashHost>();
     private readonly authority = testAuthority();
     readonly inventory = inventoryOnLoopback();
 
-    /** SSH to them. */
+    /** A fake SSH port to these hosts. */
     readonly remote: Remote = {
         exec: ({ name }, command, { stdin = "" } = {}) => {
             const { code, ...said } = this.host(name).run(
@@ -54,7 +54,7 @@ export class ExternalMembers {
 
     constructor(private readonly tools: ReadonlyMap<string, string>) {}
 
-    /** The host of that name. A new one is like a freshly installed machine. */
+    /** Returns the named host. On first use it is empty, like a freshly installed machine. */
     host(name: string): BashHost {
         const known = this.hosts.get(name);
         if (known !== undefined) return known;
@@ -101,7 +101,7 @@ export class ExternalMembers {
         return stdout.trim();
     }
 
-    /** Name, state and whether it is a learner, of each member, as that of a host tells it. */
+    /** Each member's name, state and learner flag, as reported by one host's member. */
     list(name: string): string {
         const lines = this.etcdctl(name, "member", "list").split("\n");
         return lines

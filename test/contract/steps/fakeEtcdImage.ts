@@ -1,6 +1,9 @@
 import type { BashHost } from "../../unit/steps/bashHost";
 
-/** Gives a control plane an etcd manifest if it has none, and an image with this binary that `ctr` mounts. No process counts as its static pod. */
+/**
+ * Sets up a control plane with an etcd manifest, and a fake `ctr` that mounts an image with this binary. No process is
+ * listed as the static pod.
+ */
 export function fakeEtcdImage(host: BashHost, binary: string): void {
     const manifest = "/etc/kubernetes/manifests/etcd.yaml";
     if (!host.exists(manifest)) host.write(manifest, "    image: registry.k8s.io/etcd:3.6.10-0\n");

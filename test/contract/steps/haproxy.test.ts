@@ -23,9 +23,9 @@ import { skipWithoutRoot } from "./startedForEachTest";
 const NETWORK = "127.90.0.";
 const NAMES = ["cp1", "cp2", "cp3"] as const;
 const DEADLINE_MS = 30_000;
-/** Longer than HAProxy takes to close sessions. */
+/** How long to watch for closed sessions: longer than HAProxy takes to close them. */
 const LOOKS_MS = 3500;
-/** A check of this length passes, but shows a busy server. */
+/** A health check with this delay passes, but indicates a busy server. */
 const SLOW_MS = 300;
 
 /** An interface that drops everything, so that an address routed there is like a host without power. */
@@ -98,7 +98,9 @@ describe("HAProxy in front of the API", function () {
         return path.join(folder, "/etc/haproxy/haproxy.cfg");
     }
 
-    /** The server that responds on a keep-alive connection. A closed connection is replaced. */
+    /**
+     * Sends a request on a keep-alive connection, and returns the server's name and whether the connection was reused.
+     */
     function ask(agent: Agent): Promise<{ readonly name: string; readonly kept: boolean }> {
         return new Promise((resolve, reject) => {
             const where = { host: `${NETWORK}10`, port: 6443, rejectUnauthorized: false, agent };
@@ -112,7 +114,7 @@ describe("HAProxy in front of the API", function () {
         });
     }
 
-    /** Keep-alive connections to all API servers. */
+    /** Opens keep-alive connections to all API servers. */
     async function connections(): Promise<readonly Agent[]> {
         const made = Array.from({ length: 6 }, () => new Agent({ keepAlive: true, maxSockets: 1 }));
         agents.push(...made);
@@ -121,7 +123,7 @@ describe("HAProxy in front of the API", function () {
         return made;
     }
 
-    /** Waits until so many servers of a backend pass their checks. */
+    /** Waits until `count` servers of a backend pass their checks. */
     async function untilReady(count: number, backend = "k8s-api"): Promise<void> {
         const metric = new RegExp(`^haproxy_backend_active_servers\\{proxy="${backend}"\\} (\\d)`, "m");
         await until({
@@ -138,7 +140,8 @@ describe("HAProxy in front of the API", function () {
     }
 
     /**
-     * The servers whose sessions were closed by the time that cp2 serves no more requests. @param fail makes cp2 fail
+     * Fails cp2, waits until it serves no more requests, and returns the servers whose sessions were closed.
+     * @param fail makes cp2 fail
      */
     async function endedWhen(fail: () => void): Promise<string[]> {
         const made = await connections();
@@ -231,15 +234,15 @@ describe("HAProxy in front of the API", function () {
         });
     });
 
-    it("closes the sessions of an API server that is down, and no other's", async () => {
+    it("closes the sessions of an API server that is down, and no others", async () => {
         assert.deepEqual(await endedWhen(() => unready.add("cp2")), ["cp2"]);
     });
 
-    it("closes the sessions of one whose checks time out", async () => {
+    it("closes the sessions of an API server whose health checks time out", async () => {
         assert.deepEqual(await endedWhen(() => delays.set("cp2", DEADLINE_MS)), ["cp2"]);
     });
 
-    it("spares those of one that misses its checks for a moment while the others are slow, too", async () => {
+    it("keeps the sessions of an API server that briefly misses its checks while the others are slow, too", async () => {
         const made = await connections();
         overload();
         await untilReady(2);
@@ -249,7 +252,7 @@ describe("HAProxy in front of the API", function () {
         assert.ok(answers.every(({ kept }) => kept));
     });
 
-    it("still closes them if it stays that way", async () => {
+    it("closes those sessions if the overload lasts", async () => {
         assert.deepEqual(await endedWhen(overload), ["cp2"]);
     });
 
@@ -269,7 +272,7 @@ describe("HAProxy in front of the API", function () {
         const agent = new PlainAgent({ keepAlive: true });
         let proxies: readonly ChildProcess[] = [];
 
-        /** The ingress server that responds, on keep-alive connections. */
+        /** Sends a request on a keep-alive connection, and returns the address of the ingress server that responded. */
         const served = (): Promise<string> =>
             new Promise((resolve, reject) => {
                 const asked = get({ host: `${NETWORK}10`, port: 80, agent }, (response) => {

@@ -4,7 +4,7 @@ import { networkScript } from "../../../steps/proofs/networkScript";
 import { inPodScript } from "../../../steps/proofs/podScripts";
 import { skipWithoutRoot } from "./startedForEachTest";
 
-/** A node in namespaces of its own, which routes between the pods 192.0.2.2 and 192.0.2.6. */
+/** A node in separate namespaces, which routes between the pods 192.0.2.2 and 192.0.2.6. */
 const NODE = `set -e
 mount -t tmpfs run /run
 for n in 1 5; do
@@ -34,7 +34,7 @@ describe("probes from a pod's network namespace", function () {
         return [status, stdout + stderr];
     }
 
-    it("fail on a node that forwards nothing, where the host's own succeed", () => {
+    it("fail on a node that forwards no packets, although probes from the host succeed", () => {
         assert.deepEqual(run(true, inPodScript("192.0.2.2", probes)), [0, ""]);
         assert.deepEqual(run(false, probes), [0, ""]);
         assert.match(run(false, inPodScript("192.0.2.2", probes))[1], /pod a\/b at 192.0.2.6/);

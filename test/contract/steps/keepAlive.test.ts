@@ -120,7 +120,7 @@ describe("POSTs on keep-alive connections through HAProxy", function () {
 
     const untilOldWorkersExit = () => untilShown("show proc", /# workers(?![^]*# old workers)/, MASTER_SOCKET);
 
-    it("survive a reload, and leave the previous process with a response", async () => {
+    it("survive a reload, and move off the previous process after one more response", async () => {
         await load(current);
         assert.deepEqual(await outcomes(), ["200 open"]);
         await load(current);

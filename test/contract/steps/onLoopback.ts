@@ -2,9 +2,9 @@ import path from "node:path";
 
 /** The location of a sample load balancer on this machine. */
 export interface Loopback {
-    /** In place of the host's root. */
+    /** The directory that replaces the host's root directory. */
     readonly folder: string;
-    /** In place of the first three numbers of the sample's addresses, with a dot at the end. */
+    /** The loopback prefix that replaces the first three octets of the sample addresses, such as `127.90.0.`. */
     readonly network: string;
 }
 

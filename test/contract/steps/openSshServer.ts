@@ -12,7 +12,10 @@ const USER_ID = 1;
 /** The key types that a distribution generates, as `ssh-keygen -A` does. */
 export const HOST_KEY_TYPES = ["rsa", "ecdsa", "ed25519"] as const;
 
-/** The root below which the machine's distribution has sshd. The package is unpacked, because installing it would open port 22. */
+/**
+ * The directory that contains the distribution's sshd. The package is only unpacked, because installing it would open
+ * port 22.
+ */
 export const sshdRoot = (): Promise<string> => packageRoot("openssh-server", "/usr/sbin/sshd");
 
 /** `/` if the machine has the file, else a directory with the unpacked package and the libraries that the machine lacks. */

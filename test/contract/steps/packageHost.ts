@@ -11,7 +11,10 @@ import { missingForLab } from "../../runner/steps";
 export const PACKAGE_PROGRAMS = ["ip", "gpg", "gpg-agent", ...dnfPrograms];
 export type Format = "deb" | "rpm";
 
-/** The machine's programs with copy-on-write, the repositories in /srv, and otherwise empty directories. */
+/**
+ * A script that enters the test host's file system: a copy-on-write overlay of this machine's binaries, the
+ * repositories in /srv, and empty directories elsewhere.
+ */
 const ENTER = `set -e
 overlay() {
     mkdir -p $2 work/$2
@@ -34,7 +37,7 @@ printf '#!/bin/sh\\ncat /etc/systemctl-output 2>/dev/null || echo 0\\n' | instal
 export const LOCKS = "/etc/dnf/plugins/versionlock.list";
 export const SOURCE = { deb: "/etc/apt/sources.list.d/kubernetes.list", rpm: "/etc/yum.repos.d/kubernetes.repo" };
 
-/** As kubernetes.io installs and holds the packages. */
+/** A script that installs and holds the Kubernetes packages, as documented on kubernetes.io. */
 const INSTALL = {
     deb: `rm -r /etc/apt /etc/dpkg/dpkg.cfg.d
 mkdir -p /etc/apt/{apt.conf,preferences,sources.list}.d /var/lib/{dpkg,apt/lists} /var/cache/apt
@@ -87,7 +90,7 @@ export function packageHost(format: Format, setup = "") {
         assert.equal(status, 0, stderr + stdout);
         return stdout.trim();
     };
-    /** Returns what restores the host to its present state. */
+    /** Saves the host's state, and returns a function that restores it. */
     const save = (name: string) => {
         copy("host", name);
         return () => copy(name, "host");

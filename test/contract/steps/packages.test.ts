@@ -34,7 +34,7 @@ describe("package updates with apt", () => {
     });
     beforeEach(() => host().fake("systemctl", "echo 0"));
 
-    it("are those of the scope, with quorate's held packages, which are held again, and without the user's", () => {
+    it("are the updates in scope, including quorate's held packages, which are held again, but not the user's held packages", () => {
         aptHost(host(), [
             ...BALANCER,
             { name: "openssl", suite: "stable-security" },
@@ -52,7 +52,7 @@ describe("package updates with apt", () => {
         assert.deepEqual(run("apt-mark showauto"), ["openssl"]);
     });
 
-    it("leave another installer's kubelet, runtime and plugins, and every hold and pin, as they are", () => {
+    it("leave another installer's kubelet, runtime and plugins, and every hold and pin, unchanged", () => {
         aptHost(host(), [
             { name: "haproxy", suite: "stable", isHeld: true },
             { name: "keepalived", suite: "stable" },
@@ -166,7 +166,7 @@ describe("package updates with apt", () => {
                 assert.equal(installed(host())["haproxy"], "2 held");
             });
 
-            it(`can tell who holds the lock of ${lock}`, () => {
+            it(`identify the holder of the lock of ${lock}`, () => {
                 assert.match(whileLocked(lock, "release", SHOW_LOCK_HOLDER).stdout, /^process \d+ \(apt-get\)\n$/);
                 assert.deepEqual(run(SHOW_LOCK_HOLDER), []);
             });

@@ -28,7 +28,7 @@ describe("Pound in front of the API", function () {
     });
     after(() => (balancer as PoundBalancer | undefined)?.stop());
 
-    /** A request as bytes, for what no HTTP client sends. */
+    /** Sends a request as raw bytes, for malformed requests that no HTTP client would send. */
     function raw(header: string, client?: Certificate): Promise<string> {
         return new Promise((resolve) => {
             let text = "";
@@ -117,7 +117,7 @@ describe("Pound in front of the API", function () {
         assert.equal(status, 400);
     });
 
-    it("tells clients that speak SPDY what to do", async () => {
+    it("responds to SPDY clients with instructions", async () => {
         const { status, text } = await balancer.request({ headers: { Connection: "Upgrade", Upgrade: "SPDY/3.1" } });
         assert.equal(status, 400);
         assert.match(text, /use kubectl 1\.31 or newer/);
@@ -134,7 +134,10 @@ describe("Pound in front of the API", function () {
         return [...new Set(answers.map(({ server }) => server))].sort();
     }
 
-    /** Health checks take a moment. The API servers are this process, so on a busy machine a healthy one fails some, too. */
+    /**
+     * Waits until exactly these servers respond. Health checks take a moment, and on a busy machine a healthy server
+     * fails some, because the servers run in this process.
+     */
     async function answeredBy(...servers: readonly string[]) {
         for (const client of [node, undefined]) {
             await until({

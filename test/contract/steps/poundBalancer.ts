@@ -28,7 +28,7 @@ export const INGRESS_PORT = 8080;
 const SEAL = "5ea1";
 const START_MS = 20_000;
 
-/** What an API server has seen of a request. */
+/** A request as an API server received it. */
 export interface Seen {
     readonly server: string;
     /** Common name of the certificate that came with the connection. */
@@ -63,7 +63,7 @@ export class PoundBalancer {
     private readonly certificates = new UserCertificates(this.folder);
     readonly authority = this.certificates.authority("ca", "kubernetes").cert;
     private readonly client = this.certificates.sign("first", "ca", "/CN=first", "clientAuth");
-    /** Names of API servers that say they are not ready. */
+    /** The API servers whose readiness check fails. */
     readonly leaving = new Set<string>();
 
     private constructor(private readonly programs: BalancerPrograms) {
@@ -115,7 +115,10 @@ export class PoundBalancer {
         return path.join(this.folder, hostPath);
     }
 
-    /** What the API server saw of a request through the endpoint. @throws unless the status is 200 */
+    /**
+     * Sends a request through the endpoint, and returns it as the API server received it.
+     * @throws unless the status is 200
+     */
     async ask(headers: http.OutgoingHttpHeaders = {}, client?: Certificate): Promise<Seen> {
         const { status, text } = await this.request({ headers, ...client });
         if (status !== 200) throw new Error(`${status} ${text}`);
@@ -241,7 +244,7 @@ export class PoundBalancer {
 
 function seen(server: string, request: http.IncomingMessage): Seen {
     const { rawHeaders, headers } = request;
-    // Node takes bytes for Latin-1.
+    // Node.js decodes header bytes as Latin-1.
     const values = (name: string) =>
         rawHeaders.filter((_, index) => rawHeaders[index - 1]?.toLowerCase() === name && index % 2 === 1);
     const text = (value: string) => Buffer.from(value, "latin1").toString();

@@ -64,7 +64,7 @@ export class S3Server {
         return path.join(this.folder, "snapshots");
     }
 
-    /** Starts it, also again after `halt`. */
+    /** Starts the server, or restarts it after `halt`. */
     async run(): Promise<void> {
         const keys = ["--access", this.accessKeyId, "--secret", this.secretAccessKey];
         const child = spawn(this.program, ["--port", `127.0.0.1:${this.port}`, ...keys, "posix", this.folder], {

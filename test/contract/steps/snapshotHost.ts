@@ -92,7 +92,7 @@ export class SnapshotHost {
         return started;
     }
 
-    /** Runs the steps of `up`, and returns the inventory that it exports. */
+    /** Runs the snapshot steps of `pulumi up`, and returns the exported inventory. */
     install(change: (input: ClusterConfigInput) => void, secrets?: SnapshotSecrets): ClusterInventory {
         const config = configWith(change);
         const [first] = config.hosts.filter(({ role }) => role === "control-plane");
@@ -113,7 +113,7 @@ export class SnapshotHost {
         return this.host.run(`${SNAPSHOT_PROGRAM} ${words.map(shellQuote).join(" ")}`);
     }
 
-    /** What `quorate status` reads. */
+    /** The snapshot state file, which `quorate status` reads. */
     stateText(): string {
         return this.host.read(SNAPSHOT_STATE);
     }
@@ -152,7 +152,7 @@ export class SnapshotHost {
         return killAndWait(this.member);
     }
 
-    /** The host has no address of its own, so its member has another port. */
+    /** Adapts a script to the member's port, which is not the default because test hosts share one address. */
     private atMember(script: HostScript): HostScript {
         const files = (script.files ?? []).map((file) => ({
             ...file,

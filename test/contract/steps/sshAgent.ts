@@ -5,7 +5,7 @@ import os from "node:os";
 import path from "node:path";
 import { killAndWait } from "./killAndWait";
 
-/** OpenSSH's agent on a socket of its own, with a user CA. */
+/** A real ssh-agent on a private socket, with a user CA. */
 export class SshAgent {
     readonly socket: string;
     private readonly child: ChildProcess;
@@ -19,7 +19,7 @@ export class SshAgent {
 
     static async start(): Promise<SshAgent> {
         const agent = new SshAgent();
-        // It prints its variables once it listens.
+        // ssh-agent prints its environment variables once it is listening.
         await once(agent.child.stdout!, "data");
         return agent;
     }

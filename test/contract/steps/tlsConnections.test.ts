@@ -20,7 +20,7 @@ import { servicePrograms } from "./servicePrograms";
 import { skipWithoutRoot } from "./startedForEachTest";
 
 const NETWORK = "127.90.81.";
-/** The second address stands for the VIP's new owner. nginx has an age limit behind the port LIMITED. */
+/** The second address simulates the VIP's new owner. Behind the port LIMITED, nginx limits the age of connections. */
 const [CLIENT, VIP, NEW_OWNER, NGINX] = [1, 10, 11, 21].map((last) => NETWORK + last);
 const [UNLIMITED, LIMITED, APPLICATION] = [18443, 18444, 18080];
 
@@ -54,7 +54,7 @@ describe("TLS connections through HAProxy in tcp mode to nginx", function () {
             );
     }
 
-    /** Sends one request after the other during some work. @returns its result, and the distinct responses */
+    /** Sends requests back to back while `work` runs. @returns its result, and the distinct responses */
     async function whileBusy(send, work) {
         const responses = new Set([await send()]);
         let isDone = false;
@@ -158,7 +158,8 @@ describe("TLS connections through HAProxy in tcp mode to nginx", function () {
         for (const path of ["/slow", "/download"]) {
             const send = client(UNLIMITED);
             await send();
-            // The client's think time. What follows a response at once looks like an HTTP/2 acknowledgment.
+            // The client's think time. A request that immediately follows a response looks like an HTTP/2
+            // acknowledgment.
             await pause(300);
             void send(path).then((result) => ended.push(result));
         }

@@ -55,8 +55,8 @@ function manifest(folder: string): Manifest {
 }
 
 /**
- * Copies an installed package as file links, which resolve their dependencies at their real location. The directory
- * itself is no link, because npm 10 builds packages behind links.
+ * Copies an installed package by linking each file, so that it resolves dependencies at its real location. Linking the
+ * directory would make npm 10 rebuild the package.
  */
 function borrow(installed: string, place: string): void {
     const {
@@ -72,7 +72,7 @@ function borrow(installed: string, place: string): void {
     for (const name of others) symlinkSync(join(installed, name), join(place, name));
 }
 
-/** Without scripts, which would build the checkout again, and what it depends on. */
+/** Runs npm without lifecycle scripts, which would rebuild the checkout and its dependencies. */
 function npm(cwd: string, ...words: readonly string[]): string {
     // `npm test` passes its own directory to child processes. The offline installation needs the cache that `npm ci`
     // has filled.

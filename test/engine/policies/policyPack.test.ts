@@ -55,8 +55,8 @@ describe("pulumi preview --policy-pack policies", function () {
     const short = ({ policyName, message }: PolicyEvent) => `${policyName}: ${message}`;
     const found = (checked: Checked, name: string) => checked.findings.filter(({ policyName }) => policyName === name);
 
-    describe("on a program that does everything right", () => {
-        it("finds nothing, not even where values are unknown", async () => {
+    describe("on a program without faults", () => {
+        it("reports no finding, even where values are unknown", async () => {
             const { code, output, log, findings } = await check(program("good"));
             assert.deepEqual(findings.map(short), []);
             assert.equal(code, 0, output);
@@ -72,17 +72,17 @@ describe("pulumi preview --policy-pack policies", function () {
         });
     });
 
-    describe("on a program that does everything wrong", () => {
+    describe("on a program that violates every rule", () => {
         let checked: Checked;
         before(async () => {
             checked = await check(program("bad"), { pack: "policies" });
         });
 
-        it("refuses", () => {
+        it("fails the preview", () => {
             assert.notEqual(checked.code, 0);
         });
 
-        it("finds exactly what is wrong, in readable words", () => {
+        it("reports exactly the expected findings, with readable messages", () => {
             const left = [...checked.findings];
             for (const [level, rule, words] of EXPECTED_FINDINGS) {
                 const index = left.findIndex(
@@ -109,7 +109,7 @@ describe("pulumi preview --policy-pack policies", function () {
             assert.ok(!checked.findings.map(short).join().includes("abcdef.0123456789abcdef"));
         });
 
-        it("gives a pull request its comment", () => {
+        it("produces the comment for a pull request", () => {
             const comment = findingsComment(checked.log, RULES);
             assert.match(comment, /^### Policy pack quorate-ha: \d+ mandatory, \d+ advisory findings\n/);
             assert.equal(comment.match(/^- /gm)?.length, EXPECTED_FINDINGS.length);

@@ -41,7 +41,7 @@ describe("a program with HaCluster that exports nothing", function () {
 
     it("refuses another pod network, once and without a stack trace", () => assertNotTakenForNew());
 
-    it("still does after that refusal, and after an update that skipped steps", async () => {
+    it("still refuses it after that refusal, and after an update that skipped steps", async () => {
         await write({ hosts: [...sampleInput().hosts, hostInput("worker", "failing", 34)] });
         const { output } = await project().run("up", "--yes", "--skip-preview", "--continue-on-error");
         assert.match(output, /failing-accept.*failed/);

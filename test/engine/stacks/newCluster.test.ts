@@ -43,7 +43,7 @@ describe("the stack of a new cluster", function () {
         assert.match(output, /cp3-accept/);
     });
 
-    it("passes the policy pack as the package brings it", async () => {
+    it("passes the policy pack that ships in the package", async () => {
         const output = await project().succeed("preview", "--policy-pack", join(root, "dist/policies"));
         assert.match(output, /quorate-ha@v\d+\.\d+\.\d+/);
     });

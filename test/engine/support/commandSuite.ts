@@ -27,7 +27,7 @@ class CommandSuite {
 
     /** Starts one more plugin process; the caller stops it. */
     startPlugin(): Promise<PluginProcess> {
-        // No agent of the machine may take part in the tests.
+        // The tests must not use this machine's SSH agent.
         const env = { SSH_AUTH_SOCK: undefined };
         const command = pluginCommand("QUORATE_COMMAND_PLUGIN", "command");
         return PluginProcess.start(command, { engine: this.engine.address, cwd: this.directory, env });
@@ -46,7 +46,7 @@ class CommandSuite {
         return { host: "127.0.0.1", port: host.port, user: "tester", privateKey: this.key.private, ...changes };
     }
 
-    /** Inputs as the engine has them after check. @throws when check finds a failure. */
+    /** Calls the plugin's Check, and returns the validated inputs. @throws if Check reports a failure */
     async checked(urn: string, inputs: PropertyMap): Promise<PropertyMap> {
         const connection = "connection" in inputs ? { connection: secret(inputs["connection"]) } : {};
         const result = await this.plugin.check(urn, { ...inputs, ...connection });

@@ -6,7 +6,7 @@ import { isObject } from "../../../lab/engine/protocol/values";
 import { discovery, resources } from "./fakeDiscovery";
 import { type ObjectList, serveWatch } from "./fakeWatch";
 
-/** An object as the server keeps it. */
+/** A stored Kubernetes object. */
 export interface StoredObject {
     apiVersion: string;
     kind: string;
@@ -14,7 +14,7 @@ export interface StoredObject {
     [member: string]: unknown;
 }
 
-/** A write that the server has seen. */
+/** A write request that the server has received. */
 export interface SeenRequest {
     readonly method: string;
     readonly path: string;
@@ -42,7 +42,7 @@ class Refusal extends Error {
 export class FakeApiServer {
     readonly objects = new Map<string, StoredObject>();
     readonly requests: SeenRequest[] = [];
-    /** Called after each write that is kept; may change the object, as controllers do. */
+    /** Called after each persisted write. It may change the object, as a controller would. */
     onWrite: (object: StoredObject) => void = () => undefined;
     private revision = 0;
     private readonly server = createServer((request, response) => void this.serve(request, response));
@@ -70,7 +70,7 @@ export class FakeApiServer {
         });
     }
 
-    /** Writes of a method, those of dry runs included. */
+    /** The write requests with this HTTP method, including dry runs. */
     writes(method: string): SeenRequest[] {
         return this.requests.filter((request) => request.method === method);
     }

@@ -9,11 +9,11 @@ export interface LoggedLine {
     readonly urn: string;
     readonly message: string;
     readonly severity: number;
-    /** True for lines that are shown while the operation runs only. */
+    /** True for a status line, which is shown only while the operation runs. */
     readonly ephemeral: boolean;
 }
 
-/** The part of the engine that plugins talk back to: it records what they log. */
+/** A fake of the Pulumi engine's gRPC logging service, which records the plugins' messages. */
 export class FakeEngine {
     readonly lines: LoggedLine[] = [];
     private readonly server = new Server();

@@ -11,9 +11,9 @@ export function urnOf(type: string, name: string): string {
     return `urn:pulumi:contract::quorate::kubernetes:${type}::${name}`;
 }
 
-/** Type of a ConfigMap. */
+/** The Pulumi resource type of a ConfigMap. */
 export const configMap = "core/v1:ConfigMap";
-/** Type of a Deployment. */
+/** The Pulumi resource type of a Deployment. */
 export const deployment = "apps/v1:Deployment";
 
 /** Inputs of a Deployment with two replicas. */
@@ -65,7 +65,7 @@ export function withType(urn: string, inputs: PropertyMap): PropertyMap {
     return { apiVersion: apiVersion.replace(/^core\//, ""), kind, ...inputs };
 }
 
-/** A kubernetes plugin with the engine and the API server it talks to; one for a whole suite. */
+/** A Kubernetes provider plugin with a fake engine and API server, shared by a whole suite. */
 class KubernetesSuite {
     readonly engine = new FakeEngine();
     readonly server = new FakeApiServer();
@@ -90,13 +90,13 @@ class KubernetesSuite {
         });
     }
 
-    /** Forgets what earlier tests have set and seen. */
+    /** Clears the state that earlier tests have left. */
     reset(): void {
         this.server.onWrite = () => undefined;
         this.server.requests.length = 0;
     }
 
-    /** Inputs as the engine has them after check. @throws when check finds a failure. */
+    /** Calls the plugin's Check, and returns the validated inputs. @throws if Check reports a failure */
     readonly checked = async (urn: string, inputs: PropertyMap, olds: PropertyMap = {}): Promise<PropertyMap> => {
         const result = await this.plugin.check(urn, withType(urn, inputs), olds);
         if (result.failures.length > 0) throw new Error(JSON.stringify(result.failures));

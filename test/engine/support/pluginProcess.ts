@@ -17,7 +17,10 @@ export interface PluginCommand {
     readonly args: string[];
 }
 
-/** How to start the plugin under test: the one at the path in the variable, else the stand-in as the engine starts it. */
+/**
+ * The command that starts the plugin under test: the binary that the environment variable names, or else the lab's
+ * substitute plugin.
+ */
 export function pluginCommand(variable: string, name: PluginCommand["name"]): PluginCommand {
     const path = process.env[variable];
     if (path !== undefined && path !== "") return { name, program: path, args: [] };
@@ -33,7 +36,7 @@ export interface Difference {
     readonly detailed: Record<string, "add" | "delete" | "update">;
 }
 
-/** One call of the plugin as a promise. */
+/** Wraps one gRPC call to the plugin in a promise. */
 function answered<Response>(call: (callback: (error: Error | null, response: Response) => void) => unknown) {
     return new Promise<Response>((resolve, reject) =>
         call((error, response) => (error === null ? resolve(response) : reject(error))),

@@ -29,7 +29,7 @@ class PulumiProject {
 
     private constructor(readonly directory: string) {}
 
-    /** Builds the stand-in plugins, installs an engine, and creates a project from the given files. */
+    /** Builds the lab's substitute plugins, installs an engine, and creates a project from the given files. */
     static async create(
         pulumi: string,
         files: Readonly<Record<string, string>>,
@@ -65,7 +65,7 @@ class PulumiProject {
         return project;
     }
 
-    /** Replaces the stand-ins with the real plugins that environment variables name. */
+    /** Replaces the substitute plugins with the real plugins that environment variables name. */
     private replaceByReal(home: string): void {
         const places = {
             QUORATE_COMMAND_PLUGIN: pluginProgram(home, { name: "command", version: "1.2.1" }),
@@ -138,7 +138,7 @@ class PulumiProject {
             .join("\n");
     }
 
-    /** Processes of this project's engine that still run, by command line. */
+    /** The command lines of this project's Pulumi processes that are still running. */
     processes(): string[] {
         return readdirSync("/proc")
             .filter((name) => /^\d+$/.test(name))

@@ -15,15 +15,15 @@ export interface KeyPair {
 export function newKeyPair(passphrase?: string): KeyPair {
     const options = passphrase === undefined ? {} : { passphrase, cipher: "aes256-ctr", rounds: 4 };
     const pair = utils.generateKeyPairSync("ed25519", options as object);
-    // The library now and then writes a key that it cannot read back.
+    // ssh2 occasionally generates a key that it cannot parse.
     return utils.parseKey(pair.private, passphrase) instanceof Error ? newKeyPair(passphrase) : pair;
 }
 
-/** What the host accepts. */
+/** The SSH server's authentication and connection settings. */
 export interface SshHostOptions {
     readonly authorizedKey?: string;
     readonly password?: string;
-    /** Passwords are asked for as a dialogue only. */
+    /** Accepts passwords only through keyboard-interactive authentication. */
     readonly keyboardInteractive?: boolean;
     /** Names of variables that clients may set, as sshd's AcceptEnv. */
     readonly acceptEnv?: readonly string[];
@@ -31,7 +31,7 @@ export interface SshHostOptions {
     readonly refuseFirst?: number;
 }
 
-/** The library keeps the socket to itself. */
+/** Reads a connection's socket, which ssh2 does not expose. */
 function socketOf(client: Connection): Socket {
     return (client as unknown as { _sock: Socket })._sock;
 }
@@ -80,7 +80,7 @@ export class SshHost {
         this.attempts += 1;
         // The client may drop its side at any time; commands are cleaned up with the connection.
         client.on("error", () => undefined);
-        // As a host that is still booting: the connection is reset before a word is said.
+        // Resets the connection before the SSH banner, like a host that is still booting.
         if (this.attempts <= (this.options.refuseFirst ?? 0)) return void socketOf(client).resetAndDestroy();
         this.open += 1;
         this.clients.add(client);

@@ -5,7 +5,10 @@ import { isStale } from "../../../lab/cluster/compiled";
 const root = join(__dirname, "../../..");
 let built = false;
 
-/** Compiles quorate and the stand-ins if a source has changed; the first caller of a test process does it for all. */
+/**
+ * Compiles quorate and the lab's substitutes for Pulumi's provider plugins, if a source has changed. Runs once per test
+ * process.
+ */
 export function buildStandIns(): void {
     if (built) return;
     if (isStale()) {
@@ -19,7 +22,7 @@ export function buildStandIns(): void {
     built = true;
 }
 
-/** Path of a compiled stand-in. */
+/** The path of the compiled substitute for the `command` or `kubernetes` plugin. */
 export function standInProgram(name: "command" | "kubernetes"): string {
     buildStandIns();
     return join(root, "dist/lab/engine", name, "main.js");

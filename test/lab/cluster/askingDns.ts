@@ -3,15 +3,16 @@ import { randomUUID } from "node:crypto";
 import { dnsQuestion } from "../../../steps/cluster/verifyScript";
 import type { ClusterLab } from "../clusterLab";
 
-/** The tenth address of the lab's service network. */
+/** The cluster DNS Service: the tenth address of the lab's service network. */
 const CLUSTER_DNS = "10.96.0.10";
 const UNIT = "quorate-test-asks-dns";
 const SCRIPT = `/run/${UNIT}.sh`;
 const ANSWERS = `/run/${UNIT}.answers`;
 
 /**
- * Queries cluster DNS for the API's name about four times a second, each time from a new port, as pods do. A good line
- * starts with 5152 and ends with code 0. Any other is an error, or a timeout after 4 s.
+ * Queries cluster DNS for the API's name about four times a second, each time from a new port, as pods do. It prints
+ * the first four bytes of each reply in hex: the query ID 5152, then flags that end in 0 for success. Any other line is
+ * an error, or a timeout after 4 s.
  */
 const ASK = `
 while :; do
@@ -21,7 +22,7 @@ while :; do
     sleep 0.2
 done`;
 
-/** Runs some work while a host keeps querying cluster DNS. Every query must succeed. */
+/** Runs `work` while a host keeps querying cluster DNS, and asserts that every query succeeds. */
 export async function whileAskingDns(lab: ClusterLab, host: string, work: () => Promise<void>): Promise<void> {
     await lab.on(host, `cat >${SCRIPT} <<'END'\n${ASK}\nEND\nrm -f ${ANSWERS}`);
     const output = `--property=StandardOutput=append:${ANSWERS}`;

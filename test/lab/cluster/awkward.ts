@@ -13,9 +13,9 @@ import { bootIds, lockHolder, nothingLeft, traces } from "./traces";
 const WORKERS = ["w1", "w2", "w3"];
 /** Without --strict, the run would cordon these hosts and try: see storageOperators.ts. */
 const REBOOT = ["reboot", "--role", "worker", "--surge", "--strict"];
-/** The load on the reference application and the API. */
+/** The prober's options: load on the reference application and the API. */
 const PROBE = [...probeOptions(40), ...PATIENT_RUN];
-/** A host waits this long for a pod that cannot run elsewhere. */
+/** The drain timeout, which a pod that cannot run elsewhere uses up. */
 const DRAIN = ["--drain-timeout", "90s"];
 
 /** Reboots the workers with pods that are hard to drain. The pods stay, so no other reboot can follow. */
@@ -30,7 +30,7 @@ export function awkwardPodCases(lab: ClusterLab): void {
     });
     after(() => guard?.signal("SIGTERM"));
 
-    it("has a plan that names each of them, and the Deployment whose new pod comes first", async () => {
+    it("lists each such pod in the plan, and the Deployment that is surged", async () => {
         const before = await traces(lab);
         const refused = await lab.quorate(...REBOOT, "--dry-run");
         assert.equal(refused.status, 4, refused.stdout + refused.stderr);

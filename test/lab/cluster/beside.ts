@@ -9,7 +9,7 @@ const SAID_MS = 120_000;
 
 /** A program that runs in the background of a test. */
 export class Beside {
-    /** Everything it has printed. */
+    /** Its output so far. */
     said = "";
     /** Its exit status, once it has exited. */
     readonly ended: Promise<number | null>;
@@ -29,7 +29,7 @@ export class Beside {
         this.child.kill(name);
     }
 
-    /** Waits until it has printed something that matches. */
+    /** Waits until its output matches a pattern. */
     async untilSaid(pattern: RegExp): Promise<RegExpExecArray> {
         const match = await until({
             what: `it to print ${pattern}`,
@@ -66,7 +66,7 @@ export class HeldRun extends Beside {
         return run;
     }
 
-    /** Lets the hook exit. */
+    /** Lets the hook exit, so that the reboot continues. */
     goOn(): void {
         writeFileSync(this.signFile, "");
     }

@@ -51,7 +51,7 @@ export const BROKEN_WEBHOOK = JSON.stringify({
     ],
 });
 
-/** `quorate status` finds nothing, and a new pod starts on every node and reaches a Service by its name. */
+/** Asserts that `quorate status` has no findings, and that a new pod on every node reaches a Service by name. */
 export async function works(lab: ClusterLab, nodes: readonly string[]): Promise<void> {
     await healthy(lab);
     const pods = nodes.map((node) => ({ name: `new-${node}`, node }));

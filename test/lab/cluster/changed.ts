@@ -4,7 +4,7 @@ import { applied } from "../preparedCluster";
 import { healthy } from "./healthy";
 import { replaceHost } from "./inventory";
 
-/** Replaces w3 with w4, and cp3 with cp4. */
+/** Test cases that replace w3 with w4, and cp3 with cp4. */
 export function changed(lab: ClusterLab): void {
     it("replaces a worker and a control plane: a learner joins, the old ones leave, drained and reset", async () => {
         for (const name of ["w4", "cp4"]) assert.equal((await lab.lab("power", name, "on")).status, 0);
@@ -32,7 +32,7 @@ export function changed(lab: ClusterLab): void {
     });
 }
 
-/** After {@link changed}. */
+/** Test cases that restore the original hosts. They must run after the replacement cases. */
 export function changedBack(lab: ClusterLab): void {
     it("adds removed hosts again as new hosts", async () => {
         replaceHost(lab, "cp4", "cp3");

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { ClusterLab } from "../clusterLab";
 
-/** What the checks read of a host. */
+/** The host state that the CIS checks evaluate. */
 interface Observed {
     /** The value of a flag of a running process; undefined if it is not set. */
     flag(process: string, name: string): string | undefined;
@@ -139,7 +139,7 @@ async function observe(lab: ClusterLab, host: string): Promise<Observed> {
     };
 }
 
-/** The one exception is argued in docs/reference/security.md. */
+/** Runs the CIS checks. docs/reference/security.md explains the one exception. */
 export function cisBenchmark(lab: ClusterLab): void {
     it("passes the automated checks of CIS 1.12, except 1.1.12", async () => {
         const all = { ...CONTROL_PLANE, ...NODE };

@@ -54,7 +54,7 @@ export function controlled(lab: ClusterLab): void {
         await unchanged(lab, before);
     });
 
-    it("refuses a second run (F47), and rolls its host back at a signal", async () => {
+    it("refuses a second run (F47), and rolls its host back on a signal", async () => {
         const before = await traces(lab);
         const run = await HeldRun.start(lab, "w1");
         try {

@@ -96,7 +96,7 @@ export function created(lab: ClusterLab): void {
         assert.equal(await lab.on("w1", seen), before);
     });
 
-    it("leaves no key or token in clear in state files and logs", async () => {
+    it("leaves no plaintext key or token in state files or logs", async () => {
         const secrets = await secretsOf(lab);
         assert.ok(secrets.length >= 8, "expected the secrets to look for");
         const folders = [path.join(lab.state, "pulumi")];
@@ -109,7 +109,7 @@ export function created(lab: ClusterLab): void {
         }
     });
 
-    it("refuses a wrong configuration with every error at once", async () => {
+    it("refuses an invalid configuration, and reports all errors together", async () => {
         const right: unknown[] = [];
         lab.configure((cluster) => {
             right.push(cluster);

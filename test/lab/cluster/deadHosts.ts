@@ -12,7 +12,7 @@ import { until } from "../../../lab/wait";
 import type { ClusterLab } from "../clusterLab";
 import { applyObjects, kubectlOk } from "./pods";
 
-/** The lab's BMCs, and the ways in which its hosts die. */
+/** Controls the lab's BMCs, and injects host failures. */
 export class Hardware {
     private bmcs: ChildProcess | undefined;
 
@@ -38,7 +38,7 @@ export class Hardware {
         await once(this.bmcs, "exit");
     }
 
-    /** The key `hosts[].power` that selects a host's BMC. */
+    /** The `hosts[].power` configuration for a host's BMC. */
     power(host: string) {
         const options = { ipport: String(bmcPort(findHost(host))) };
         return { agent: "/usr/sbin/fence_ipmilan", optionsFile: this.file("options"), options };
@@ -58,7 +58,7 @@ export class Hardware {
         await work().finally(() => process.kill(pid, "SIGCONT"));
     }
 
-    /** The host keeps running and has a link, but no packet arrives. */
+    /** Simulates a network partition: the host keeps running and has a link, but receives no packets. */
     partition(host: string): Promise<void> {
         return this.ip("link", "set", hostPort(host), "nomaster");
     }
@@ -67,14 +67,14 @@ export class Hardware {
         return this.ip("link", "set", hostPort(host), "master", labNetwork.bridge);
     }
 
-    /** As in a kernel lockup, the host has power, and does nothing. */
+    /** Simulates a kernel lockup: the host has power, but all its processes are frozen. */
     async hang(host: string): Promise<void> {
         await this.partition(host);
-        // A process may exit meanwhile.
+        // A process may have exited since it was listed.
         await this.lab.inNamespace(["bash", "-c", `kill -STOP ${this.processes(host).join(" ")}`]);
     }
 
-    /** Only the machine that runs quorate cannot reach these addresses. */
+    /** Makes these addresses unreachable from the machine that runs quorate, and only from there. */
     async withoutRoute(addresses: readonly string[], work: () => Promise<unknown>): Promise<void> {
         for (const address of addresses) await this.ip("route", "add", "unreachable", address);
         try {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { ClusterLab } from "../clusterLab";
 import { assertClean } from "./changed";
 
-/** For a cluster of the default hosts. */
+/** Test cases for `pulumi destroy` on a cluster with the default hosts. */
 export function destroyed(lab: ClusterLab): void {
     it("leaves clean hosts, and tolerates a lost host", async () => {
         assert.equal((await lab.lab("power", "w1", "off")).status, 0);

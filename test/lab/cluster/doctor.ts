@@ -26,7 +26,7 @@ const service = (name, app, targetPort) => ({
 });
 const wrongPort = { httpGet: { port: 9999 }, periodSeconds: 2 };
 
-/** Each is named after the rule that must find it. */
+/** Broken workloads, each named after the doctor rule that must report it. */
 const SICK = [
     pod("no-capacity", { resources: { requests: { cpu: "500" } } }),
     pod("node-selector", {}, { nodeSelector: { disk: "none" } }),
@@ -47,7 +47,10 @@ const SICK = [
     service("target-port", "well", 9090),
 ];
 
-/** The rule that must come first, its subject, the host on which the fault is planted, and how. */
+/**
+ * Host faults: the doctor rule that must be reported first, its subject, the host, and the script that injects the
+ * fault.
+ */
 const BROKEN = [
     ["containerd-hung", "node w1", "w1", "pkill -STOP -x containerd"],
     ["cni-missing", "node w2", "w2", "rm /etc/cni/net.d/*.conf*"],
@@ -94,7 +97,7 @@ export function doctorCases(lab: ClusterLab): void {
         assert.match(await succeeds(lab.quorate("doctor")), /^No problem found\.\n/);
     });
 
-    describe("with sick pods and Services", () => {
+    describe("with broken pods and Services", () => {
         before(async () => {
             await kubectlOk(lab, "create", "namespace", "sick");
             await kubectlOk(lab, "wait", "-n", "sick", "--for=create", "serviceaccount/default");

@@ -9,7 +9,7 @@ import { noDrift } from "./traces";
 const KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
 const MANIFESTS = "/etc/kubernetes/manifests";
 
-/** The host, a change made by hand there, and what `quorate diff` shows. */
+/** Drift cases: the host, a manual change, and the expected output of `quorate diff`. */
 const CHANGES: readonly (readonly [string, string, RegExp])[] = [
     ["lb1", "echo '# tuned' >>/etc/haproxy/haproxy.cfg", /^lb1 file \/etc\/haproxy\/haproxy.cfg was edited -# tuned/],
     ["lb1", "apt-mark unhold haproxy", /^lb1 package haproxy is not held/],
@@ -40,7 +40,10 @@ const CHANGES: readonly (readonly [string, string, RegExp])[] = [
     ["cp1", `${KUBECTL} taint node w2 spare-`, / taint w2 lacks the taint spare=yes:PreferNoSchedule/],
 ];
 
-/** What is edited, on which hosts, how, and a command that fails there once the edit has taken effect. */
+/**
+ * Manual edits that stop the API: a description, the hosts, the edit, and a command that fails once the edit has
+ * taken effect.
+ */
 const OUTAGES = [
     [
         "both HAProxy configurations",

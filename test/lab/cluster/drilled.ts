@@ -24,7 +24,7 @@ export async function drilled(lab: Pick<ClusterLab, "quorate">, expected: number
     return report.drills;
 }
 
-/** A skipped drill also exits with 0, so this checks the verdict. */
+/** Defines a test that one drill passes. It checks the verdict, because a skipped drill also exits with 0. */
 export function passesDrill(lab: ClusterLab, name: string): void {
     it(`passes ${name}, and is healthy afterwards`, async () => {
         await healthy(lab);

@@ -35,7 +35,7 @@ export function emptied(lab: ClusterLab): void {
     });
 }
 
-/** Like HaStatefulWorkload's: the headless Service also publishes unready pods. */
+/** A StatefulSet like HaStatefulWorkload's, whose headless Service also publishes unready pods. */
 function keeper(): readonly object[] {
     const metadata = { name: "keeper", namespace: "default" };
     const selector = { matchLabels: { app: "keeper" } };

@@ -25,7 +25,7 @@ export function failing(lab: ClusterLab, balancers: readonly string[], controlPl
     before(() => kubectlOk(lab, "create", "configmap", PROBED_OBJECT));
 
     it("exits 4 and names the control plane whose kubelet and containers were stopped, while the API responds", async () => {
-        // A leader exits by itself when it loses its API server, so it may be gone before it is stopped.
+        // A leader exits when it loses its API server, so it may be gone before it is stopped.
         const killAll = "for t in $(ctr -n k8s.io t ls -q); do ctr -n k8s.io t kill -s KILL -a $t || true; done";
         try {
             await lab.on("cp2", `systemctl stop kubelet && ${killAll}`);

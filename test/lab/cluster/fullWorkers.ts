@@ -46,7 +46,7 @@ function placeholder(nodeName: string) {
     };
 }
 
-/** Starts the Deployment `filler`, with a PodDisruptionBudget, until no worker has room for another of its pods. */
+/** Starts the Deployment `filler`, with a PodDisruptionBudget, until no worker has capacity for another of its pods. */
 export async function fillWorkers(lab: ClusterLab, workers: readonly string[]): Promise<void> {
     await applyObjects(lab, workers.map(placeholder));
     const replicas = (await freeCpu(lab, workers)).reduce((sum, free) => sum + Math.floor(free / SIZE), 0);
@@ -63,7 +63,7 @@ export async function fillWorkers(lab: ClusterLab, workers: readonly string[]): 
     await kubectlOk(lab, "delete", "pods", "--selector=app=placeholder");
 }
 
-/** Makes room for drains: only this worker stays full. */
+/** Frees capacity for drains on all workers except this one. */
 export async function keepFull(lab: ClusterLab, worker: string): Promise<void> {
     const there = ["--selector", "app=filler", "--field-selector", `spec.nodeName=${worker}`];
     await kubectlOk(lab, "annotate", "pods", ...there, "controller.kubernetes.io/pod-deletion-cost=1");

@@ -11,7 +11,7 @@ export async function succeeds(command): Promise<string> {
     return stdout;
 }
 
-/** What the `hardened` preset and metrics-server do to a new cluster. */
+/** Test cases for a new cluster with the `hardened` preset and metrics-server. */
 export function hardened(lab: ClusterLab): void {
     it("has a signed serving certificate on every kubelet, and metrics of every node", async () => {
         const verify =

@@ -10,10 +10,7 @@ export async function heals(lab: ClusterLab, ...words: readonly string[]): Promi
     console.log(`      quorate ${words.join(" ")} took ${((Date.now() - begun) / 1000).toFixed(0)} s`);
 }
 
-/**
- * Runs an operator's command, and closes its terminal once it has printed something.
- * @returns its exit status and whole output
- */
+/** Runs a command, and closes its terminal after the first output. @returns its exit status and complete output */
 export async function hungUp(lab: ClusterLab, at: RegExp, ...words: readonly string[]) {
     const command = new Beside(lab.startQuorate(...words, "--yes"));
     await command.untilSaid(at);

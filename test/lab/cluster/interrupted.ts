@@ -36,7 +36,7 @@ export function interrupted(lab: ClusterLab): void {
     }
 }
 
-/** New hosts, and a stack without resources. */
+/** Resets the lab to new hosts and an empty stack. */
 export async function startOver(lab: ClusterLab): Promise<void> {
     await lab.pulumi("cancel", "--yes");
     const reset = await lab.lab("reset");

@@ -44,7 +44,10 @@ interface Likeness {
     readonly members: readonly string[];
 }
 
-/** Creates a prepared cluster twice on the same hosts, undisturbed and killed thirty times, and compares the results. */
+/**
+ * Creates a prepared cluster twice on the same hosts, undisturbed and killed thirty times during `pulumi up`, and
+ * compares the results.
+ */
 export function killedCreationCases(lab: ClusterLab): void {
     let undisturbed: Likeness;
     let seconds: number;

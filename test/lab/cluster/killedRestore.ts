@@ -18,7 +18,10 @@ export function killedRestoreCases(lab: ClusterLab): void {
 
     before(async () => (snapshot = await newSnapshot(lab)));
 
-    /** Leaves this machine without any state of the run. */
+    /**
+     * Kills a restore in a phase, and deletes the run's local state, so that the next command acts like one on another
+     * machine.
+     */
     async function killIn(phase: string, words = restoring()): Promise<void> {
         if ((await later()) === "") await kubectl("create configmap later");
         const child = lab.startQuorate(...words);

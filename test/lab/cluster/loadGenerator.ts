@@ -6,7 +6,7 @@ import { type ClusterLab, COLD_BUILD_MS } from "../clusterLab";
 import { APPLICATION, PATIENT, probeBeside } from "../probing";
 import { type Attack, attack, ensureVegeta, type Seen } from "../vegeta";
 
-/** The rate on each kind of connection, as in `APPLICATION`. */
+/** Requests per second on each kind of connection, as in `APPLICATION`. */
 const RATE = 25;
 const SECONDS = 60;
 const OUTAGE_SECONDS = 20;
@@ -30,7 +30,7 @@ const MEND = "nft delete table inet outage";
 const LOOPS = 30;
 const BUSY_SECONDS = 30;
 
-/** Compares `quorate probe` with vegeta. Leaves the cluster as it was. */
+/** Test cases that compare `quorate probe` with the load generator vegeta. They leave the cluster unchanged. */
 export function loadGeneratorCases(lab: ClusterLab): void {
     let program: string;
 
@@ -57,7 +57,7 @@ export function loadGeneratorCases(lab: ClusterLab): void {
         return CONNECTIONS.map((connection) => ({ connection, report, ...compared(report, connection, seen) }));
     }
 
-    /** In the middle of the minute. */
+    /** Makes the application unavailable in the middle of the measurement. */
     async function outage(): Promise<void> {
         await pause(((SECONDS - OUTAGE_SECONDS) / 2) * 1000);
         await Promise.all(BALANCERS.map((host) => lab.on(host, BREAK)));
@@ -65,7 +65,7 @@ export function loadGeneratorCases(lab: ClusterLab): void {
         await Promise.all(BALANCERS.map((host) => lab.on(host, MEND)));
     }
 
-    /** Also in the middle of the minute, but for longer. */
+    /** Starves the prober of CPU in the middle of the measurement, for longer than the outage. */
     async function starve({ pid }: ChildProcess): Promise<void> {
         await pause(((SECONDS - BUSY_SECONDS) / 2) * 1000);
         const pinned = await lab.program("taskset", "--all-tasks", "--cpu-list", "--pid", "0", String(pid));
@@ -109,7 +109,10 @@ export function loadGeneratorCases(lab: ClusterLab): void {
     });
 }
 
-/** Late or inconclusive requests may fall on the other side of the outage's start or end. */
+/**
+ * Compares the two tools' counts, with a tolerance: late or inconclusive requests may fall on either side of the
+ * outage's start or end.
+ */
 function compared(
     report: ProbeReport,
     connection: Attack["connection"],

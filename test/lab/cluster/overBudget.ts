@@ -10,12 +10,15 @@ import { bootIds, HOSTS, lockHolder, nothingLeft } from "./traces";
 
 const FAILING = { namespace: ORDINARY.namespace, name: "failing", host: "failing.lab.test" };
 const IN_NAMESPACE = ["--namespace", FAILING.namespace];
-/** Leaves the Service without endpoints. */
+/** A command that removes all endpoints of the Service. */
 const BREAK = `kubectl set selector ${IN_NAMESPACE.join(" ")} service ${FAILING.name} app=none`;
-/** From the end of that command, through the ingress controller's next poll, to the run's output. */
+/** The time limit for the run to report the failures, which includes the ingress controller's next poll. */
 const SHOWN_WITHIN_MS = 15_000;
 
-/** Needs a healthy default lab, and leaves it so. Reboots one worker. */
+/**
+ * Test cases for a run that exceeds its error budget. They reboot one worker of a healthy default lab, and leave it
+ * healthy.
+ */
 export function overBudget(lab: ClusterLab): void {
     it("shows the failures of an application that fails from the first host on, and starts no second host", async () => {
         const before = await bootIds(lab);

@@ -9,7 +9,7 @@ import type { ClusterLab } from "../clusterLab";
 export interface IdlePod {
     readonly name: string;
     readonly node: string;
-    /** `default` when left out. */
+    /** Default: `default`. */
     readonly namespace?: string;
     /** The pod object remains after its process has exited, until the finalizer is removed. */
     readonly finalizer?: string;

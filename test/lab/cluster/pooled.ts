@@ -108,7 +108,7 @@ export function pooledCases(lab: ClusterLab): void {
         await assertSettings("w4");
     });
 
-    it("shows and repairs changes to them by hand", async () => {
+    it("shows and repairs manual changes to these settings", async () => {
         const edits = ["dpkg --remove zstd", "rm /etc/modules-load.d/quorate-node.conf", `sysctl ${SYSCTL}=99`];
         await lab.on("w4", [...edits, `sed -i 's/ --cloud-provider=external//' ${FLAGS_FILE}`].join(" && "));
         const { stdout } = await lab.quorate("diff", "-o", "json");

@@ -11,7 +11,7 @@ const WORKERS = 3;
 const BULKY = 0.6;
 
 export function refused(lab: ClusterLab): void {
-    it("names a blocking PDB, a cordoned node and missing capacity, all at once", async () => {
+    it("names a blocking PDB, a cordoned node and missing capacity, in one refusal", async () => {
         try {
             const bytes = Math.round((await allocatableBytes(lab, "w1")) * BULKY);
             await startBulky(lab, WORKERS, bytes);
@@ -62,7 +62,7 @@ export function refused(lab: ClusterLab): void {
         }
     });
 
-    it("names a node that is not Ready and a balancer without power", async () => {
+    it("names a node that is not Ready and a load balancer without power", async () => {
         const others = HOSTS.filter((host) => host !== "lb2");
         await lab.on("w3", "systemctl stop kubelet");
         try {

@@ -9,7 +9,10 @@ const SHORT_LIVED = `
 sed '/^kind: ClusterConfiguration/a certificateValidityPeriod: 96h' /etc/kubernetes/quorate/cluster.yaml >/root/short.yaml
 kubeadm certs renew scheduler.conf --config /root/short.yaml >/dev/null && rm /root/short.yaml`;
 
-/** @param rate requests a second to the application */
+/**
+ * Test cases for `quorate certs renew`.
+ * @param rate requests per second to the application
+ */
 export function renewed(lab: ClusterLab, rate: number): void {
     it(`fails no request, of ${rate} a second to the application and those to the API, while every certificate is renewed`, async () => {
         const [before, boots, timeouts] = [await certificates(lab), await bootIds(lab), await nodeTimeouts(lab)];

@@ -15,7 +15,7 @@ export function secondFailureCases(lab: ClusterLab): void {
         assert.equal(status, 0, stderr);
     }
 
-    /** Creates ConfigMaps meanwhile, and checks that each acknowledged one exists afterwards. */
+    /** Creates ConfigMaps during the work, and asserts that every acknowledged write exists afterwards. */
     async function losesNoWrite(work: () => Promise<void>): Promise<void> {
         const acknowledged: string[] = [];
         let isDone = false;
@@ -37,7 +37,7 @@ export function secondFailureCases(lab: ClusterLab): void {
         await kubectlOk(lab, "delete", "--wait=false", ...acknowledged);
     }
 
-    /** @param fail happens while the host is drained, and leaves `missing` off */
+    /** @param fail injects the second failure while the host is drained, and leaves the host `missing` powered off */
     async function stopsAndResumes(host: string, missing: string, fail: () => Promise<void>): Promise<void> {
         await healthy(lab);
         await losesNoWrite(async () => {

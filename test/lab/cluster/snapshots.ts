@@ -5,7 +5,10 @@ import { applied } from "../preparedCluster";
 import { SnapshotStore } from "../snapshotStore";
 import { healthy } from "./healthy";
 
-/** For a cluster that has never had snapshots. Removes the policy again, and leaves the snapshots in the store. */
+/**
+ * Test cases for a cluster that has never had snapshots. They remove the policy again, and leave the snapshots in the
+ * store.
+ */
 export function snapshotCases(lab: ClusterLab): void {
     const store = new SnapshotStore(lab);
 

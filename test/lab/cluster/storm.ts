@@ -12,16 +12,19 @@ import { kubectlOk } from "./pods";
 const BALANCERS = ["lb1", "lb2"];
 const CONTROL_PLANES = ["cp1", "cp2", "cp3"];
 const WORKERS = ["w1", "w2", "w3"];
-/** Longer than the node monitor's grace period. */
+/** The length of the outage, which exceeds the node monitor's grace period. */
 const AWAY_MS = 60_000;
-/** Three hosts boot at once, on the cores that also run the clients and everything else. */
+/** The time limit for recovery. Three hosts boot concurrently, on the cores that also run the clients. */
 const BACK_MS = 120_000;
-/** Twice the time that a controller manager needs to become leader and then mark a silent node NotReady. */
+/** Twice the time that a controller manager needs to become leader and then mark an unreachable node NotReady. */
 const NOTICED_MS = 150_000;
-/** Works while the load balancers are down. */
+/** kubectl options that bypass the load balancers. */
 const DIRECT = ["--server", `https://${findHost("cp1").address}:6443`];
 
-/** Moves the ingress to the workers, so that users do not depend on the control planes, and leaves it there. */
+/**
+ * Test cases for an outage of the whole control plane. They move the ingress to the workers, so that users do not
+ * depend on the control planes, and leave it there.
+ */
 export function stormCases(lab: ClusterLab): void {
     const power = async (hosts: readonly string[], state: "on" | "off"): Promise<void> => {
         const { status, stderr } = await lab.lab("power", hosts.join(","), state);

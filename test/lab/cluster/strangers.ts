@@ -15,7 +15,10 @@ import { kubectlOk } from "./pods";
 /** Skipper polls for routes once a second. */
 const ROUTES_MS = 5_000;
 
-/** For a cluster with an application pod on w1. Deletes the ingress's admission policy bindings, and leaves its Ingresses. */
+/**
+ * Test cases for forged VRRP packets and malicious Ingresses. They need an application pod on w1, delete the ingress's
+ * admission policy bindings, and leave their Ingresses behind.
+ */
 export function strangerCases(lab: ClusterLab): void {
     before(async () => {
         await ensurePrograms(["python3"], new Progress());

@@ -15,9 +15,9 @@ import {
     upgrade,
 } from "./upgraded";
 
-/** For a new cluster of any profile. */
+/** Test cases for a new cluster of any profile. */
 export function creationCases(lab: ClusterLab): void {
-    it("is as declared: the next preview changes nothing, and everything is healthy", async () => {
+    it("matches its declaration: the next preview shows no changes, and the cluster is healthy", async () => {
         const preview = await lab.pulumi("preview", "--expect-no-changes");
         assert.equal(preview.status, 0, preview.stdout + preview.stderr);
         await healthy(lab);

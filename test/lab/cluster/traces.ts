@@ -79,7 +79,7 @@ export async function nodeTimeouts(lab: ClusterLab): Promise<readonly string[]> 
     return stdout.split("\n").filter((line) => line !== "");
 }
 
-/** No node but these has become NotReady since `before` was read. */
+/** Asserts that no other node has become NotReady since `before` was read. */
 export async function stayedReady(
     lab: ClusterLab,
     before: readonly string[],
@@ -100,7 +100,9 @@ interface NodeList {
     }[];
 }
 
-/** Cordons, and quorate's own annotations and taints. Kubernetes taints a node that is not Ready by itself. */
+/**
+ * The nodes' cordons, and quorate's annotations and taints. Taints that Kubernetes adds to a NotReady node are ignored.
+ */
 async function nodeMarks(lab: ClusterLab) {
     const { status, stdout, stderr } = await lab.kubectl("get", "nodes", "-o", "json");
     assert.equal(status, 0, stderr);
@@ -121,7 +123,7 @@ function serverStates(lab: ClusterLab, balancer: string): Promise<string> {
 /** Fields 2, 4, 6 and 7 are a server's backend, name, operational state and administrative state. */
 export const SHOW_STATE = "echo 'show servers state' | socat - UNIX-CONNECT:/run/haproxy/admin.sock";
 
-/** `quorate diff` has compared everything, and found nothing. */
+/** Asserts that `quorate diff` compares everything and finds no drift. */
 export async function noDrift(lab: ClusterLab): Promise<void> {
     const { status, stdout, stderr } = await lab.quorate("diff");
     assert.deepEqual({ status, stdout }, { status: 0, stdout: "No drift found.\n" }, stdout + stderr);

@@ -12,7 +12,7 @@ import { removeHosts, replaceHost } from "./inventory";
 /** 100 requests a second to the application, plus API probes, as in `npm run lab -- reboot`. */
 const LOAD = [...APPLICATION, "--rate", "100"];
 
-/** Removes w3, replaces lb2 by lb3, and lowers this process's CPU priority for good. */
+/** Test cases that remove w3 and replace lb2 with lb3. They permanently lower this process's CPU priority. */
 export function upDuringRebootCases(lab: ClusterLab): void {
     it("removes no load balancer or worker while the run is in progress, and removes them afterwards", async () => {
         assert.equal((await lab.lab("power", "lb3", "on")).status, 0);

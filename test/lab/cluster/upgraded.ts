@@ -16,7 +16,10 @@ export const PROCESSES = `
 if [ -S /run/containerd/containerd.sock ]; then ctr -n k8s.io tasks ls | awk '$3 == "RUNNING" { print $1, $2 }' | sort; fi
 systemctl show --property=Id,MainPID kubelet containerd haproxy keepalived quorate-etcd`;
 
-/** An upgrade that needs no second build of anything. @param rate requests a second to the application */
+/**
+ * Test cases for an upgrade that needs no additional build.
+ * @param rate requests per second to the application
+ */
 export function upgraded(lab: ClusterLab, rate: number): void {
     const CONTAINERD = "/etc/containerd/config.toml";
     const corefile = () =>
@@ -108,7 +111,10 @@ export async function offerUpdates(lab: ClusterLab, hosts: readonly string[]): P
     await Promise.all(hosts.map(offer));
 }
 
-/** The last run has installed the updates, except the one that the operator holds, and has drained and booted each host once. */
+/**
+ * Asserts that the last run has installed the updates, except the one that the operator holds, and has drained and
+ * booted each host once.
+ */
 export async function assertPatched(lab: ClusterLab, hosts: readonly string[]): Promise<void> {
     const started = journal(lab).filter((entry) => entry.kind === "phase" && entry.state === "started");
     for (const host of hosts) {
@@ -148,7 +154,7 @@ export async function assertEmptyPreview(lab: ClusterLab): Promise<void> {
     assert.equal(status, 0, stderr + stdout);
 }
 
-/** Hosts, kubeadm's configuration and the add-ons have the declared release. */
+/** Asserts that hosts, kubeadm's configuration and the add-ons have the declared release. */
 export async function assertNothingToUpgrade(lab: ClusterLab): Promise<void> {
     const { stdout, stderr } = await lab.quorate("upgrade", "--dry-run");
     assert.equal(stdout, "Nothing to upgrade.\n", stderr);

@@ -39,7 +39,10 @@ const SHOP = {
     },
 };
 
-/** Leaves a snapshot policy whose store is stopped, so the cluster becomes unhealthy afterwards. */
+/**
+ * Test cases for Velero backups. They leave a snapshot policy whose store is stopped, so the cluster is unhealthy
+ * afterwards.
+ */
 export function veleroCases(lab: ClusterLab): void {
     const store = new SnapshotStore(lab);
     let built: BuiltVelero;

@@ -11,7 +11,10 @@ import { run } from "../../../lab/process";
 import type { Progress } from "../../../lab/progress";
 import { recipeHash } from "../../../lab/settings";
 
-/** What the conformance tests use of an image. All have a shell, BusyBox, curl, dig, getent and nginx. Keys are paths in the image. */
+/**
+ * The contents of a substitute for a conformance test image. All substitutes have a shell, BusyBox, curl, dig, getent
+ * and nginx. Keys are paths in the image.
+ */
 interface Substitute extends Partial<Pick<ImageRecipe, "programs" | "entrypoint" | "command">> {
     readonly files?: Readonly<Record<string, string>>;
     readonly links?: Readonly<Record<string, string>>;
@@ -55,7 +58,7 @@ const ofTheLab = (name: string): Substitute => {
     return { programs, entrypoint, ...(command && { command }) };
 };
 
-/** By the last part of the repository's name. */
+/** The substitutes, by the last part of the image repository's name. */
 const SUBSTITUTES: Readonly<Record<string, Substitute>> = {
     agnhost: {
         ...ofTheLab("agnhost"),

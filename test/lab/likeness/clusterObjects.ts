@@ -12,7 +12,7 @@ const KINDS = [
 ];
 /** Fields that the API server sets, which differ in every creation. */
 const SET_BY_SERVER = ["uid", "resourceVersion", "creationTimestamp", "generation", "managedFields"];
-/** Counts rollouts, so it says nothing about the declared state. */
+/** An annotation that counts rollouts, and is not part of the declared state. */
 const COUNTED = "deprecated.daemonset.template.generation";
 /** Bootstrap tokens expire within hours, and a killed run may have created an extra one. */
 const TOKEN = /^bootstrap-token-/;

@@ -16,7 +16,7 @@ const ONLY_PRESENT = [
     /^\/etc\/kubernetes\/quorate\/(token|encryption\.yaml)$/,
     /^\/var\/lib\/quorate\/owner$/,
 ];
-/** Its lines are in the order in which steps got the host's lock, and Pulumi starts some of them concurrently. */
+/** This file's lines are sorted before comparison: steps append to it, and Pulumi runs some of them concurrently. */
 const UNORDERED = "/var/lib/quorate/files";
 /** The creation time in a file's name. */
 const DATED = /-\d{4}-\d\d-\d\d-\d\d-\d\d-\d\d/;

@@ -128,7 +128,7 @@ describe("the availability page in Chromium", function () {
         assert.match(reading, /stop-api-server on cp3.*etcd leader: cp2.*cp3 ingress-http: maint/);
     });
 
-    it("shows a run without failures without marks", async () => {
+    it("shows no failure markers for a run without failures", async () => {
         const { problems, loaded, marks, hosts } = await look("good", 1400);
         assert.deepEqual([problems, loaded, marks, hosts], [[], [], 0, 8]);
     });

@@ -8,5 +8,5 @@ describe("a cluster with a store", function () {
     const lab = suiteCluster();
 
     describe("that takes snapshots", () => snapshotCases(lab));
-    describe("whose backups by Velero", () => veleroCases(lab));
+    describe("that is backed up by Velero", () => veleroCases(lab));
 });

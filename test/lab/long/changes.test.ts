@@ -17,7 +17,7 @@ const MANIFESTS = "/etc/kubernetes/manifests";
 const KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system";
 const QUOTA = 4 * 2 ** 30;
 
-/** A key of each class that `pulumi up` applies, and kubelet fields that it must only stage. */
+/** One key of each class that `pulumi up` applies, and kubelet fields that it must only stage. */
 const withNewSettings = (cluster) => ({
     ...cluster,
     apiServer: { extraArgs: { "event-ttl": "2h" } },

@@ -138,7 +138,7 @@ describeProfile("default", 15 * 60_000, () => {
         });
     });
 
-    it("slow boot: a host that looks dead during a run is left alone", async () => {
+    it("slow boot: a host that appears dead during a run is left alone", async () => {
         await verify("w2");
         const hold = path.join(lab.state, "hosts/w2/etcd/hold-boot");
         await lab.on(
@@ -261,7 +261,7 @@ function patchCases(lab: ClusterLab, hardware: Hardware, client: () => Client): 
 function suiteHardware(lab: ClusterLab): Hardware {
     const hardware = new Hardware(lab);
     before(async () => {
-        // The lab's network has no way to a repository.
+        // The lab's network has no route to a repository.
         await ensurePrograms(bmcPrograms, new Progress());
         await hardware.start();
     });

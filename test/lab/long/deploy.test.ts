@@ -10,7 +10,7 @@ import { applied, preparedCluster } from "../preparedCluster";
 import { PATIENT_RUN } from "../probing";
 
 /** The tests share one cluster and run in this order. */
-describe("a cluster of strange hosts, which the user deploy reaches through a bastion", function () {
+describe("a cluster of unusually configured hosts, which the user deploy reaches through a bastion", function () {
     this.timeout(20 * 60_000);
     const lab = new ClusterLab();
     const offer = new Offer(lab);

@@ -27,7 +27,7 @@ interface State {
     cause?(): Promise<unknown>;
     /** Commands that are refused, each with the command that it must name. */
     readonly refused: Partial<Record<Command, string>>;
-    /** Commands that succeed but are not meant to end this state; {@link end} does that afterwards. */
+    /** Commands that succeed but are not meant to fix this state; {@link end} does that afterwards. */
     readonly unaffected?: readonly Command[];
     end?(): Promise<unknown>;
     /** Commands that leave the cluster healthy. */

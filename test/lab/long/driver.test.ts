@@ -20,7 +20,7 @@ const CHOSEN = process.env["QUORATE_PHASES"]?.split(",");
  * The quorate process loses its output or its terminal, or is paused. It must leave nothing behind, or `quorate resume`
  * must finish the run.
  */
-describe("the driver of a reboot", function () {
+describe("the quorate process during a reboot", function () {
     this.timeout(3 * 60 * 60_000);
     const lab = suiteCluster();
 

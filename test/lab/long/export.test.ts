@@ -27,7 +27,7 @@ describe("objects of a real cluster", function () {
         if (trip !== undefined) rmSync(trip.folder, { recursive: true });
     });
 
-    it("are exported without the objects that the cluster creates itself", () => exportsWhatPeopleDeclare(trip));
+    it("are exported without the objects that the cluster generates", () => exportsWhatPeopleDeclare(trip));
     it("are the same in an empty cluster, where a second import changes nothing", () => bringsTheSame(trip));
 
     describe("in unusual cases", () => importCases(() => ({ ...trip, kubectlPath })));

@@ -33,7 +33,7 @@ describe("a broken control plane", function () {
     after(async () => lab.stop());
 
     describe("whose certificates have expired", () => expiredCertificateCases(lab));
-    describe("whose etcd members are ill", () => illMemberCases(lab));
+    describe("whose etcd members are unhealthy", () => illMemberCases(lab));
 });
 
 function illMemberCases(lab: ClusterLab): void {
@@ -179,5 +179,5 @@ done`;
 const STOP = "systemctl stop kubelet; pkill -KILL -x etcd";
 /** Lab hosts share a disk. */
 const ON_SMALL_DISK = `${STOP}; cp -a /var/lib/etcd /root/etcd && mount -t tmpfs -o size=600m,mode=700 tmpfs /var/lib/etcd && cp -a /root/etcd/. /var/lib/etcd/ && systemctl start kubelet`;
-/** Its earlier data is older than what it has acknowledged to the other members. */
+/** The member's earlier data is older than what it has acknowledged to the other members. */
 const ON_OWN_DISK = `${STOP}; umount --lazy /var/lib/etcd; rm -rf /var/lib/etcd/member /root/etcd; systemctl start kubelet`;

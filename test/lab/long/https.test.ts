@@ -193,7 +193,7 @@ function rebootCases(lab: ClusterLab, software, { workers, port, owner, options 
         it("fails no GET or POST to a Deployment without a hook or PDB", () => assertNoFailure("ingress"));
         it("fails none to a DaemonSet", () => assertNoFailure("ingress-2"));
         it("fails none to a Deployment whose hook fails", () => assertNoFailure("ingress-3"));
-        it("fails none of vegeta's POSTs, on calm and on busy connections", () => {
+        it("fails none of vegeta's POSTs, on mostly idle and on busy connections", () => {
             assert.deepEqual(
                 vegeta.filter(({ sent, failed }) => failed > 0 || sent < 100),
                 [],

@@ -65,7 +65,7 @@ describe("a cluster with a load balancer on every node", function () {
             }
         });
 
-        it("boots a node meanwhile", async () => {
+        it("boots a node during that outage", async () => {
             // flannel writes this file once it has started and read its Node.
             const network = "/run/flannel/subnet.env";
             await lab.on("w3", `rm ${network} && sync`);

@@ -82,7 +82,7 @@ describe("a program that creates its machines, a cluster and a workload", functi
         assert.match((await outputs()).namespace, /^shop-/);
     });
 
-    it("stores no secret in clear", async () => {
+    it("stores no secret in plaintext", async () => {
         const [secrets, files] = [await secretsOf(lab), lab.stateFiles()];
         assert.ok(files.some((file) => file.endsWith(`${lab.stack}.json`)));
         for (const file of files) assertWithout(readFileSync(file, "utf8"), secrets, file);

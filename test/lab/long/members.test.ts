@@ -81,7 +81,7 @@ function membershipCases(lab: ClusterLab): void {
         for (const host of ["cp1", "cp3"]) await assertClean(lab, host);
     });
 
-    it("replaces two control planes at once", async () => {
+    it("replaces two control planes in one up", async () => {
         await withTheirImages("cp1", "cp3");
         replaceHost(lab, "cp2", "cp1");
         replaceHost(lab, "cp4", "cp3");

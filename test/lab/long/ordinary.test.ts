@@ -13,7 +13,7 @@ import { applied } from "../preparedCluster";
 import { countedInRun, countedText, PATIENT_RUN, RATE, ROUTE } from "../probing";
 
 const IN_NAMESPACE = ["--namespace", ORDINARY.namespace];
-/** The long test `https` has the rest. */
+/** The long test `https` covers TLS. */
 const PLAIN_HTTP = probeOptions(RATE.full, ORDINARY.host);
 
 describe("an application without preStop or PDB, on quorate's cluster", function () {

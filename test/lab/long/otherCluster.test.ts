@@ -122,6 +122,6 @@ function recreatedCluster(topology): void {
 }
 
 const UIDS = 'jsonpath={range .items[*]}{.metadata.name} {.metadata.uid}{"\\n"}{end}';
-/** Without the administrator's certificate, which would count before a token. */
+/** Omits the admin certificate, which would take precedence over a token. */
 const WHO =
     "kubectl --kubeconfig /dev/null --server https://127.0.0.1:6443 --tls-server-name kubernetes --certificate-authority /etc/kubernetes/pki/ca.crt auth whoami";

@@ -18,7 +18,7 @@ const HOSTS = [...profiles.cilium.hosts];
 /** Each boot compiles Cilium's BPF programs, on the cores that also serve the requests. */
 const RATE = 10;
 
-/** Asks the DNS Service's ClusterIP for the API's name, and prints the reply's ID, flags and code. */
+/** Queries the DNS Service's ClusterIP for the API's name, and prints the reply's ID, flags and response code. */
 const ASK_DNS = `exec 3<>/dev/udp/10.96.0.10/53
 printf %b '${dnsQuestion("kubernetes.default.svc.cluster.local")}' | dd bs=1k iflag=fullblock status=none >&3
 timeout 4 head -c 4 <&3 | od -An -tx1 | tr -d ' \\n'`;

@@ -12,5 +12,5 @@ describe("a production cluster", function () {
     describe("with Prometheus", () => prometheusCases(lab));
     describe("with site keys", () => productionKeyCases(lab));
     describe("with pool settings", () => pooledCases(lab));
-    describe("among strangers", () => strangerCases(lab));
+    describe("with forged VRRP packets and malicious Ingresses", () => strangerCases(lab));
 });

@@ -10,7 +10,7 @@ const OBJECTS = 10_000;
 /** Objects per file. kubectl sends one request at a time, so several run in parallel. */
 const AT_ONCE = 1000;
 
-describe("a cluster that goes back to a snapshot", function () {
+describe("a cluster that is restored from a snapshot", function () {
     this.timeout(30 * 60_000);
     const lab = suiteCluster();
     let snapshot: string;

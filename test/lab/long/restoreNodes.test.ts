@@ -37,7 +37,7 @@ describe("the nodes of a restored cluster", function () {
         }));
     }
 
-    /** A new pod starts on every node, and reaches a Service by its name. */
+    /** Asserts that a new pod on every node reaches a Service by name. */
     async function podsWork(prefix: string): Promise<void> {
         const pods = NODES.map((node) => ({ name: `${prefix}-${node}`, node }));
         await startIdle(lab, pods);
@@ -61,7 +61,8 @@ describe("the nodes of a restored cluster", function () {
         await kubectl("label node w1 --overwrite example.org/removed- example.org/changed=new");
         await kubectl("taint node w1 example.org/removed-");
         await kubectl("uncordon w1");
-        // The allocator does not reuse a subnet until it restarts, so w2 gets another than it would after the restore.
+        // The allocator does not reuse a subnet until it restarts, so w2 gets a different subnet than it would after
+        // the restore.
         const placeholder = `echo '{"apiVersion":"v1","kind":"Node","metadata":{"name":"placeholder"}}'`;
         await lab.on("cp1", `${placeholder} | kubectl --kubeconfig /etc/kubernetes/admin.conf create -f -`);
         await kubectl("wait node/placeholder --for=jsonpath={.spec.podCIDR} --timeout=60s");

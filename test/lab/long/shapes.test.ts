@@ -146,7 +146,7 @@ function controlPlanes(): string[] {
     return operator.hosts.filter((host) => findHost(host).role === "controlPlane");
 }
 
-/** After the work, every API server serves a new certificate. */
+/** Asserts that after the work, every API server serves a new certificate. */
 async function renews(work: () => Promise<unknown>): Promise<void> {
     const serial = "curl -sk -o /dev/null -w '%{certs}' https://127.0.0.1:6443/readyz | grep -i '^Serial Number'";
     const before = await onEach(operator.lab, controlPlanes(), serial);
@@ -162,7 +162,10 @@ async function rebootsControlPlane(work: () => Promise<unknown>): Promise<void> 
     await nothingLeft(operator);
 }
 
-/** No request to the application fails. The prober is a separate process, so it also measures between a kill and the resume. */
+/**
+ * Asserts that no request to the application fails. The prober is a separate process, so it also measures between a
+ * kill and the resume.
+ */
 function whileServing(work: () => Promise<unknown>): Promise<unknown> {
     const name = `application-${runs(operator).length}`;
     return whileProbing(operator, name, async () => void (await work()), [...APPLICATION, "--no-api"]);

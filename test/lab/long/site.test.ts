@@ -103,7 +103,7 @@ describe("a site with a mirror and a private registry", function () {
 
     it("starts a private image on a node that has never seen it", async () => {
         await mirror.registry.push(`docker://${REGISTRY}/k8s/pause:3.10.2`, "team/private:1");
-        // Without the header, only kubelet's answer to the registry's challenge can succeed.
+        // Without the header, only kubelet's response to the registry's challenge can succeed.
         await onAll(`sed -i '/^header/d' /etc/containerd/certs.d/${REGISTRY}/hosts.toml`);
         await runs("private", `${REGISTRY}/team/private:1`);
         await succeeds(lab.kubectl("delete", "pod", "private", "--wait=false"));
@@ -145,7 +145,7 @@ describe("a site with a mirror and a private registry", function () {
         await onAll("dpkg --purge needrestart");
     });
 
-    it("restarts nothing for another registry, and removes the files of one that is gone", async () => {
+    it("restarts nothing for another registry, and removes the files of a removed registry", async () => {
         const before = await onAll(PROCESSES);
         const other = { host: "quay.example", mirrors: [`https://${REGISTRY}/team`] };
         lab.configure((cluster) => ({ ...cluster, registries: [cluster.registries![0], other] }));

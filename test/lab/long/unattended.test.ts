@@ -20,7 +20,7 @@ const DISCOVER = "discover --balancer lb1 --balancer lb2";
 const WORKERS = ["w1", "w2"];
 const VERSION = "dpkg-query --show --showformat='${Version}' patched";
 
-/** Between two times, in minutes from now, each rounded down to a full minute. */
+/** A maintenance window between two times, given in minutes from now and rounded down to a full minute. */
 function window(...minutes: readonly [number, number]): string {
     return `daily ${minutes.map((each) => new Date(Date.now() + each * 60_000).toISOString().slice(11, 16)).join("-")} UTC`;
 }

@@ -23,7 +23,7 @@ describe("an upgrade by one minor version", function () {
 
     minorUpgradeCases(lab, "default");
 
-    it("has a snapshot from before restored, and then upgrades the add-ons again", async () => {
+    it("restores a snapshot from before the upgrade, and then upgrades the add-ons again", async () => {
         await restore(lab, snapshot.name);
         await assertRestored(lab, snapshot);
         const { stdout } = await lab.quorate("upgrade", "--dry-run");

@@ -52,7 +52,7 @@ const WEBHOOK = {
 };
 
 /** The tests share one cluster and run in this order. */
-describe("an upgrade that goes wrong", function () {
+describe("an upgrade with faults", function () {
     this.timeout(30 * 60_000);
     this.bail(true);
     const lab = new ClusterLab();
@@ -66,7 +66,7 @@ describe("an upgrade that goes wrong", function () {
     });
     after(async () => lab.stop());
 
-    it("is refused with every finding at once, before anything stops", async () => {
+    it("is refused with all findings together, before anything stops", async () => {
         const before = await traces(lab);
         await lab.on("w2", "echo >>/usr/local/lib/quorate/staged/files/usr/local/bin/kubelet");
         await lab.on("w3", "ctr -n k8s.io images rm registry.k8s.io/kube-proxy:v1.36.3");
@@ -166,7 +166,7 @@ describe("an upgrade that goes wrong", function () {
         ["cp1 activate-release started", "older"],
         ["cp1 restart finished", "current"],
     ]) {
-        it(`leaves the host wholly ${release} when aborted after ${point}`, async () => {
+        it(`leaves the host entirely ${release} when aborted after ${point}`, async () => {
             await killedAt(point, "upgrade", "cp1", ...ROUTE, ...QUIET);
             const { status, stderr } = await lab.quorate("abort", "--no-probe");
             assert.equal(status, 0, stderr);
@@ -193,7 +193,7 @@ describe("an upgrade that goes wrong", function () {
         assert.match(stderr + stdout, /w4: the cluster runs .*kubernetes=1\.35\.4.*run quorate upgrade/);
     });
 
-    it("ends with one version everywhere when it is killed at seven more points and resumed", async () => {
+    it("finishes with one version everywhere when it is killed at seven more points and resumed", async () => {
         await killedAt("cp2 stop-api-server started", "upgrade", "cp2", ...ROUTE, ...QUIET);
         await killedAt("cp2 activate-release started", "resume", "--no-probe");
         await killedAt("cp2 restart started", "resume", "--no-probe");

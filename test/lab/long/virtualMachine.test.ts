@@ -69,7 +69,7 @@ describe("a virtual machine with stock Debian 12", function () {
         lab.configure((cluster) => ({
             ...cluster,
             schedulePodsOnControlPlanes: true,
-            // It would take the emulated CPU.
+            // It would use up the emulated CPU.
             metricsServer: false,
             endpoint: { ...cluster.endpoint, placement: "control-planes", port: 8443, allowSingleLoadBalancer: true },
         }));

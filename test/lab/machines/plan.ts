@@ -26,5 +26,7 @@ export interface BootedMachine {
 /** The {@link Plan} as JSON, in a lab's state directory. */
 export const planFile = (state: string): string => path.join(state, "plan.json");
 
-/** Has a line for each deleted machine: its name, then `reset`, or `member` if it still belonged to the cluster. */
+/**
+ * The file that records each deleted machine: its name, then `reset`, or `member` if it still belonged to the cluster.
+ */
 export const deletionsFile = (state: string): string => path.join(state, "deletions");

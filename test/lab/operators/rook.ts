@@ -5,7 +5,7 @@ import { pdb, pinnedDeployment } from "./objects";
 
 const CEPH_CLUSTER = { apiVersion: "ceph.rook.io/v1", kind: "CephCluster" };
 const OSD = "rook-ceph-osd";
-/** Rook's is 60 s. */
+/** How often the status is refreshed. The real Rook does it every 60 s. */
 const STATUS_INTERVAL_MS = 5_000;
 
 /**

@@ -21,7 +21,7 @@ http.server.ThreadingHTTPServer((sys.argv[1], int(sys.argv[2])), Handler).serve_
 
 /**
  * Listens at the gateway, outside the cluster, during some work. First verifies that a control plane can reach it.
- * @returns the paths that were requested meanwhile
+ * @returns the paths that were requested during the work
  */
 export async function heardOutside(lab: ClusterLab, port: number, work: () => Promise<void>): Promise<string[]> {
     const server = lab.startProgram("python3", "-c", SERVER, labNetwork.gateway, String(port));

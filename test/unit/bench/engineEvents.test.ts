@@ -6,8 +6,8 @@ const urn = (name: string): string =>
 const line = (at: number, event: object): { text: string; at: number } => ({ at, text: JSON.stringify(event) });
 const step = (kind: string, op: string, name: string) => ({ [kind]: { metadata: { op, urn: urn(name) } } });
 
-describe("bench engine events", () => {
-    it("become steps with their type, start and end", () => {
+describe("the benchmark's parser of Pulumi engine events", () => {
+    it("turns events into steps with their type, start and end", () => {
         const steps = resourceSteps([
             line(4.2, step("resourcePreEvent", "create", "lab-pki")),
             line(4.3, step("resourcePreEvent", "same", "cp1-found")),
@@ -21,7 +21,7 @@ describe("bench engine events", () => {
         ]);
     });
 
-    it("include a step that failed", () => {
+    it("includes a failed step", () => {
         const [failed] = resourceSteps([
             line(1, step("resourcePreEvent", "create", "lab-pki")),
             line(3, step("resOpFailedEvent", "create", "lab-pki")),
@@ -29,7 +29,7 @@ describe("bench engine events", () => {
         assert.deepEqual([failed?.start, failed?.end], [1, 3]);
     });
 
-    it("skip lines that are no event, and steps that never finished", () => {
+    it("skips lines that are not events, and steps that never finished", () => {
         const lines = [
             { text: "warning: a line for people", at: 0 },
             { text: "{ cut off", at: 0.1 },
@@ -39,7 +39,7 @@ describe("bench engine events", () => {
         assert.deepEqual(resourceSteps(lines), []);
     });
 
-    it("include the engine's errors", () => {
+    it("includes the engine's errors", () => {
         const lines = [
             line(1, { diagnosticEvent: { severity: "debug", message: "found typescript" } }),
             line(2, { diagnosticEvent: { severity: "error", message: "cp1: step found failed\n" } }),

@@ -10,7 +10,7 @@ const step = (name: string, start: number, end: number, component = "ControlPlan
     end,
 });
 
-describe("bench phases of quorate", () => {
+describe("the phases of quorate in the benchmark", () => {
     it("span from the first step's start to the last one's end, within the engine's run", () => {
         const stack = { name: "quorate-lab", types: ["pulumi:pulumi:Stack"], operation: "same", start: 2, end: 11 };
         const founded = [step("cp1-found", 7, 9), step("cp2-found", 7.5, 10)];

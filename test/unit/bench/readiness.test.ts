@@ -21,11 +21,11 @@ const available = coredns({ observedGeneration: 2, availableReplicas: 2 });
 const list = (...items: object[]): string => JSON.stringify({ kind: "List", items });
 
 describe("the end of a benchmark's measured time", () => {
-    it("comes when all nodes are Ready and CoreDNS is available", () => {
+    it("is reached when all nodes are Ready and CoreDNS is available", () => {
         assert.deepEqual(lacking(list(node("cp1", "True"), node("w1", "True"), available), ["cp1", "w1"]), []);
     });
 
-    it("waits for nodes that are not Ready, or not there", () => {
+    it("waits for nodes that are not Ready, or not registered", () => {
         const seen = list(node("cp1", "True"), node("w1", "False"), node("w2", "Unknown"), available);
         assert.deepEqual(lacking(seen, ["cp1", "w1", "w2", "w3"]), [
             "w1 is not Ready",

@@ -9,7 +9,7 @@ import { fakeClock } from "../../fakes/fakeClock";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { HandHosts } from "./rebootHosts";
 
-describe("the count of pods", () => {
+describe("the reboot benchmark's pod counter", () => {
     const clock = () => new HandHosts({ bootSeconds: 0, readySeconds: 0 }).clock;
     const pods = (...uids: string[]): SeenPod[] =>
         uids.map((uid) => ({ uid, node: uid.startsWith("x") ? "w2" : "w1" }));
@@ -66,12 +66,12 @@ describe("quorate in the reboot bench", () => {
         assert.deepEqual(asked[1], ["abort", "--no-probe"]);
     });
 
-    it("says so when it cannot be aborted", async () => {
+    it("reports that it cannot be aborted", async () => {
         await assert.rejects(scripted({ reboot: 1, abort: 1 }).reboot(), /quorate abort: the end of it/);
     });
 
     for (const status of [4, 75, 130]) {
-        it(`is not aborted after status ${status}, which leaves nothing behind`, async () => {
+        it(`is not aborted after exit status ${status}, which leaves nothing behind`, async () => {
             const { asked, reboot } = scripted({ reboot: status });
             await assert.rejects(reboot(), new RegExp(`status ${status}`));
             assert.equal(asked.length, 1);
@@ -83,7 +83,7 @@ describe("a program that the bench runs", () => {
     const node = (script: string, options: Parameters<typeof runProgram>[2] = {}) =>
         runProgram(process.execPath, ["--eval", script], options);
 
-    it("returns status, output and errors, line by line as well", async () => {
+    it("returns its exit status, stdout and stderr, and also streams them by line", async () => {
         const lines: string[] = [];
         const ended = await node("console.log('one'); console.error('two'); process.exitCode = 3", {
             onStdoutLine: (line) => lines.push(line),

@@ -28,7 +28,7 @@ class SharedClock implements Clock {
             if (!this.scheduled) this.schedule();
         });
 
-    /** After all work of this moment is done. */
+    /** Wakes the next pause once all pending callbacks have run. */
     private schedule(): void {
         this.scheduled = true;
         setImmediate(() => {
@@ -43,7 +43,7 @@ class SharedClock implements Clock {
     }
 }
 
-/** Hosts that boot and become Ready after some time, and remember what was done. */
+/** Fake hosts that boot and become Ready after a delay, and record the commands that they receive. */
 export class HandHosts implements HandPorts {
     readonly done: string[] = [];
     readonly clock = new SharedClock();
@@ -107,7 +107,7 @@ export class HandHosts implements HandPorts {
     }
 }
 
-/** Keeps events instead of writing them. */
+/** A log that collects events in memory. */
 export function recordingLog(clock: Clock): EventLog & { readonly events: PhaseEvent[] } {
     const events: PhaseEvent[] = [];
     return {

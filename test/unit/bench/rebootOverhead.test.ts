@@ -12,7 +12,7 @@ const span = (host: string, phase: string, start: number, end: number): PhaseSpa
     state: "finished",
 });
 
-describe("the overhead ratio", () => {
+describe("the overhead ratio of a rolling reboot", () => {
     it("is wall time divided by the unavoidable time", () => {
         const spans = [
             span("w1", "gate", 0, 500),
@@ -48,16 +48,16 @@ describe("the overhead ratio", () => {
         assert.deepEqual(rest, [{ phase: "fixed-wait", milliseconds: 24_000 }]);
     });
 
-    it("leaves out what happened after the work had ended", () => {
+    it("excludes time after the work had finished", () => {
         const spans = [span("cp3", "node-back", 8000, 12_000)];
         assert.equal(overhead(spans, { start: 0, end: 10_000 }).needed, 2000);
     });
 
-    it("does not exist where nothing was needed", () => {
+    it("is undefined if no time was unavoidable", () => {
         assert.equal(overhead([], { start: 0, end: 1000 }).ratio, null);
     });
 
-    it("accounts for every millisecond of hosts that go one at a time", () => {
+    it("accounts for every millisecond when hosts reboot one at a time", () => {
         const phases = fc.array(
             fc.record({
                 phase: fc.constantFrom("gate", "cordon", "uncordon", ...NEEDED),
@@ -97,25 +97,25 @@ describe("the overhead ratio", () => {
     });
 });
 
-describe("pods moved twice", () => {
-    it("are those beyond one move for each pod and another for the pods of the emptiest node", () => {
+describe("the count of pods that were moved twice", () => {
+    it("is the number of moves beyond one for each pod, plus one for each pod of the emptiest node", () => {
         assert.equal(leastCreations([2, 2, 1]), 6);
         assert.equal(movedTwice(9, [2, 2, 1]), 3);
     });
 
-    it("are none where one node was empty and each pod moved once", () => {
+    it("is zero if one node was empty and each pod moved once", () => {
         assert.equal(movedTwice(5, [3, 2, 0]), 0);
     });
 
-    it("are none on a single node, whose pods come back to it", () => {
+    it("is zero on a single node, whose pods return to it", () => {
         assert.equal(movedTwice(5, [5]), 0);
     });
 
-    it("are never negative, even if a pod was created too late to be seen", () => {
+    it("is never negative, even if a pod was created too late to be seen", () => {
         assert.equal(movedTwice(0, [2, 2, 1]), 0);
     });
 
-    it("have a minimum that some order of the nodes reaches", () => {
+    it("has a minimum that some order of the nodes reaches", () => {
         fc.assert(
             fc.property(fc.array(fc.nat(5), { minLength: 2, maxLength: 5 }), (byNode) => {
                 const order = byNode.map((_, node) => node).sort((left, right) => byNode[left]! - byNode[right]!);

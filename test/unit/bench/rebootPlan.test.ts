@@ -48,7 +48,7 @@ describe("the ordinary application", () => {
         assert.ok(!JSON.stringify(objects).includes("preStop"));
     });
 
-    it("lives in a namespace of its own", () => {
+    it("has a dedicated namespace", () => {
         const { namespace } = ORDINARY;
         assert.equal(objects[0]!.metadata.name, namespace);
         assert.ok(objects.slice(1).every(({ metadata }) => metadata.namespace === namespace));

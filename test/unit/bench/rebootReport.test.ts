@@ -43,7 +43,7 @@ describe("the figures of a method", () => {
         assert.deepEqual(found.invalid, []);
     });
 
-    it("count each application by itself", () => {
+    it("count each application separately", () => {
         const found = figures(measured([3000], { ordinary: measured([4000, 4100, 4200]).report }));
         assert.deepEqual([found.ingress.failed, found.ordinary.failed, found.longestOutage], [1, 3, 0.3]);
     });
@@ -58,13 +58,13 @@ describe("the figures of a method", () => {
         assert.equal(found.withoutBalancers?.ingressFailed, 0);
     });
 
-    it("without the load balancers stop where the first of their reboots starts", () => {
+    it("without the load balancers cover only the time until the first load balancer reboots", () => {
         const { withoutBalancers } = figures(measured([3000, 7000]));
         assert.equal(withoutBalancers?.ingressFailed, 1);
         assert.deepEqual([withoutBalancers.time.wall, withoutBalancers.time.needed], [6, 4]);
     });
 
-    it("have no such part when no balancer was rebooted", () => {
+    it("omit that subtotal if no load balancer was rebooted", () => {
         const found = figures(measured([], { phases: phase("w1", "reboot", 0, 1000) }));
         assert.ok(!("withoutBalancers" in found));
     });
@@ -81,7 +81,7 @@ describe("the results of the reboot bench", () => {
         assert.equal(spreadOf(metric, []), undefined);
     });
 
-    it("say where the overhead goes, 0 where a round has none of it", () => {
+    it("break the overhead down by cause, with 0 for a cause that a round lacks", () => {
         const other = { ...base, time: { ...base.time, rest: [{ phase: "gate", seconds: 3 }] } };
         const rest = restOf([base, other]);
         assert.deepEqual(
@@ -111,7 +111,7 @@ describe("the report of the reboot bench", () => {
         assert.equal(row(renderReport(runs, { pause }), "requests to web failed")[2], "2 (1 to 9)");
     });
 
-    it("says how the methods differ", () => {
+    it("explains how the methods differ", () => {
         const text = renderReport([{ a: byHand, d: base }], { pause });
         assert.match(text, /reboot the 6 Kubernetes nodes.*\(d\) reboots all 8 hosts/);
         assert.match(text, /10s of pause between hosts, the article's is 300s/);

@@ -61,7 +61,7 @@ describe("bench report", () => {
             .filter(Boolean);
     };
 
-    it("shows every round, median and spread of each phase and of the whole", () => {
+    it("shows every round, median and spread of each phase and of the total", () => {
         const text = renderReport(evaluate(three));
         assert.deepEqual(cells(text, "join cp2"), ["join cp2", "11.0", "59.0", "63.0", "69.0", "63.0", "59.0", "69.0"]);
         assert.deepEqual(cells(text, "total"), ["total", "70.0", "74.0", "80.0", "74.0", "70.0", "80.0"]);
@@ -79,7 +79,7 @@ describe("bench report", () => {
         );
     });
 
-    it("says what was not counted", () => {
+    it("states what was not counted", () => {
         assert.match(
             renderReport(evaluate(three)),
             /Not counted, medians: new hosts 12\.0 before kubeadm, 13\.0 before/,

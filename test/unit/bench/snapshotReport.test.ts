@@ -18,7 +18,7 @@ describe("the report on snapshots", () => {
         assert.match(text, /│ +10 │ no snapshot +│ +2\.0 │ +3\.0 │ +3\.0 │ +4\.0 │/);
     });
 
-    it("has percentiles by the nearest rank", () => {
+    it("computes percentiles by the nearest-rank method", () => {
         const values = Array.from({ length: 200 }, (_, index) => 200 - index);
         assert.deepEqual(
             [0.5, 0.99, 1].map((share) => percentile(values, share)),

@@ -2,22 +2,22 @@ import assert from "node:assert/strict";
 import { median, summarise } from "../../../bench/create/statistics";
 
 describe("bench statistics", () => {
-    it("take the middle value of an odd number, in whatever order they come", () => {
+    it("take the middle value as the median of an odd count, in any order", () => {
         assert.equal(median([70.5, 90, 60]), 70.5);
         assert.equal(median([9, 100, 11]), 11);
     });
 
-    it("take the mean of the two middle values of an even number", () => {
+    it("take the mean of the two middle values as the median of an even count", () => {
         assert.equal(median([4, 1, 2, 100]), 3);
     });
 
-    it("leave the values as they are", () => {
+    it("do not modify their input", () => {
         const values = [3, 1, 2];
         median(values);
         assert.deepEqual(values, [3, 1, 2]);
     });
 
-    it("refuse to summarise nothing", () => {
+    it("refuse an empty list", () => {
         assert.throws(() => median([]), /no values/);
         assert.throws(() => summarise([]), RangeError);
     });

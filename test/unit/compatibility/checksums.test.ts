@@ -5,7 +5,7 @@ import path from "node:path";
 import { RELEASED, releasedText } from "./released";
 
 describe("the fixtures of the released version", () => {
-    it("are byte for byte what it wrote: fix the code that fails to read one, never the fixture", () => {
+    it("are byte for byte what that version wrote: if one cannot be read, fix the code, never the fixture", () => {
         const sums = readdirSync(RELEASED, { recursive: true, withFileTypes: true })
             .filter((entry) => entry.isFile())
             .map((entry) => path.relative(RELEASED, path.join(entry.parentPath, entry.name)))

@@ -58,7 +58,7 @@ describe("the version of a stored format", () => {
         }
     });
 
-    it("of an inventory is 1 when missing, and the only complaint when newer", () => {
+    it("of an inventory defaults to 1, and is the only error reported when newer", () => {
         const { schemaVersion: _, ...unversioned } = inventory;
         assert.deepEqual(parseInventory(unversioned), inventory);
         assert.throws(
@@ -170,7 +170,7 @@ describe("the version of a stored format", () => {
             );
         });
 
-        it("accepts an owner file that says format=1", () => {
+        it("accepts an owner file with format=1", () => {
             host().write(MARK, `${OURS}format=1\n`);
             const step = renderHostScript(
                 { step: "test", body: "", bringsLibrary: true },
@@ -231,7 +231,7 @@ describe("the version of a stored format", () => {
             ["newer", manifest(2, { format: 2 }), `${nameAt(2)}.json: format is ${NEWER}`],
             ["damaged", manifest(2).slice(0, 90), `${nameAt(2)}.json is damaged`],
         ]) {
-            it(`is reported when the manifest is ${what}, and no older snapshot stands in for it`, async () => {
+            it(`is reported when the manifest is ${what}, and no older snapshot is used instead`, async () => {
                 const { cluster, find } = storing(manifest(1), line!);
                 const { io, printed } = fakeIo();
                 assert.equal(await listSnapshots(cluster, options, io), 4);

@@ -55,7 +55,7 @@ describe("the files that the released version left on a host @slow", () => {
         const contents = () => files.map((file) => host().read(file));
         const before = contents();
         for (const file of files) host().write(file, "edited\n");
-        // The stand-in for kubeadm renders the manifests that are in use.
+        // The fake kubeadm renders the manifests that are in use.
         host().fake("kubeadm", `cp ${host().at("/etc/kubernetes/manifests")}/* "\${KUBEADM_INIT_DRYRUN_DIR:?}"`);
         run(reconcileScript(steps, []));
         assert.deepEqual(contents(), before);
@@ -79,7 +79,7 @@ describe("the files that the released version left on a host @slow", () => {
         it("are activated, and rolled back", () => {
             const inUse = () => filesOf(host(), /^\/(?!etc\/|var\/lib\/quorate\/release)/);
             const before = inUse();
-            // The stand-in for kubeadm renders what the released version has rendered.
+            // The fake kubeadm renders the same manifests as the released version.
             const kubeadm = `#!/bin/bash\ncp ${host().at(PREVIOUS)}/manifests/*.yaml "\${KUBEADM_INIT_DRYRUN_DIR:?}"\n`;
             host().write("/usr/local/bin/kubeadm", kubeadm, 0o755);
             run(`mkdir -p ${STAGED}/files`);

@@ -62,7 +62,7 @@ describe("what commit 701aac7f stored on a host @slow", function () {
         });
     });
 
-    it("keeps its shared scripts next to today's, so that a step in its Pulumi state still runs", () => {
+    it("keeps its shared scripts next to the current ones, so that a step in its Pulumi state still runs", () => {
         const stored = Object.entries(releasedJson("hosts/701aac7f-shared-scripts.json.br"));
         for (const [file, { content }] of stored) host().write(file, content);
         run(`export LC_ALL=C\n${delivery().script}`, delivery().stdin);

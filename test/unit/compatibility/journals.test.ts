@@ -39,7 +39,7 @@ describe("a journal of the released version", () => {
         assert.deepEqual([found.runId, found.action.name], [runId, "reboot"]);
     });
 
-    it("tells which of a node's own pods have not returned after the reboot", async () => {
+    it("identifies the node's DaemonSet and static pods that have not returned after the reboot", async () => {
         const flannel = { metadata: { name: "flannel", namespace: "kube-system", uid: "d", generation: 3 } };
         assert.deepEqual(
             await missingLocalPods({ list: async () => [flannel] }, [], releasedJson("own-work-note.json")),

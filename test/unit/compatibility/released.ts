@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { brotliDecompressSync } from "node:zlib";
 
-/** What the released version has stored; its README says how each file was made. */
+/** The directory of fixtures that the released version wrote. Its README explains how each was created. */
 export const RELEASED = path.resolve(__dirname, "../../fixtures/released");
 
 /** A fixture's content, decompressed. */

@@ -23,7 +23,7 @@ const OPTIONS = { cwd: "/", json: false, timeout: Duration.seconds(1), probe: fa
 /** A stored journal, with its line endings. */
 export const linesOf = (name: string) => releasedText(`journals/${name}/journal.ndjson`).split(/(?<=\n)/);
 
-/** Turns a Lease's holder into a dead process of this machine. */
+/** Rewrites a Lease so that its holder is a dead process on this machine. */
 export const heldHere = (holder: string) => holder.replace(/@\S+ pid \d+/, `@${machineName()} pid ${process.pid}`);
 
 /** The simulated cluster as it was when an entry was written. */
@@ -66,7 +66,9 @@ export function vocabulary(lines: readonly string[]): string[] {
     });
 }
 
-/** A kill in a phase leaves a prefix of the journal, and the cluster as it was before the phase's change or after it. */
+/**
+ * Simulates a kill in each phase: a prefix of the journal, with the cluster's state before or after the phase's change.
+ */
 export async function afterEachKill(
     name: string,
     test: (world: World, prefix: readonly string[]) => Promise<void>,
@@ -100,7 +102,7 @@ export function storedRuns() {
         return { runs, runId, file };
     }
 
-    /** `quorate resume` or `quorate abort`, to the end. Returns the journal. */
+    /** Runs `quorate resume` or `quorate abort` to completion, and returns the journal. */
     async function continueRun(world: World, lines: readonly string[], work: typeof executePlan): Promise<string[]> {
         const { runs, runId, file } = store(lines);
         const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: home } });

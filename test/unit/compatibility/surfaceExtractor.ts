@@ -262,7 +262,7 @@ function addNames(items: Items, source: Source): void {
     }
 }
 
-/** What callers pass, where a field is a parameter of the function that makes the object. */
+/** The values that callers pass for a field, where the field is a parameter of a factory function. */
 function argumentsFor(source: Source, field: ts.Node): ts.Node[] {
     const factory = ts.findAncestor(field, ts.isFunctionDeclaration);
     const index = factory?.parameters.findIndex(({ name }) => name.getText() === field.getText()) ?? -1;
@@ -271,7 +271,7 @@ function argumentsFor(source: Source, field: ts.Node): ts.Node[] {
     return calls.flatMap((call) => call.arguments[index] ?? []);
 }
 
-/** Metrics and the webhook of snapshots, which shell writes. */
+/** Adds the snapshot metrics and webhook fields, which shell scripts write. */
 function addMonitoring(items: Items, directory: string): void {
     for (const file of readdirSync(directory, { recursive: true, encoding: "utf8" })) {
         const text = file.endsWith(".sh") ? readFileSync(path.join(directory, file), "utf8") : "";

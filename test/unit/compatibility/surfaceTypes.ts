@@ -2,7 +2,7 @@ import path from "node:path";
 import ts from "typescript";
 import { add, type Items, OPTIONAL } from "./surface";
 
-/** Their types are large and no part of the surface. */
+/** Packages whose types are not loaded, because they are large and not part of the public surface. */
 const UNREAD = /^(@pulumi\/(kubernetes|command|policy)|@kubernetes\/|ssh2)/;
 
 /** The source of a checkout with its types. Declarations are found by name, so that files can move. */

@@ -25,7 +25,7 @@ function assertUpgraded(world: World, { settings }): void {
     } else assert.deepEqual({ recorded, images }, clusterObjects(world, staged));
 }
 
-describe("an upgrade that the released version began", function () {
+describe("an upgrade that the released version started", function () {
     this.timeout(0);
     const { finish } = storedRuns();
 

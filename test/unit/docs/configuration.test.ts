@@ -8,7 +8,7 @@ import { refuseUnsafeChanges } from "../../../components/cluster/settings/record
 import { configWith } from "../model/sampleConfig";
 import { fenced } from "./manualText";
 
-describe("the guide to one's own hosts", () => {
+describe("the guide to bringing your own hosts", () => {
     it("shows the real error for an invalid configuration", () => {
         const page = "docs/reference/hosts.md";
         assert.throws(

@@ -7,7 +7,7 @@ import { fenced, read } from "./manualText";
 
 const PAGE = "docs/reference/failover.md";
 
-describe("the page on how soon a failure is noticed", () => {
+describe("the page on failure detection times", () => {
     it("has the times of both presets", () => {
         const rows = [...read(PAGE).matchAll(/\| (\d+s) +\| (\d+s) +\|$/gm)].map(([, usual, fast]) => [usual, fast]);
         const columns = [PRESETS.default, PRESETS.fast].map(({ leader, node }) => [
@@ -33,7 +33,7 @@ describe("the page on how soon a failure is noticed", () => {
     });
 });
 
-describe("the page on control planes that are gone", () => {
+describe("the page on lost control planes", () => {
     it("has the times of Kubernetes' defaults and of the fast preset", () => {
         const page = read("docs/reference/failover.md");
         const { leader, node } = PRESETS.default;

@@ -21,7 +21,7 @@ function prose(document: string): string {
     return read(document).replace(/^```[^]*?^```$/gm, "");
 }
 
-/** Where a document's relative links lead: a path from the root, and a heading's anchor. */
+/** The targets of a document's relative links: a path from the root, and a heading's anchor. */
 function links(document: string): { readonly link: string; readonly file: string; readonly anchor: string }[] {
     return [...prose(document).matchAll(/\]\((?!https?:)([^)\s]+)\)/g)].map(([, link = ""]) => {
         const [target = "", anchor = ""] = link.split("#");
@@ -30,7 +30,7 @@ function links(document: string): { readonly link: string; readonly file: string
     });
 }
 
-/** Anchors of a document's headings, as GitHub makes them: a second one of a name gets a number. */
+/** The anchors of a document's headings, as GitHub generates them: a repeated heading gets a number. */
 function anchors(document: string): string[] {
     const seen = new Map<string, number>();
     return [...prose(document).matchAll(/^#+ (.+)$/gm)].map(([, heading = ""]) => {

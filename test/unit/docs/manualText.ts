@@ -30,7 +30,7 @@ export function sources(...folders: readonly string[]): string {
         .join("\n");
 }
 
-/** The rows of a page's tables whose first cell is one piece of code or more: that, and the other cells. */
+/** The table rows of a page whose first cell contains only code spans. Returns the spans and the other cells. */
 export function codeRows(page: string): { readonly codes: readonly string[]; readonly cells: readonly string[] }[] {
     return [...read(page).matchAll(/^\| (`[^|]*`) *\|(.*)\|$/gm)].map(([, first = "", rest = ""]) => ({
         codes: [...first.matchAll(/`([^`]+)`/g)].map(([, text = ""]) => text),

@@ -99,7 +99,7 @@ describe("the reference of the configuration", () => {
         );
     });
 
-    it("says of every key of a cluster whether it can be changed later", () => {
+    it("states for every cluster key whether it can be changed later", () => {
         const silent = cluster.filter(({ schema }) => schema.later === undefined);
         assert.deepEqual(
             silent.map((key) => key.path),

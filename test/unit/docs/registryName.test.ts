@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { DOCUMENTS, read, sources } from "./manualText";
 
-/** Outside a project that has the package, these run or install what a stranger has published under that name. */
+/** Commands that, outside a project with the package, would run or install a third party's package of that name. */
 const ASKS_REGISTRY = /\b(npx|bunx|dlx|npm (exec|x|i|install|add))( -\S+)* (kubectl-|pulumi-tool-)?quorate(?![\w/-])/g;
 
-describe("commands that ask the npm registry for quorate", () => {
+describe("commands that fetch quorate from the npm registry", () => {
     it("are on no page", () => {
         assert.deepEqual(
             DOCUMENTS.filter((page) => read(page).match(ASKS_REGISTRY)),

@@ -21,7 +21,7 @@ function leaves(value: unknown, at = ""): [string, unknown][] {
     return Object.entries(value).flatMap(([key, item]) => leaves(item, at === "" ? key : `${at}.${key}`));
 }
 
-/** Whether a cell says the same as the value that the component fills in. */
+/** Whether a table cell states the default that the component applies. */
 function saysDefault(cell: string, value: unknown): boolean {
     const text = cell.replaceAll("`", "");
     if (value === undefined) return text === "none";

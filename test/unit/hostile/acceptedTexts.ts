@@ -2,7 +2,7 @@ import { z } from "zod";
 import { hostileTexts } from "./hostileTexts";
 import { type StringKey, textAt } from "./stringKeys";
 
-/** Hostile texts for each key. */
+/** The number of hostile strings to try for each key. */
 const COUNT = 2000;
 
 /** A key and the hostile texts that its schema accepts. */

@@ -29,7 +29,7 @@ export function assertArrive(texts: readonly string[]): void {
     assert.ok(file === content, "the file does not have the texts exactly as they are");
 }
 
-/** How many words bash makes of each line, where each is one call of a function or program. */
+/** The number of arguments into which bash splits each line. Each line is one call of a function or program. */
 export function wordsOf(lines: readonly string[]): readonly number[] {
     const counted = `PATH=/nowhere\ncommand_not_found_handle() { printf '%s\\0' "$#"; }\nset -f\n${lines.join("\n")}\n`;
     return bash(counted).map(Number);

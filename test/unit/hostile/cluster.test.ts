@@ -54,7 +54,7 @@ class Previews {
         this.right = new Map(Object.entries(CLUSTER_STEPS).map(([name, render]) => [name, render(config)]));
     }
 
-    /** Tries one text for each key at the same time, except those that cross-field rules refuse. */
+    /** Tests one string for each key in a single configuration, except the strings that cross-field rules refuse. */
     look(texts: Texts): void {
         let taken = texts;
         let config = this.preview(taken);
@@ -68,12 +68,14 @@ class Previews {
         for (const name of steps) this.compare(name, CLUSTER_STEPS[name]!(config), taken);
     }
 
-    /** The configuration with these texts; nothing when it is refused. */
+    /** Parses the configuration with these strings; undefined if it is refused. */
     private preview(texts: Texts): ClusterConfig | undefined {
         return unlessRefused(() => previewCluster(written(this.input, texts)));
     }
 
-    /** What its own top-level section refuses, a preview refuses too, at many times the cost. */
+    /**
+     * A cheap pre-filter: a string that its top-level section refuses is also refused by the much slower full preview.
+     */
     private fitsSection(text: Texts[number]): boolean {
         const section = SECTIONS[text[0].key.path[0]!]!;
         return unlessRefused(() => parseConfig(section, written(this.input, [text]), "section")) !== undefined;

@@ -7,7 +7,7 @@ import { rightClusters, rightWorkloads } from "./rightConfigs";
 import { stringKeys } from "./stringKeys";
 
 /** A pattern that backtracks would take minutes, and hit the suite's timeout. */
-describe("a text of a hundred thousand characters", () => {
+describe("a string of 100,000 characters", () => {
     for (const [name, schema, inputs] of [
         ["a cluster's configuration", clusterSchema, rightClusters],
         ["the configuration of workloads", workloadsSchema, [rightWorkloads]],

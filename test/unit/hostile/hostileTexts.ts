@@ -61,7 +61,7 @@ const FRAGMENTS: readonly string[] = [
     ...["../../etc/passwd", "/../", "//", "http://evil.example/", "@evil.example", ":1", ":65536", "/32", "?a#b", ","],
 ];
 
-/** Numbers from 0 to below 1, the same for the same seed (mulberry32). */
+/** A seeded random number generator for [0, 1) (mulberry32). */
 function numbers(seed: number): () => number {
     let state = seed;
     return () => {

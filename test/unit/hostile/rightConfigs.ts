@@ -25,7 +25,7 @@ const ARTIFACTS: readonly Artifacts[] = [
 
 type Stores = NonNullable<NonNullable<ClusterConfigInput["snapshots"]>["stores"]>;
 
-/** Each kind of store, in the cluster at the same place. */
+/** One snapshot store of each kind. The store at index N belongs to cluster N. */
 const STORES: readonly Stores[] = [
     [
         {
@@ -52,7 +52,9 @@ const STORES: readonly Stores[] = [
 const EXTRAS = { extraArgs: { "log-level": "info" }, featureGates: { Gate: true }, files: { "a.txt": "text" } };
 
 const CONTAINERD = { runtimes: { kata: { sandboxer: "shim" } }, dropIns: { own: "[debug]" } };
-/** Not where runtimes are tried: the same name in both adds a check of the runtime's binaries. */
+/**
+ * Set in a different cluster than the runtimes: the same name in both keys would add a check of the runtime's binaries.
+ */
 const DEFAULT_RUNTIME = { containerd: { defaultRuntime: "kata" } };
 
 const NODE_SETTINGS = {
@@ -62,7 +64,7 @@ const NODE_SETTINGS = {
     kubeletExtraArgs: { "runtime-cgroups": "/runtime.slice" },
 };
 
-/** One for each source of artifacts. */
+/** One configuration for each source of artifacts. */
 const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index) => {
     const { hosts, ...sample } = sampleInput();
     const [worker, ...others] = [...hosts].reverse();
@@ -81,7 +83,7 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
             ...others,
         ],
         network: { ...sample.network, additionalHosts: ["192.168.7.0/24"] },
-        // Not where the cluster's domain is tried, which these names must differ from.
+        // Not in the cluster that tests the DNS domain, because these names must differ from the domain.
         ...(index === 1 && {
             dns: {
                 forwardZones: [{ zone: "corp.example", nameservers: ["192.168.7.2:5353"] }],
@@ -121,10 +123,12 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
         ssh: { user: "deploy", proxy: { host: "bastion.example.org", user: "jump", hostKey: HOST_KEY } },
         endpoint: {
             ...sample.endpoint,
-            // Where no other text is tried that it must differ from: names of hosts, the cluster's domain.
+            // In this cluster, because the value must differ from the host names and the DNS domain, which other
+            // clusters test.
             ...(index === 1 && { name: "api.example.org" }),
             ingress: [{ name: "web", port: 80, protocol: "http", checkPath: "/up" }],
-            // Not where names of hosts are tried: another name would be refused for being missed here.
+            // Not in the cluster that tests host names, because a renamed host would be refused for missing from this
+            // list.
             ...(index === 1 && { ingressHosts: [worker!.name] }),
             certificateNames: ["k8s.example.org"],
         },
@@ -141,7 +145,7 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
         apiServer: {
             ...EXTRAS,
             apiAudiences: ["vault"],
-            // Not in one cluster: the same URL in both is one flag.
+            // In separate clusters, because the same URL in both keys would render as one flag.
             ...(index === 0 && { serviceAccountIssuer: "https://issuer.example.org" }),
             ...(index === 2 && { acceptedIssuers: ["https://previous.example.org"] }),
             oidc: [
@@ -151,7 +155,7 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
                     ca: testAuthority().pem,
                     groupsClaim: "groups",
                     requiredClaims: { hd: "example.org" },
-                    // Not where claims are tried: an expression replaces its claim.
+                    // Not in the cluster that tests OIDC claims, because an expression replaces its claim.
                     ...(index === 1 && {
                         usernameExpression: "claims.sub",
                         groupsExpression: "claims.groups",
@@ -164,7 +168,7 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
         controllerManager: EXTRAS,
         scheduler: EXTRAS,
         etcd: EXTRAS,
-        // Not where a pool's fields are tried: the same name in both is one field.
+        // Not in the cluster that tests a pool's fields, because the same name in both would render as one field.
         ...(index === 1 && { kubelet: { extraConfig: { topologyManagerPolicy: "none" } }, containerd: CONTAINERD }),
         ...(index === 2 && DEFAULT_RUNTIME),
         security: { preset: "hardened", podSecurity: "restricted", privilegedNamespaces: ["storage"] },

@@ -10,11 +10,11 @@ export const VALUE = "{value}";
 export interface StringKey {
     readonly path: readonly Step[];
     readonly schema: z.core.$ZodType;
-    /** Its default. */
+    /** The key's default value. */
     readonly byDefault: unknown;
 }
 
-/** As much of zod's definitions as this reads. */
+/** The fields of zod's schema definitions that this file reads. */
 interface Definition {
     readonly type: string;
     readonly shape?: Readonly<Record<string, z.core.$ZodType>>;

@@ -3,7 +3,7 @@ import type { HostFile, HostScript } from "../../../steps/hostScript";
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[\w+/=\n]+-----END CERTIFICATE-----\n/g;
 
-/** Marks that end a word, a text, a block or a line in one of the formats that are written line by line. */
+/** Characters that delimit a word, a string, a block or a line in the line-based file formats. */
 const OTHERS = /[^"'`#\\{}[\]]/g;
 
 /** In a unit, systemd also expands `%n` and `$NAME`, and `;` starts another command. */
@@ -23,7 +23,7 @@ const known = new Map<string, string>();
 export function structureOf({ step, settings = {}, files = [] }: HostScript): readonly string[] {
     const lists = Object.entries(settings).filter(([, value]) => typeof value === "object");
     return [
-        // A field of kubelet's may be any text.
+        // A kubelet configuration field may be any string.
         ...(step === "kubelet"
             ? [JSON.stringify(valueStructure(parse(String(settings["declared"]), { version: "1.1" })))]
             : []),
@@ -33,9 +33,9 @@ export function structureOf({ step, settings = {}, files = [] }: HostScript): re
             return `${name}: ${JSON.stringify((value as readonly string[]).map(lines))}`;
         }),
         ...files.map((file) => {
-            // It is named after its store, and may hold any number of certificates, but nothing else.
+            // A store's CA file is named after the store, and may contain only certificates.
             if (/\/ca-[a-z0-9-]+\.crt$/.test(file.path)) return `a CA: ${file.content.replace(CERTIFICATE, "")}`;
-            // Its content is the operator's own.
+            // The operator supplies this file's whole content.
             if (file.path.includes("/quorate/files/")) return "an extra file";
             if (file.path.includes("/50-quorate-")) return "a drop-in";
             if (file.path.includes("/40-quorate-")) return linesOf(file.content.replace(TOML_STRING, "text")).join();

@@ -24,7 +24,7 @@ const inventory = clusterInventory(configWith(), "");
 const { folder: _, ...store } = sampleBackups().store;
 const STORES = { offsite: { store, env: {} } };
 
-/** What Pulumi is given for a configuration. @throws ConfigError */
+/** The Kubernetes objects that a configuration renders. @throws ConfigError */
 function objects(input: unknown): unknown {
     const { cluster, ingress, ingressClass, applications, backups } = parseWorkloadsConfig(input);
     return [

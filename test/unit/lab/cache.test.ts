@@ -28,7 +28,7 @@ describe("lab cache", () => {
         assert.equal(statSync(entry).mode & 0o777, 0o755);
     });
 
-    it("leaves nothing behind when making an entry fails", async () => {
+    it("leaves nothing behind when creating an entry fails", async () => {
         await assert.rejects(
             ensureCached("image-1", async (directory) => {
                 await writeFile(path.join(directory, "half"), "");
@@ -39,7 +39,7 @@ describe("lab cache", () => {
         assert.deepEqual(readdirSync(lab.path("cache")), []);
     });
 
-    it("succeeds if another run created the entry meanwhile", async () => {
+    it("succeeds if another run created the entry concurrently", async () => {
         const entry = await ensureCached("image-1", async () => {
             await ensureCached("image-1", (directory) => writeFile(path.join(directory, "theirs"), ""));
         });

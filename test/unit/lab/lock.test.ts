@@ -26,7 +26,7 @@ describe("lab lock", () => {
         assert.equal(await whileLocked(async () => "again"), "again");
     });
 
-    it("takes over from a process that is gone, even when its number is used again", async () => {
+    it("takes over from a dead process, even if its PID was reused", async () => {
         for (const dead of ["4194305 1", `${process.pid} 1`, ""]) {
             writeFileSync(file(), dead);
             await whileLocked(async () => assert.notEqual(readFileSync(file(), "utf8"), dead));

@@ -47,14 +47,14 @@ describe("lab machine", () => {
         ["a real disk under its state", { stateOnOverlay: true }, /QUORATE_LAB_STATE/],
     ];
     for (const [what, facts, expected] of lacking) {
-        it(`says what to do when the machine lacks ${what}`, () => {
+        it(`gives advice when the machine lacks ${what}`, () => {
             const texts = refusals(facts);
             assert.equal(texts.length, 1);
             assert.match(texts[0]!, expected);
         });
     }
 
-    it("names everything that is missing at once", () => {
+    it("lists everything that is missing in one error", () => {
         assert.equal(refusals({ memoryBytes: 0, freeBytes: { cache: 0, state: 0 }, stateOnOverlay: true }).length, 3);
     });
 
@@ -75,7 +75,7 @@ describe("lab machine", () => {
         assert.deepEqual(refusals({ kernel: { ...good.kernel, nf_tables: undefined } }), []);
     });
 
-    it("says which fallbacks it uses", () => {
+    it("reports which fallbacks it uses", () => {
         const texts = machineFindings({ ...good, cgroupVersion: 1, sysResource: false }).map(({ text }) => text);
         assert.ok(texts.some((text) => /cgroup version 1 mode/.test(text)));
         assert.ok(texts.some((text) => /oom_score_adj/.test(text)));

@@ -18,7 +18,7 @@ describe("lab process", () => {
         });
     });
 
-    it("says what could not be started", async () => {
+    it("names a command that could not be started", async () => {
         await assert.rejects(run("no-such-program", []), /cannot start no-such-program/);
     });
 

@@ -52,7 +52,7 @@ describe("the profile of a lab", () => {
         assert.equal(await labProfile(), profiles.five);
     });
 
-    it("has 24 workers in `large`, and a PDB that lets them go in batches", () => {
+    it("has 24 workers in `large`, and a PDB that allows draining them in batches", () => {
         const hosts = labHosts.map((host) => ({ ...host, hostKey: testKey().publicLine }));
         const cluster = labClusterConfig(hosts, "0".repeat(64), true, profiles.large);
         assert.equal(parseClusterConfig(cluster).hosts.filter(({ role }) => role === "worker").length, 24);

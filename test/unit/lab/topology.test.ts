@@ -25,11 +25,11 @@ describe("lab topology", () => {
         }
     });
 
-    it("leaves room for the bridge port's name, which the kernel limits to 15 characters", () => {
+    it("keeps names short enough for the bridge port's name, which the kernel limits to 15 characters", () => {
         for (const { name } of labHosts) assert.ok(`vb-${name}`.length <= 15);
     });
 
-    it("names all hosts when asked for one that does not exist, as a usage error", () => {
+    it("lists all hosts in the usage error for an unknown host", () => {
         assert.throws(
             () => findHost("w99"),
             (error: LabError) => error.exitStatus === 2 && /w99.*lb1.*cp5.*w5/.test(error.message),

@@ -70,8 +70,8 @@ describe("a network", () => {
         );
     });
 
-    it("overlaps another exactly when they share an address, whichever is asked", () => {
-        // Small numbers, so that both answers are common.
+    it("overlaps another exactly when they share an address, in either order", () => {
+        // Small numbers, so that both results are common.
         const small = fc
             .tuple(fc.nat(63), fc.integer({ min: 26, max: 32 }))
             .map(([number, prefix]) => ({ first: Math.floor(number / size(prefix)) * size(prefix), prefix }));

@@ -127,7 +127,7 @@ describe("a field of a cluster's configuration", () => {
         assert.notEqual(problem?.path, "");
     });
 
-    it("that is wrong is named by its key path, all at once", () => {
+    it("that is invalid is named by its key path, with all errors reported together", () => {
         const wrong: Change = (input) => {
             set(input, ["hosts", 0, "address"], "lb1");
             set(input, ["hosts", 2, "role"], "master");
@@ -141,7 +141,7 @@ describe("a field of a cluster's configuration", () => {
         );
     });
 
-    it("does not hide what is wrong between the others", () => {
+    it("that is invalid does not hide cross-field errors between the others", () => {
         refuses(
             (input) => {
                 set(input, ["etcd"], { heartbeatInterval: "soon" });

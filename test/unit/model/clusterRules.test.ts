@@ -152,7 +152,7 @@ describe("the endpoint", () => {
         );
     });
 
-    it("gives each frontend a port of its own", () => {
+    it("gives each frontend a unique port", () => {
         const change: Change = (input) =>
             (input.endpoint.ingress = [
                 { name: "web", port: 6443 },
@@ -170,7 +170,7 @@ describe("the endpoint", () => {
         refuses((input) => (input.endpoint.ingress = [{ name: "web", port: 8404 }]), ["endpoint.ingress[0].port"]);
     });
 
-    it("gives each frontend a name of its own", () => {
+    it("gives each frontend a unique name", () => {
         const change: Change = (input) =>
             (input.endpoint.ingress = [
                 { name: "k8s-api", port: 80 },
@@ -224,7 +224,7 @@ describe("versions", () => {
 });
 
 describe("rules between fields", () => {
-    it("report everything that is wrong at once", () => {
+    it("report all errors together", () => {
         const paths = problemsOf(
             inputWith((input) => {
                 without("cp3", "lb2")(input);

@@ -33,7 +33,7 @@ describe("containerd's settings", () => {
         }
     });
 
-    it("have no warning when they are right", () => {
+    it("have no warning when they are valid", () => {
         const runtimes = { gpu: { options: { BinaryName: "/bin/gpu" } }, second: {} };
         const dropIns = { own: "[debug]\nlevel = 'info'", none: "", large: "limit = 9223372036854775807" };
         assert.equal(warningsOf({ runtimes, dropIns }), "");

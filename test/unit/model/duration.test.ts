@@ -53,7 +53,7 @@ describe("a duration", () => {
         );
     });
 
-    it("rounds up to whole seconds, so that nothing ends early", () => {
+    it("rounds up to whole seconds, so that no timeout expires early", () => {
         assert.equal(Duration.parse("1ms").wholeSeconds, 1);
         assert.equal(Duration.parse("2s").wholeSeconds, 2);
         assert.equal(Duration.parse("2001ms").wholeSeconds, 3);

@@ -91,7 +91,7 @@ describe("ports", () => {
         configWith(onControlPlanes);
     });
 
-    it("may be those of load balancers on control planes, if the ingress controller runs on workers", () => {
+    it("may match those of load balancers on control planes, if the ingress controller runs on workers", () => {
         configWith((input) => {
             onControlPlanes(input);
             ingress({ port: 80 })(input);
@@ -100,7 +100,7 @@ describe("ports", () => {
         });
     });
 
-    it("may be those of components that the host does not run", () => {
+    it("may match those of components that the host does not run", () => {
         configWith((input) => {
             ingress({ port: 80, targetPort: 6443 }, { port: 22, targetPort: 2222 })(input);
             input.ssh = { port: 2200 };

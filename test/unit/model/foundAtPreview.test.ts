@@ -225,7 +225,7 @@ describe("names", () => {
 });
 
 describe("all of these problems", () => {
-    it("are reported at once", () => {
+    it("are reported together", () => {
         refuses(
             (input) => {
                 input.pools = [{ name: "gpu", taints: [{ key: "gpu only", effect: "NoSchedule" }] }];

@@ -11,7 +11,7 @@ import { clusterInventory } from "../../../steps/cluster/inventory";
 const read = (path) => readFileSync(join(__dirname, "../../..", path), "utf8");
 const OWN = { name: "db", apiVersion: "apps/v1", kind: "StatefulSet", expression: "true" };
 
-/** From the stack file through the stored inventory. */
+/** Parses health checks from a stack file, and reads them back from the stored inventory. */
 function checksOf(healthChecks) {
     const config = parseClusterConfig({
         ...parse(read("examples/Pulumi.small.yaml")).config["quorate:cluster"],
@@ -91,7 +91,7 @@ describe("health checks", () => {
             [{}, postgres(2, "Cluster in healthy state"), postgres(3, "Switchover in progress")],
         ],
     ])
-        it(`tell healthy from degraded in ${name}`, () => {
+        it(`distinguish healthy from degraded in ${name}`, () => {
             const failure = compileCondition(checksOf(undefined)[name].expression);
             for (const object of healthy) assert.equal(failure(object), undefined);
             for (const object of unhealthy) assert.ok(failure(object), JSON.stringify(object));

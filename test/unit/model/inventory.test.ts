@@ -18,7 +18,7 @@ function problems(input: unknown) {
 }
 
 describe("an inventory", () => {
-    it("of a newer schema is refused with both versions and what to do", () => {
+    it("of a newer schema is refused with both versions and advice", () => {
         const [problem, ...others] = problems({ ...sample(), schemaVersion: INVENTORY_SCHEMA_VERSION + 1 });
         assert.deepEqual(others, []);
         assert.deepEqual(problem, {

@@ -31,7 +31,7 @@ describe("a leave request", () => {
         assert.equal(request.privateKey, undefined);
     });
 
-    it("is refused with every problem at once", () => {
+    it("is refused with all problems together", () => {
         const broken = JSON.stringify({
             purpose: "leave",
             host: { name: "W3; reboot", address: "x", role: "king", ssh: {} },

@@ -14,7 +14,7 @@ describe("quorate's version", () => {
             assert.equal(version, QUORATE_VERSION);
     });
 
-    it("is later than every released one, so that `quorate status` tells them apart", () => {
+    it("is later than every released one, so that `quorate status` can distinguish them", () => {
         for (const { version: released } of RELEASED_COMMITS)
             assert.equal(Version.parse(QUORATE_VERSION).compare(Version.parse(released)), 1, released);
     });

@@ -3,7 +3,7 @@ import { type ClusterConfigInput, parseClusterConfig } from "../../../model/clus
 import { ConfigError, type ConfigProblem } from "../../../model/configError";
 import { inputWith } from "./sampleConfig";
 
-/** The problems of a configuration. Fails if there are none. */
+/** Returns the validation errors of an invalid configuration. Fails if there are none. */
 export function problemsOf(input: unknown): readonly ConfigProblem[] {
     try {
         parseClusterConfig(input);
@@ -21,7 +21,7 @@ export function refuses(change: Change, paths: readonly string[], message = /./)
     assert.match(problems[0]?.message ?? "", message);
 }
 
-/** A change of the sample. */
+/** A change to the sample configuration. */
 export type Change = (input: ClusterConfigInput) => void;
 
 /** A description, a change, the path of its one problem, and the expected message. */

@@ -39,7 +39,7 @@ describe("the snapshot settings", () => {
         );
     });
 
-    it("alarm after two intervals by default", () => {
+    it("alert after two missed intervals by default", () => {
         assert.equal(alarmAge(configWith(snapshots({ interval: "6h" })).snapshots).wholeSeconds, 12 * 3600);
         assert.equal(alarmAge(configWith(snapshots({ alarmAge: "90m" })).snapshots).wholeSeconds, 5400);
         refuses(snapshots({ alarmAge: "1h" }), ["snapshots.alarmAge"], / is not longer than snapshots\.interval /);

@@ -64,7 +64,7 @@ describe("a configuration as people write it", () => {
         ["network.hosts", "126.0.0.0/7", /overlaps 127\.0\.0\.0\/8/],
         ["network.pods", "169.0.0.0/8", /overlaps 169\.254\.0\.0\/16/],
     ] as const) {
-        it(`says what to write for ${path}: ${JSON.stringify(written)?.slice(0, 40)}`, () => {
+        it(`suggests the correct spelling for ${path}: ${JSON.stringify(written)?.slice(0, 40)}`, () => {
             const messages = problemsOf(withValue(path, written)).map(({ message }) => message);
             assert.match(messages.find((message) => says.test(message)) ?? messages.join("\n"), says);
         });

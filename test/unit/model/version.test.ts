@@ -32,7 +32,7 @@ describe("a version", () => {
         );
     });
 
-    it("is ordered by number, not by letter", () => {
+    it("is ordered numerically, not lexically", () => {
         assert.equal(Version.parse("1.9.0").compare(Version.parse("1.10.0")), -1);
         fc.assert(
             fc.property(versions, versions, (left, right) => {

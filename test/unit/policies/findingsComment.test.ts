@@ -10,7 +10,7 @@ const event = (policyName: string, enforcementLevel: string, message: string) =>
     JSON.stringify({ sequence: 1, policyEvent: { policyName, enforcementLevel, message } });
 
 describe("comment on a pull request", () => {
-    it("says that nothing was found", () => {
+    it("states that nothing was found", () => {
         const log = '{"sequence":0,"preludeEvent":{"config":{}}}\n{"sequence":1,"cancelEvent":{}}\n';
         assert.equal(findingsComment(log, RULES), "### Policy pack quorate-ha: no findings\n");
     });
@@ -42,7 +42,7 @@ describe("comment on a pull request", () => {
         assert.ok(comment.includes("- \\[a\\](b) \\<b\\> \\*c\\* web@<!-- -->sha256 \\| ("), comment);
     });
 
-    it("is made by an example workflow whose scripts exist", () => {
+    it("is posted by an example workflow whose scripts exist", () => {
         const text = readFileSync(path.join(root, "examples/policies/pull-request.yml"), "utf8");
         const { jobs } = parse(text) as { jobs: { policies: { steps: readonly { run?: string }[] } } };
         const scripts = jobs.policies.steps.map(({ run }) => run ?? "").join("\n");

@@ -41,7 +41,7 @@ function stacksWithUnknownParts(stack = goodStack()): readonly (readonly GraphRe
     );
 }
 
-describe("rules on a stack that does everything right", () => {
+describe("policy rules on a stack without faults", () => {
     for (const rule of RULES) {
         it(`${rule.name} finds nothing, and has something to check`, () => {
             assert.deepEqual(findingsOf(rule, goodStack()), []);
@@ -74,7 +74,7 @@ const selecting = (operator: string, ...values: string[]) => ({
 });
 const silent = { ...container, lifecycle: undefined };
 
-/** Stacks in which one value is all that prevents a finding. */
+/** Stacks in which a single value prevents a finding. */
 const BARELY_GOOD: Record<string, readonly GraphResource[]> = {
     "load balancers on standard input": ["lb1", "lb2"].map((name) => command(name, { stdin: haproxy() })),
     "a short grace period with fast kubelets": [

@@ -12,7 +12,7 @@ export function resource(type: string, name: string, properties: Value, options:
     return { urn, type, name, properties, protect: false, deleteBeforeReplace: false, ...options };
 }
 
-/** A command on a host that is pinned. */
+/** A remote Command resource with a pinned host key. */
 export function command(name: string, properties: Fields, options?: Options): GraphResource {
     return resource("command:remote:Command", name, { connection: pinned(name), ...properties }, options);
 }
@@ -100,7 +100,7 @@ export function autoscaler(target: string, spec: Fields = { minReplicas: 3 }): G
     });
 }
 
-/** A backend of API servers as HAProxy reads it. */
+/** An HAProxy configuration with a backend of API servers. */
 export function haproxy({ path = "/readyz", check = "check check-ssl verify none inter 1s fall 2" } = {}): string {
     return [
         "defaults",
@@ -131,7 +131,7 @@ export function kubeadm({
     ].join("\n");
 }
 
-/** Pods with a proxy beside the application. */
+/** A pod spec with a proxy sidecar. */
 function withSidecar(): Value {
     return podSpec({}, { initContainers: [{ ...container, name: "proxy", restartPolicy: "Always" }] });
 }

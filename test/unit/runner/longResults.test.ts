@@ -11,7 +11,7 @@ const recorded = (...runs: readonly [string, Partial<Run>][]): Results =>
     Object.fromEntries(runs.map(([name, run]) => [name, { ...PASS, ...run }]));
 
 describe("results of long tests", () => {
-    it("spare a test only if its last run passed whole, on the same code", () => {
+    it("skip a test only if its last run was complete and passed, on the same code", () => {
         const results = recorded(
             ["done", { commit: "bbbbbbbb+" }],
             ["failed", { failed: 1 }],

@@ -11,7 +11,7 @@ import { HOST_KEY, configWith } from "../model/sampleConfig";
 const SECRET = "wJalrXUtnFEMI/K7MDENG";
 const S3 = { endpoint: "https://s3.example.org", bucket: "etcd", accessKeyId: "AK1" };
 
-/** The outputs of the cluster's stack. */
+/** The outputs that the cluster's stack passes to the workloads stack. */
 function handedOn(proxy: { https?: string } = {}, more = {}) {
     const config = configWith((input) => {
         input.proxy = proxy;

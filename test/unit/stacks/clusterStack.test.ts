@@ -140,7 +140,7 @@ describe("the cluster stack", () => {
         it("runs with a stored private key", () => up({ ...settings, "quorate:sshPrivateKey": testKey().privateKey }));
     });
 
-    it("exports the inventory in the clear and the kubeconfig as a secret", async () => {
+    it("exports the inventory in plaintext and the kubeconfig as a secret", async () => {
         const { inventory, kubeconfig } = await up(cluster(sampleInput()));
         assert.ok(inventory && kubeconfig);
         assert.equal(parseInventory(await known(inventory)).clusterName, "sample");
@@ -216,7 +216,7 @@ describe("the cluster stack", () => {
         );
     });
 
-    it("says how to write the configuration of a cluster where there is none", async () => {
+    it("explains how to write a cluster configuration if there is none", async () => {
         await assert.rejects(up({}), /quorate:cluster: is missing; .*`quorate init --stack test`/);
     });
 

@@ -31,7 +31,7 @@ describe("Skipper behind the load balancers", () => {
         return proxyWarnings(workloads, clusterInventory(config, ""));
     };
 
-    it("is accepted if they lead only to it", () => {
+    it("is accepted if they route only to it", () => {
         assert.deepEqual(warnings([{ name: "web", port: 80 }]), []);
         assert.deepEqual(warnings([{ name: "web", port: 80, targetPort: 8080 }], 8080), []);
     });
@@ -49,7 +49,7 @@ describe("Skipper behind the load balancers", () => {
         assert.deepEqual(warnings(undefined, 80, "haproxy", "hardened"), []);
     });
 
-    it("is refused on a port to which none leads", () => {
+    it("is refused on a port to which none of them routes", () => {
         assert.throws(
             () => warnings([{ name: "web", port: 80, targetPort: 8080 }]),
             /ingress\.port: 80, but the load balancers forward to port 8080 of the ingress hosts; use that port, or change/,

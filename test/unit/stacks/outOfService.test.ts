@@ -41,7 +41,7 @@ describe("a host that is out of service", () => {
             assert.deepEqual([...joiningHosts(configWith(), clusterInventory(verified, "sha256:00"))], joins);
         });
 
-    it("is no place for CoreDNS, which must survive the drain of another worker", () => {
+    it("does not count as a node for CoreDNS, which must survive the drain of another worker", () => {
         const toleration = /"node-role.kubernetes.io\/control-plane","operator":"Exists"/;
         assert.doesNotMatch(JSON.stringify(corednsObjects(configWith())), toleration);
         assert.match(JSON.stringify(corednsObjects(out("w3"))), toleration);

@@ -11,7 +11,7 @@ const { defaultErrorMessage } = sdkErrors as unknown as { defaultErrorMessage(er
 
 const SDK_FRAME = "    at async Stack.initializeAndRegisterOutputs (/site/node_modules/@pulumi/resource.ts:1598:22)";
 
-describe("an error that ends the program", () => {
+describe("an error that terminates the program", () => {
     it("prints only its message for a configuration error", () => {
         const shown = programError(new ConfigError("quorate:cluster", [{ path: "name", message: "is missing" }]));
         assert.ok(pulumi.RunError.isInstance(shown));

@@ -151,7 +151,7 @@ describe("a changed configuration", () => {
         assert.deepEqual([external?.path, others], ["etcd.topology", []]);
         assert.match(external?.message ?? "", /revert to stacked\. .*`quorate import` there$/);
         const compact = refused(onControlPlanes).find(({ path }) => path === "endpoint.placement");
-        // A restore wants the old cluster's address, which that one still has.
+        // A restore needs the old cluster's address, which is still in use.
         assert.match(compact?.message ?? "", /revert to own-hosts\. .*its own.*`quorate import` there$/);
     });
 
@@ -218,7 +218,7 @@ describe("a changed configuration", () => {
         assert.deepEqual(on("cp1", "w1"), []);
     });
 
-    it("is refused with everything at once", () => {
+    it("is refused with all reasons together", () => {
         const paths = refusedBeforeAdoption((input) => {
             input.name = "other";
             input.versions.kubernetes = "v1.36.4";
@@ -246,7 +246,7 @@ describe("a changed configuration", () => {
     });
 });
 
-describe("the holder of the cluster's identity", () => {
+describe("the control plane that holds the cluster's CA and keys", () => {
     it("is the first control plane of a new cluster", () => {
         assert.equal(identityHolder(configWith(), undefined).name, "cp1");
     });
@@ -284,7 +284,7 @@ describe("the holder of the cluster's identity", () => {
     });
 });
 
-/** The sample with these hosts reinstalled. */
+/** The sample configuration with these hosts reinstalled. */
 const anew =
     (...names: readonly string[]) =>
     (input: ClusterConfigInput) => {
@@ -302,7 +302,7 @@ describe("a reinstalled control plane", () => {
     });
 });
 
-describe("the hosts that have still to join", () => {
+describe("the hosts that have not joined yet", () => {
     it("are all nodes of a new cluster", () => {
         assert.deepEqual([...joiningHosts(configWith(), undefined)], ["cp1", "cp2", "cp3", "w1", "w2", "w3"]);
     });

@@ -61,7 +61,7 @@ describe("new machines for several hosts", () => {
         assert.throws(() => preview(on("cp1 cp2 cp3", newKey), five), LOST);
     });
 
-    it("are accepted with new names and addresses, because the previous machines stay until the end", () => {
+    it("are accepted with new names and addresses, because the previous machines stay until the update finishes", () => {
         preview(on("cp2 cp3", (host) => [newName(host), newAddress(host)]));
     });
 

@@ -66,7 +66,7 @@ export class BashHost {
         return path.join(this.root, hostPath);
     }
 
-    /** The text with each of a host's paths replaced by its path on this machine. */
+    /** Rewrites each host path in a text to its location in the host's directory. */
     moved(text: string): string {
         // The root itself may be under one of these paths.
         return text.replaceAll(HOST_PATHS, (found, _, at) =>
@@ -151,7 +151,7 @@ export class BashHost {
         chmodSync(this.at(`/fakes/${name}`), 0o755);
     }
 
-    /** Calls of faked programs, in order, with the host's own paths. */
+    /** The calls of the fake programs, in order, with paths as the host sees them. */
     calls(): readonly string[] {
         return existsSync(this.at("/calls")) ? this.read("/calls").trimEnd().split("\n") : [];
     }

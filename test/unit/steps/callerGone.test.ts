@@ -19,7 +19,7 @@ exec 4>&2
 echo began
 wait_for 60 "the moon" false`;
 
-describe("a step that waits when its SSH session ends", () => {
+describe("a waiting step whose SSH session closes", () => {
     let host: LoginHost;
     before(function () {
         if (process.platform !== "linux") this.skip();
@@ -37,7 +37,7 @@ describe("a step that waits when its SSH session ends", () => {
                 const [input, output] = ["input", "output"].map((name) => path.join(host.home, name));
                 assert.ok(input && output);
                 writeFileSync(input, remoteInput(WAITS));
-                // Stands in for sshd, whose session process exits with the connection.
+                // Simulates sshd, whose session process exits with the connection.
                 const session = spawn("/bin/bash", [
                     "--norc",
                     "-c",

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { hostname } from "node:os";
 import { bashHost } from "./bashHost";
 
-describe("limited", () => {
+describe("the shell function `limited`", () => {
     const host = bashHost();
 
-    it("lets a command exit by itself, with its input, output and exit code", () => {
+    it("lets a command finish, with its input, output and exit code", () => {
         const body =
             'said=$(echo hello | limited 20 cat); changed "$said"; limited 20 bash -c "exit 7" || changed "code $?"';
         assert.deepEqual(host().changes({ body }), ["hello", "code 7"]);
@@ -25,7 +25,7 @@ describe("limited", () => {
     });
 });
 
-describe("wait_for @slow", () => {
+describe("the shell function wait_for @slow", () => {
     const host = bashHost();
 
     it("continues as soon as the condition holds", () => {

@@ -6,7 +6,7 @@ import { bashHost } from "./bashHost";
 describe("the drill disk-full", () => {
     const host = bashHost();
 
-    /** Why the host cannot have it, without and with its name on the command line. */
+    /** Why the fault cannot be injected on the host, without and with its name on the command line. */
     function obstacles({ isContainer = false, hasOwnDisk = false }): string[] {
         host().fake("systemd-detect-virt", String(isContainer));
         host().fake("findmnt", hasOwnDisk ? "echo /" : "exit 1");

@@ -66,7 +66,7 @@ describe("the etcd watchdog's probe", () => {
         assert.equal(handshakes, 2);
     });
 
-    it("tells slow from hung members concurrently, and reconnects after a timeout", async () => {
+    it("distinguishes slow from hung members concurrently, and reconnects after a timeout", async () => {
         const late: RequestListener = (...exchange) => void setTimeout(ready, 1150, ...exchange);
         const members = `${await member([ready, hung, ready])} ${await member([ready, late, ready])} ${await member([ready])}`;
         const shown = await run(20, `show ${members}; seconds=2; show ${members}; seconds=20; show ${members}`);
@@ -85,7 +85,7 @@ describe("the etcd watchdog's probe", () => {
         ]);
     });
 
-    it("reconnects at once to a member that has closed the connection, and leaks no file descriptor", async () => {
+    it("reconnects immediately to a member that has closed the connection, and leaks no file descriptor", async () => {
         const closing = await member([(request, response) => void response.end("ok\n", () => request.socket.end())]);
         const round = `show ${closing}; cat <&"\${responses[${closing}]}"; open=(/proc/$$/fd/*); echo \${#open[@]}`;
         const shown = await run(20, `for _ in 1 2 3; do ${round}; done`);

@@ -5,9 +5,9 @@ export interface FakeMember {
     readonly name: string;
     readonly address: string;
     readonly learner?: boolean;
-    /** Added, and its process has never run. */
+    /** The member was added, but its process has never started. */
     readonly unstarted?: boolean;
-    /** Its process is gone. */
+    /** The member's process has exited. */
     readonly dead?: boolean;
 }
 
@@ -41,7 +41,7 @@ export function fakeCluster(host: BashHost, { members = [], nodes = [] }: FakeCl
     host.fake("curl");
 }
 
-/** Members by name, each with what it is. */
+/** The state of each etcd member, by name. */
 export function membersOf(host: BashHost): Readonly<Record<string, string>> {
     const lines = host.read(MEMBERS).split("\n").filter(Boolean);
     return Object.fromEntries(
@@ -61,7 +61,7 @@ export const nodesOf = (host: BashHost) =>
 
 export const tokensOf = (host: BashHost) => host.read(TOKENS).split("\n").filter(Boolean);
 
-/** id, name, address, started, alive, learner. */
+/** A member's line in the fake's state: ID, name, address, started, alive, learner. */
 function memberLine({ name, address, learner, unstarted, dead }: FakeMember): string {
     const alive = !dead && !unstarted;
     return `${idOf(address)}|${unstarted ? "" : name}|${address}|${!unstarted}|${alive}|${learner ?? false}\n`;

@@ -11,7 +11,7 @@ import { statefulArgs, workloadArgs } from "../components/workload/sampleArgs";
 import { configWith } from "../model/sampleConfig";
 import { type Replicas, type SimNode, SmallScheduler } from "./smallScheduler";
 
-/** The sample's cluster with so many of its workers and control planes. */
+/** The sample cluster with the given numbers of workers and control planes. */
 function cluster(workers: number, controlPlanes = 3, change: (input: ClusterConfigInput) => void = () => undefined) {
     return configWith((input) => {
         const of = (role: string) => input.hosts.filter((host) => host.role === role);
@@ -84,7 +84,7 @@ describe("cluster DNS", () => {
         }
     });
 
-    it("is on two nodes while one of two workers is away", () => {
+    it("is on two nodes while one of two workers is drained", () => {
         const config = cluster(2);
         const scheduler = new SmallScheduler(nodesOf(config), dns(config));
         assert.ok(scheduler.drain("w1"));
@@ -110,7 +110,7 @@ describe("cluster DNS", () => {
 });
 
 describe("workloads on two workers", () => {
-    it("find room for all replicas while either is away", () => {
+    it("can schedule all replicas while either worker is drained", () => {
         const config = cluster(2);
         const { deployment, budget } = workloadObjects(parseWorkload("shop", workloadArgs()));
         const { template, replicas = 0 } = deployment.spec;

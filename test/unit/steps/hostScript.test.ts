@@ -13,7 +13,7 @@ const text = fc
     )
     .filter((value) => !value.includes("\0"));
 
-/** Many at once: a shell takes longer to start than to read them. */
+/** Generates many arguments per run, because a shell takes longer to start than to read them. */
 const many = fc.array(text, { minLength: 50, maxLength: 100 });
 
 const script = { step: "test", body: "true" };
@@ -21,7 +21,7 @@ const script = { step: "test", body: "true" };
 describe("a quoted word", () => {
     const host = bashHost();
 
-    it("reaches a program as it was, whatever it holds", () => {
+    it("reaches a program unchanged, whatever it contains", () => {
         fc.assert(
             fc.property(many, (words) => {
                 const { stdout } = host().run(`printf '%s\\0' ${words.map(shellQuote).join(" ")}`);
@@ -38,7 +38,7 @@ describe("a quoted word", () => {
     });
 });
 
-describe("the text of a step", () => {
+describe("the rendered script of a step", () => {
     const host = bashHost();
 
     it("gives the body its settings as variables, lists as arrays", () => {
@@ -56,7 +56,7 @@ describe("the text of a step", () => {
         );
     });
 
-    it("puts files into place as they are, with a line end", () => {
+    it("writes files unchanged, with a final newline", () => {
         const target = (index: number) => `/etc/quorate test/it's ${index}.conf`;
         fc.assert(
             fc.property(many, (contents) => {
@@ -78,7 +78,7 @@ describe("the text of a step", () => {
         assert.deepEqual(host().changes({ settings: { list: [] }, body }), []);
     });
 
-    it("ends a file with a line that the file does not contain", () => {
+    it("terminates a here-document with a delimiter that the file does not contain", () => {
         const file = { path: "/etc/x", mode: "0644", content: "a\nQUORATE_FILE\nQUORATE_FILE_" };
         assert.match(renderHostScript({ ...script, files: [file] }), /<<'QUORATE_FILE__'\na\n.*\n.*\nQUORATE_FILE__\n/);
     });

@@ -36,7 +36,10 @@ describe("injecting a fault", () => {
 describe("killing a unit", () => {
     const host = bashHost();
 
-    /** Why the host cannot have the fault. The unit's process is the check's own shell, and a check sends no signal. */
+    /**
+     * Why the fault cannot be injected on the host. The unit's process is the check's own shell, and a check sends no
+     * signal.
+     */
     function obstacle(restart: string, vip?: string, definition = "") {
         host().write("/run/definition", definition);
         host().fake(

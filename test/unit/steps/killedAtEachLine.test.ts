@@ -27,7 +27,7 @@ describe("a step killed at each of its lines", () => {
         fails("mkdir -p /var/lib\nsaid=$(echo line >>/var/lib/log; true)");
     });
 
-    it("starts each time from the host as it was", () => {
+    it("starts each attempt from the host's original state", () => {
         host().write("/var/lib/count", "1\n");
         let runs = 0;
         assertSameEndWhenKilled(host(), "[ $(wc -l </var/lib/count) = 1 ]\n:", { check: () => runs++ });

@@ -4,11 +4,11 @@ import { type HostScript, renderHostScript } from "../../../steps/hostScript";
 import type { BashHost, Finished } from "./bashHost";
 
 export interface Killing {
-    /** What the step reads, secrets for example. */
+    /** The step's standard input, such as secrets. */
     readonly stdin?: string;
-    /** What happens to the host between the kill and the next run. */
+    /** Changes the host between the kill and the rerun. */
     readonly between?: (host: BashHost) => void;
-    /** Paths in which the end may differ from that of an undisturbed run. */
+    /** Paths whose final state may differ from that of an uninterrupted run. */
     readonly ignore?: RegExp;
     /** Hides what differs from run to run by design: random secrets, dates. */
     readonly normalise?: (content: string) => string;
@@ -22,7 +22,7 @@ export const KILL_TIMEOUT_MS = 300_000;
 /** How many kill points are tried by default. `QUORATE_KILLS=all` tries every one. */
 const KILLS = process.env["QUORATE_KILLS"] === "all" ? Infinity : 6;
 
-/** The tests' own files, and those that count a step's runs. */
+/** Files that are not compared: the test's bookkeeping, and counters of a step's runs. */
 const OWN = /^\/(fakes|programs|calls|lines.*|command|tmp$|run\/quorate\.lock$|var\/log\/quorate)/;
 
 /**
@@ -86,7 +86,7 @@ export function reboot(host: BashHost): void {
     rmSync(host.at("/run"), { recursive: true, force: true });
 }
 
-/** Lines that change nothing but a variable: tests and assignments without a substitution or a redirection. */
+/** Matches shell lines without side effects: tests and assignments that have no substitution or redirection. */
 const LOOKS_ONLY = String.raw`^((\[|\[\[|local|return|case|shift|read)( |$)|[a-z_]+=[^ ]*$)`;
 
 /** Records the host's state before a line, unless the previous line cannot have changed it. */

@@ -60,7 +60,7 @@ describe("with_proxy", () => {
         assert.deepEqual(seen(), [...ENVIRONMENT, "-", "-", ...ENVIRONMENT, "-"]);
     });
 
-    it("runs a command as it is without a proxy, and keeps its exit status", () => {
+    it("runs a command unchanged without a proxy, and keeps its exit status", () => {
         host().changes({ body: `with_proxy bash -c '${SHOW}'`, settings: { proxy: [] } });
         host().changes({ body: `with_proxy bash -c '${SHOW}'` });
         assert.deepEqual(seen(), ["-", "-"]);

@@ -15,7 +15,7 @@ import { LOGIN_SHELLS, LoginHost, REFUSING_SUDO, SUDO } from "./shells";
 
 const SECRET = "token abc\nkey déf\n";
 
-describe("the command that every host is sent", () => {
+describe("the SSH command that quorate sends to every host", () => {
     let host: LoginHost;
     before(function () {
         if (process.platform !== "linux") this.skip();
@@ -31,7 +31,7 @@ describe("the command that every host is sent", () => {
         }
     });
 
-    it("cannot be taken for sudo's prompt, or for root, if a login shell prints it", () => {
+    it("cannot be mistaken for sudo's prompt, or for root, if a login shell prints it", () => {
         for (const mark of [PASSWORD_PROMPT, READY])
             assert.equal(handshakeCommand({ mayPrompt: true }).search(mark), -1);
     });
@@ -108,7 +108,7 @@ cat`;
         assert.equal(answerOf(stdout), ".\n");
     });
 
-    it("says that bash, or sudo, is missing", () => {
+    it("reports that bash, or sudo, is missing", () => {
         host.programs = host.home;
         assert.deepEqual(host.login("/bin/sh", "root", ""), {
             code: 127,
@@ -120,7 +120,7 @@ cat`;
         assert.deepEqual([code, stderr], [127, "sudo is missing on this host; install it, or give ssh.user root\n"]);
     });
 
-    it("says what to do when sudo asks a password", () => {
+    it("gives advice when sudo asks for a password", () => {
         host.program("sudo", REFUSING_SUDO);
         const { code, stderr } = host.login("/bin/sh", "deploy", remoteInput("echo"));
         assert.equal(code, 1);

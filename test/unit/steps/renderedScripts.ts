@@ -195,7 +195,7 @@ const controlPlane = sampleInventory().hosts.find(({ name }) => name === "cp1")!
 const to = declaredRelease(configWith());
 const change = { runId: "1", from: { ...to, kubernetes: "1.35.4" }, to, restarts: release.SERVICES };
 
-/** Every script that maintenance sends, by name, as it is sent. */
+/** Every script that the CLI sends to hosts, fully rendered, by name. */
 export const SENT: readonly string[] = [
     faultScript({ kind: "hang", units: ["haproxy"] }, "10.89.0.11"),
     injectScript({ kind: "reset" }, "10.89.0.11", Duration.seconds(30)),

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { RETRY } from "../../../steps/maintenanceScript";
 import { bashHost } from "./bashHost";
 
-describe("retry", () => {
+describe("the shell function retry", () => {
     const host = bashHost();
 
     it("makes its first attempt even if the host was stalled past the deadline", () => {

@@ -14,7 +14,7 @@ const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 /** A login shell's startup files, which print and set things before a command starts. */
 const RC_FILES = [".bashrc", ".profile", ".zshenv", ".cshrc", ".tcshrc", ".config/fish/config.fish"];
 
-/** The programs of a host; `/usr/bin/env` and the like are taken from the machine, sudo is faked. */
+/** A fake host for login tests. It uses this machine's basic programs, such as `/usr/bin/env`, and a fake sudo. */
 export class LoginHost {
     readonly home = mkdtempSync(path.join(os.tmpdir(), "quorate-login-"));
     /** The host's PATH, with the test's programs first. */
@@ -36,24 +36,24 @@ export class LoginHost {
         chmodSync(path.join(this.home, name), 0o755);
     }
 
-    /** Whether the faked sudo was asked to run something. */
+    /** Whether the fake sudo was called. */
     usedSudo(): boolean {
         return existsSync(path.join(this.home, "sudo.calls"));
     }
 
-    /** The constant command, with this host's programs. */
+    /** The fixed SSH command that quorate sends to every host, adapted to this host's programs. */
     command(user: string): string {
         return this.withPrograms(remoteCommand(user));
     }
 
-    /** A command as it is sent, with this host's programs. */
+    /** Adapts a command to this host's programs. */
     withPrograms(sent: string): string {
         return sent.replaceAll(`PATH=${PATH}`, `PATH=${this.programs}`);
     }
 
     /**
-     * Hands the constant command to a login shell as sshd does, as if it were connected by SSH.
-     * @param environment of the login session
+     * Passes the fixed SSH command to a login shell, as sshd does.
+     * @param environment the login session's environment
      */
     login(shell: string, user: string, input: string | Buffer, environment: Readonly<Record<string, string>> = {}) {
         const { status, stdout, stderr } = spawnSync(shell, ["-c", this.command(user)], {

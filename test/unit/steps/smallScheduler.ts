@@ -19,7 +19,7 @@ interface PodTemplate {
     };
 }
 
-/** The objects of a workload that decide where its pods go, and how many may go at a time. */
+/** The parts of a workload that control scheduling and how many pods may be evicted at a time. */
 export interface Replicas {
     readonly template: PodTemplate;
     readonly replicas: number;
@@ -49,12 +49,12 @@ export class SmallScheduler {
         this.schedule();
     }
 
-    /** Nodes of the replicas that run. */
+    /** The nodes on which replicas are running. */
     get places(): readonly string[] {
         return [...this.placed].sort();
     }
 
-    /** Cordons a node and evicts as the budget allows. @returns whether all have gone and run elsewhere */
+    /** Cordons a node, and evicts as many pods as the PDB allows. @returns whether all its pods were rescheduled */
     drain(node: string): boolean {
         this.cordoned.add(node);
         const { replicas, maxUnavailable } = this.workload;
@@ -66,7 +66,7 @@ export class SmallScheduler {
         return this.placed.length === replicas;
     }
 
-    /** The node takes pods again. */
+    /** Makes the node schedulable again. */
     uncordon(node: string): void {
         this.cordoned.delete(node);
         this.schedule();

@@ -4,12 +4,12 @@ import path from "node:path";
 const steps = path.resolve(__dirname, "../../../steps");
 
 export interface StepFile {
-    /** Path in `steps`. */
+    /** The path relative to `steps`. */
     readonly name: string;
     readonly text: string;
 }
 
-/** Every file of the steps with this ending, for tests that read all of them. */
+/** Every file in `steps` with this extension. */
 export function stepFiles(ending: ".sh" | ".ts"): readonly StepFile[] {
     return readdirSync(steps, { recursive: true, encoding: "utf8" })
         .filter((name) => name.endsWith(ending))

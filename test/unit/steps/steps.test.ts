@@ -9,12 +9,12 @@ const file = (content: string, mode = "0644") => ({ files: [{ path: "/etc/app/ap
 describe("a step", () => {
     const host = bashHost();
 
-    it("says that it changed nothing when everything is in place", () => {
+    it("reports no change when everything is in place", () => {
         assert.deepEqual(host().changes({}), []);
         assert.equal(host().step({}).stdout, '{"changed":[]}\n');
     });
 
-    it("says what it changed, once", () => {
+    it("reports each change once", () => {
         assert.deepEqual(host().changes(file("a")), ["/etc/app/app.conf"]);
         assert.deepEqual(host().changes(file("a")), []);
     });
@@ -53,7 +53,7 @@ describe("a step", () => {
     });
 });
 
-describe("put_file", () => {
+describe("the shell function put_file", () => {
     const host = bashHost();
 
     it("changes a file whose content or mode differs", () => {
@@ -86,11 +86,11 @@ describe("put_file", () => {
     });
 });
 
-describe("is_changed", () => {
+describe("the shell function is_changed", () => {
     const host = bashHost();
     const asked = (prefix: string) => ({ ...file("a"), body: `if is_changed ${prefix}; then changed yes; fi` });
 
-    it("says whether this run changed something below a path", () => {
+    it("reports whether this run changed something below a path", () => {
         assert.deepEqual(host().changes(asked("/etc/app/")), ["/etc/app/app.conf", "yes"]);
         assert.deepEqual(host().changes(asked("/etc/app/")), []);
     });
@@ -100,7 +100,7 @@ describe("is_changed", () => {
     });
 });
 
-describe("what a step has changed", () => {
+describe("a step's list of changes", () => {
     const host = bashHost();
     const asked = { ...file("a"), body: "if is_changed /etc/app/; then changed reloaded; fi" };
 
@@ -121,7 +121,7 @@ describe("what a step has changed", () => {
         assert.deepEqual(host().changes({ body }), ["/etc/app/app.conf", "reloaded"]);
     });
 
-    it("is not another step's", () => {
+    it("is separate for each step", () => {
         host().step({ ...asked, body: "exit 1" });
         assert.deepEqual(host().changes({ ...asked, step: "other" }), []);
     });
@@ -175,7 +175,7 @@ describe("the ownership marker that a step requires", () => {
     const host = bashHost();
     const MARK = "/var/lib/quorate/owner";
 
-    it("is checked again after taking the lock, because the host may have been reset meanwhile", () => {
+    it("is checked again after taking the lock, because the host may have been reset during the wait", () => {
         host().write(MARK, "cluster=sample\nhost=w1\n");
         host().fake("flock", `rm ${host().at(MARK)}`);
         const script = { step: "test", body: "", bringsLibrary: true, ...file("a") };
@@ -187,7 +187,7 @@ describe("the ownership marker that a step requires", () => {
     });
 });
 
-describe("ensure_service", () => {
+describe("the shell function ensure_service", () => {
     const host = bashHost();
     const systemctl = (answers: Readonly<Record<string, number>>) =>
         host().fake(
@@ -197,7 +197,7 @@ describe("ensure_service", () => {
                 .join(" ")} esac`,
         );
 
-    it("enables and starts what is neither", () => {
+    it("enables and starts a service that is disabled and stopped", () => {
         systemctl({ "is-enabled": 1, "is-active": 3 });
         assert.deepEqual(host().changes({ body: "ensure_service app.service" }), [
             "app.service enabled",

@@ -28,15 +28,16 @@ describe("shell scripts", function () {
     it("are found", () => assert.ok(scripts.length > 10));
 
     for (const { name, text } of scripts) {
-        it(`${name} is bash`, () => assertBash(text));
+        it(`${name} is valid bash`, () => assertBash(text));
     }
 
     for (const [index, script] of steps().entries()) {
-        it(`the step ${script.step} is bash as it is sent, ${index + 1}`, () => assertBash(renderHostScript(script)));
+        it(`the step ${script.step} is valid bash once rendered, ${index + 1}`, () =>
+            assertBash(renderHostScript(script)));
     }
 
     for (const [index, text] of SENT.entries()) {
-        it(`${nameOf(text)} is bash as maintenance sends it, ${index + 1}`, () => assertBash(text));
+        it(`${nameOf(text)} is valid bash as the CLI sends it, ${index + 1}`, () => assertBash(text));
     }
 
     it("are all listed in renderedScripts.ts", () => {

@@ -3,7 +3,7 @@ import { parseAllDocuments } from "yaml";
 import { yamlDocuments } from "../../../steps/yaml";
 
 describe("YAML for Kubernetes' components", () => {
-    it("keeps text that version 1.1 would read as something else: a zone may be called no", () => {
+    it("quotes strings that YAML 1.1 would read as another type, such as a zone named no", () => {
         const words = ["no", "on", "y", "off", "1_000", "2001-01-01", "012", "0b1", "null", "~", "<<", "1:20"];
         const objects = words.map((zone) => ({ labels: { zone, [zone]: "" } }));
         const read = parseAllDocuments(yamlDocuments(objects), { version: "1.1" }).map((document) => document.toJS());

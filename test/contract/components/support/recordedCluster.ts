@@ -10,25 +10,25 @@ import { configWith } from "../../../unit/model/sampleConfig";
 import { RecordedProgram, plain, settled } from "./recordedProgram";
 
 const PRIVATE_KEY = "-----BEGIN OPENSSH PRIVATE KEY-----";
-/** The bootstrap token that a recorded cluster is given. */
+/** The bootstrap token that the mocks return. */
 export const TOKEN = "abcdef.0123456789abcdef";
-/** The keys that it hands to its control planes. */
+/** The CA keys and certificates that the control planes receive. */
 export const IDENTITY = "H4sIAidentity";
 const CLIENT_KEY = "client-key-data: a2V5";
-/** The kubeconfig of its administrator. */
+/** The admin kubeconfig that the mocks return. */
 export const KUBECONFIG = `    server: https://10.89.0.10:6443\n    ${CLIENT_KEY}`;
 /** All secret values. */
 export const SECRETS = [PRIVATE_KEY, TOKEN, IDENTITY, CLIENT_KEY, Buffer.from(KUBECONFIG).toString("base64")];
 
-/** Type of the steps on hosts. */
+/** The resource type of a step that runs on a host. */
 export const REMOTE = "command:remote:Command";
-/** Type of the steps on the operator's machine. */
+/** The resource type of a step that runs on the operator's machine. */
 export const LOCAL = "command:local:Command";
 
-/** The recorded cluster's own id. */
+/** The cluster ID that the mocks return. */
 export const FOUNDING = "0f1e2d3c4b5a6978";
 
-/** What its steps print. */
+/** The mocked output of each step. */
 export const outputs = {
     "sample-founding": { stdout: `${FOUNDING}\n` },
     "sample-control-plane-pki": {
@@ -40,7 +40,7 @@ export const outputs = {
     "sample-control-plane-initialise": { stdout: framed(Buffer.from(KUBECONFIG).toString("base64")) },
 };
 
-/** A connection as a step has it. */
+/** The SSH connection input of a step. */
 export interface Connection {
     readonly host: string;
     readonly user: string;
@@ -60,10 +60,10 @@ export interface RecordOptions {
     readonly snapshotSecrets?: SnapshotSecrets;
 }
 
-/** What a successful `up` of the sample cluster has recorded. */
+/** The inventory that a successful `pulumi up` of the sample cluster has exported. */
 export const RECORDED = clusterInventory(configWith(), "sha256:0a", FOUNDING);
 
-/** Records the creation of the sample cluster, changed as a test needs it. */
+/** Runs the sample cluster's program under mocks, with a test's changes, and records its resources. */
 export async function record(change?: (input: ClusterConfigInput) => void, options: RecordOptions = {}) {
     const config = configWith(change);
     const nodes = config.hosts.filter(({ role }) => role !== "load-balancer").map(({ name }) => name);
@@ -98,16 +98,16 @@ function once<T>(make: () => Promise<T>): () => Promise<T> {
     let made: Promise<T> | undefined;
     return () => (made ??= make());
 }
-/** The sample cluster as it is. */
+/** The recorded resources of the unmodified sample cluster. */
 export const usual = once(() => record());
-/** The existing sample cluster, which no host has yet to join. */
+/** The recorded resources of the sample cluster after all its hosts have joined. */
 export const settledCluster = once(() => record(undefined, { joining: [], recorded: RECORDED }));
 /** The sample cluster whose hosts are reached through a bastion. */
 export const behindBastion = once(() => record(bastion));
 /** The sample cluster with a login user who is not root. */
 export const forAdmin = once(() => record(asAdmin));
 
-/** All steps, wherever they run. */
+/** All command resources, local and remote. */
 export const commands = (program: RecordedProgram) => [...program.ofType(REMOTE), ...program.ofType(LOCAL)];
 /** The connections of all steps on hosts. */
 export const connections = (program: RecordedProgram) =>

@@ -5,21 +5,21 @@ import { framed } from "../../../fakes/remoteHost";
 const SIGNATURE = "4dabf18193072939515e22adb298388d";
 const SECRET = "1b47061264138c4ac30d75fd1eb44270";
 
-/** One resource as the engine gets it, with the options that mocks do not see. */
+/** A registered resource, including the resource options that Pulumi's mocks do not expose. */
 export interface Recorded {
     readonly type: string;
     readonly name: string;
     readonly parent: string | undefined;
     readonly options: pulumi.CustomResourceOptions;
-    /** Names of what it explicitly waits for. */
+    /** The names of the resources in its `dependsOn` option. */
     readonly dependsOn: readonly string[];
-    /** As they go over the wire: secrets are wrapped. */
+    /** The serialized inputs, in which secrets are wrapped. */
     readonly inputs: Readonly<Record<string, unknown>>;
 }
 
 /** What a program registered, and when the engine started and finished each resource. */
 export class RecordedProgram {
-    /** Resources of providers by name; a component may have the name of its only child. */
+    /** Custom resources by name. Components are left out, because one may share its name with its only child. */
     readonly resources = new Map<string, Recorded>();
     readonly components: Recorded[] = [];
     private readonly moments: string[] = [];
@@ -109,7 +109,7 @@ export function settled<T>(output: pulumi.Output<T>): Promise<T> {
     return (output as unknown as { promise(withUnknowns?: boolean): Promise<T> }).promise(false);
 }
 
-/** Names of the resources that an output comes after. */
+/** The names of the resources that an output depends on. */
 export async function awaited(output: pulumi.Output<unknown>): Promise<readonly string[]> {
     const { allResources } = output as unknown as { allResources(): Promise<ReadonlySet<pulumi.Resource>> };
     return Promise.all([...(await allResources())].map(nameOf));
@@ -123,7 +123,7 @@ export function isSecret(value: unknown): boolean {
     return typeof value === "object" && value !== null && (value as Record<string, unknown>)[SIGNATURE] === SECRET;
 }
 
-/** A value without its wrapping. */
+/** Removes Pulumi's secret wrapper from a value. */
 export function plain<T = unknown>(value: unknown): T {
     return (isSecret(value) ? (value as { value: unknown }).value : value) as T;
 }

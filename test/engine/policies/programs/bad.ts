@@ -7,7 +7,8 @@ function connection(host: string) {
     return { host, hostKey: HOST_KEY };
 }
 
-// One balancer, which believes /healthz; API servers without a shutdown delay; two members; nodes given up after 20 s.
+// Planted faults: a single load balancer that checks /healthz, API servers without a shutdown delay, two etcd members,
+// and a node grace period of 20 s.
 const backend = `
 backend api
     option httpchk GET /healthz
@@ -36,7 +37,7 @@ new command.remote.Command("w1", {
     triggers: ["v1.36.3"],
 });
 
-// A single replica behind an Ingress, with a budget that it can never keep.
+// A single replica behind an Ingress, with a PDB that blocks every eviction.
 const namespace = { namespace: "shop" };
 const health = { httpGet: { path: "/ready", port: 8080 } };
 const web = { app: "web" };

@@ -123,7 +123,7 @@ new k8s.policy.v1.PodDisruptionBudget("web", {
     spec: { maxUnavailable: 1, unhealthyPodEvictionPolicy: "AlwaysAllow", selector: { matchLabels: labels } },
 });
 
-// The cluster's own DNS, whose pods are made elsewhere.
+// Cluster DNS, whose pods this program does not declare.
 new k8s.policy.v1.PodDisruptionBudget("dns", {
     metadata: { name: "dns", namespace: "kube-system" },
     spec: {

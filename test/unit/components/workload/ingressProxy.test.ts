@@ -139,7 +139,7 @@ describe("an ingress controller", () => {
         assert.equal(spec.minReadySeconds, 10);
     });
 
-    it("gets SIGTERM immediately, and SIGKILL well after its drain", () => {
+    it("gets SIGTERM immediately, and SIGKILL long after its drain", () => {
         assert.ok(!("lifecycle" in pod().containers[0]));
         assert.equal(pod().terminationGracePeriodSeconds, 10 + 15);
         assert.equal(pod((args) => (args.grace = "40s")).terminationGracePeriodSeconds, 40);

@@ -5,7 +5,7 @@ import { workloadObjects } from "../../../../components/workload/workloadObjects
 import { ConfigError } from "../../../../model/configError";
 import { type Changeable, workloadArgs } from "./sampleArgs";
 
-/** The generated values: small numbers, so that valid and invalid combinations are both common. */
+/** The generated arguments: small numbers, so that valid and invalid combinations are both common. */
 interface Drawn {
     readonly replicas: number | undefined;
     readonly autoscaling: { readonly min: number; readonly max: number } | undefined;

@@ -4,15 +4,15 @@ import { type Changeable, workloadArgs } from "./sampleArgs";
 
 type Change = (args: Changeable) => void;
 
-/** The objects of the sample workload after a change of its arguments. */
+/** Renders the sample workload's Kubernetes objects, after a change to its arguments. */
 export function objects(change: Change = () => undefined): Changeable {
     const args = workloadArgs();
     change(args);
     return workloadObjects(parseWorkload("shop", args));
 }
 
-/** Its pods. */
+/** The rendered pod spec. */
 export const pod = (change?: Change): Changeable => objects(change).deployment.spec.template.spec;
 
-/** Their only container. */
+/** The pod's only container. */
 export const container = (change?: Change): Changeable => pod(change).containers[0];

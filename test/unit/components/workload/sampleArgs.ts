@@ -5,7 +5,7 @@ import type { PlainWorkloadArgs } from "../../../../components/workload/workload
 import type { PlainBackupsArgs } from "../../../../components/workload/veleroArgs";
 import { ConfigError, type ConfigProblem } from "../../../../model/configError";
 
-/** A value that tests may make wrong in any way. */
+/** An untyped value, so that tests can set invalid arguments. */
 // eslint-disable-next-line @typescript-eslint/no-explicit-any
 export type Changeable = any;
 
@@ -57,7 +57,7 @@ export function backupsArgs(): PlainBackupsArgs {
     };
 }
 
-/** The problems of arguments. Fails if there are none. */
+/** Returns the validation errors of invalid arguments. Fails if there are none. */
 export function problemsOf(parse: () => unknown): readonly ConfigProblem[] {
     try {
         parse();

@@ -85,7 +85,7 @@ describe("a workload refuses", () => {
         ["a name that is too long", (a) => (a.name = "a".repeat(64)), "name", /at most 63/],
     ]);
 
-    it("everything at once, fields and the rules between them, under the component's name", () => {
+    it("all invalid fields and cross-field rules together, under the component's name", () => {
         const args: Changeable = workloadArgs();
         args.image = "shop";
         args.drain = { preStop: "30s", grace: "20s" };
@@ -135,7 +135,7 @@ describe("a workload accepts", () => {
         assert.equal(parse({ ...workloadArgs(), drain }).drain.preStop.wholeSeconds, 12);
     });
 
-    it("the component's name, or one of its own", () => {
+    it("the component's name, or an explicit name", () => {
         assert.equal(parse(workloadArgs()).name, "shop");
         assert.equal(parse({ ...workloadArgs(), name: "front" }).name, "front");
     });

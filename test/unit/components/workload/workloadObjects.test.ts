@@ -140,7 +140,7 @@ describe("a workload's Service and Ingress", () => {
         assert.deepEqual(annotations({ awaitAddress: true, annotations: { a: "b" } }), { a: "b" });
     });
 
-    it("have a class, a certificate and another port when asked", () => {
+    it("have a class, a certificate and another port if configured", () => {
         const { spec } = objects((args) => {
             args.ports.push({ name: "admin", containerPort: 8081 });
             args.ingress = {

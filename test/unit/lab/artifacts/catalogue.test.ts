@@ -25,7 +25,7 @@ const known = new Set([
     ...all.flatMap(({ name, programs }) => programs.map((program) => `${name}/${program}`)),
 ]);
 const moduleFile = (build: GoBuild, name: string) => readFileSync(path.join(moduleDirectory(build), name), "utf8");
-/** Programs of our own, with the package that each one wraps. */
+/** The lab's wrapper programs, with the Go package that each wraps. */
 const WRAPPED: Record<string, string> = { "lab/coredns": "github.com/coredns/coredns/coremain" };
 
 describe("lab artifacts: catalogue", () => {
@@ -43,7 +43,7 @@ describe("lab artifacts: catalogue", () => {
     });
 
     for (const { name, version, build, programs } of all) {
-        it(`builds ${name} from the version it names, one package a program`, () => {
+        it(`builds ${name} from the version it names, with one package per program`, () => {
             assert.equal(build.packages.length, programs.length);
             if (name === "agnhost") return; // versioned by its image, built from the Kubernetes module
             for (const importPath of build.packages.map((each) => WRAPPED[each] ?? each)) {
@@ -77,13 +77,13 @@ describe("lab artifacts: catalogue", () => {
         assert.deepEqual(built, used.map((name) => (name === "prometheus" ? "metrics" : name)).sort());
     });
 
-    it("takes downloads over TLS from the projects' own sites only", () => {
+    it("downloads only over TLS, and only from each project's official site", () => {
         for (const { url, checksumUrl } of all.flatMap(({ release }) => release?.files ?? [])) {
             for (const address of [url, checksumUrl]) assert.match(address, /^https:\/\/(dl\.k8s\.io|github\.com)\//);
         }
     });
 
-    it("offers a download for every program of what it offers downloads for", () => {
+    it("has a download for every program of each artifact that can be downloaded", () => {
         for (const { name, programs, release } of all) {
             if (!release) continue;
             const files = release.files

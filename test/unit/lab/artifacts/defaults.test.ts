@@ -6,18 +6,18 @@ import { veleroImages } from "../../../lab/veleroImages";
 import { backupsArgs } from "../../components/workload/sampleArgs";
 import { configWith } from "../../model/sampleConfig";
 
-describe("the versions that are the default", () => {
+describe("the default versions", () => {
     const { versions } = configWith();
 
     // runc comes from the distribution in the lab.
     for (const name of ["etcd", "containerd", "cniPlugins", "coredns", "flannel", "pause"] as const) {
-        it(`are those that the lab tests: ${name}`, () => {
+        it(`match the version that the lab tests: ${name}`, () => {
             const value: Version | string = versions[name];
             assert.equal(value instanceof Version ? value.bare : value, artifactVersions[name]);
         });
     }
 
-    it("are those that the lab tests: Velero", () => {
+    it("match the version that the lab tests: Velero", () => {
         const { image, pluginImage } = parseBackups("velero", backupsArgs());
         assert.deepEqual(
             veleroImages.map(({ reference }) => reference),

@@ -47,7 +47,7 @@ describe("lab artifacts: image archives", () => {
         assert.match(renderImageConfig(recipe, []), /PATH=[^"]*\/usr\/local\/bin/);
     });
 
-    it("are the same bytes for the same contents, whenever they are made", async () => {
+    it("are reproducible: the same contents give the same bytes", async () => {
         const sums: string[] = [];
         for (const round of ["one", "two"]) {
             const folder = lab.path(round);

@@ -17,7 +17,8 @@ describe("lab artifacts: published checksums", () => {
         assert.equal(publishedChecksum(list, "etcd.tar.gz"), sum);
         assert.equal(publishedChecksum(`${sum} *./etcd.tar.gz\n`, "etcd.tar.gz"), sum);
     });
-    it("may stand alone", () => assert.equal(publishedChecksum(`${sum}\n`, "kubelet"), sum));
+    it("are read from a file that contains only the checksum", () =>
+        assert.equal(publishedChecksum(`${sum}\n`, "kubelet"), sum));
     it("are not taken from another file's line", () =>
         assert.equal(publishedChecksum(`${sum}  other\n`, "kubelet"), undefined));
     it("are not taken from an error page", () => assert.equal(publishedChecksum("<html>\n", "kubelet"), undefined));
@@ -64,7 +65,7 @@ describe("lab artifacts: releases", () => {
         assert.equal(statSync(lab.path("out", "tool")).mode & 0o777, 0o755);
     });
 
-    it("are unpacked from archives, only what is wanted", async () => {
+    it("are unpacked from archives, with only the required files", async () => {
         await publishArchive();
         mkdirSync(lab.path("out"));
         const archive = artifact({ url: `${base}/tool.tgz`, checksumUrl: `${base}/SUMS`, members: ["bin/tool"] });

@@ -6,7 +6,7 @@ import { type Wait, untilGone, untilReady } from "../../../../lab/engine/kuberne
 const OBJECT: KubernetesObject = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data" } };
 const BOUND: KubernetesObject = { ...OBJECT, status: { phase: "Bound" } };
 
-/** A wait against an API server that gives these responses, and repeats the last. */
+/** Waits for an object against a fake API server that returns these responses in order, and repeats the last. */
 function waitAt(...answers: readonly (KubernetesObject | Error)[]): Wait & { readonly remarks: string[] } {
     const left = [...answers];
     const remarks: string[] = [];
@@ -24,7 +24,7 @@ function waitAt(...answers: readonly (KubernetesObject | Error)[]): Wait & { rea
 }
 
 describe("waiting for an object of the cluster", () => {
-    it("retries when an API server disconnects or is busy, and says so", async () => {
+    it("retries when an API server disconnects or is busy, and logs that", async () => {
         const wait = waitAt(new Error("socket hang up"), new ApiError(503, "", "busy"), BOUND);
         assert.equal(await untilReady(OBJECT, OBJECT, wait), BOUND);
         assert.deepEqual(wait.remarks, ["waiting: socket hang up", "waiting: busy"]);
@@ -35,7 +35,7 @@ describe("waiting for an object of the cluster", () => {
         await assert.rejects(untilReady(OBJECT, OBJECT, waitAt(refusal)), refusal);
     });
 
-    it("treats an object as deleted only when the API server says so", async () => {
+    it("treats an object as deleted only when the API server confirms it", async () => {
         const wait = waitAt(new Error("socket hang up"), new ApiError(404, "NotFound", "gone"));
         await untilGone(OBJECT, OBJECT, wait);
         assert.deepEqual(wait.remarks, ["waiting for it to go"]);

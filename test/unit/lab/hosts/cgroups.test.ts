@@ -8,7 +8,7 @@ const mount = (mountPoint: string, type: string): string =>
 describe("lab hosts: control groups", () => {
     temporaryLab();
 
-    it("are version 1 as soon as one hierarchy of it is mounted", () => {
+    it("are version 1 if any v1 hierarchy is mounted", () => {
         const text = [
             mount("/sys/fs/cgroup", "tmpfs"),
             mount("/sys/fs/cgroup/cpu", "cgroup"),
@@ -19,7 +19,7 @@ describe("lab hosts: control groups", () => {
         assert.deepEqual(parseCgroupLayout(text), { version: 1, hierarchies });
     });
 
-    it("are version 2 with the one hierarchy", () => {
+    it("are version 2 with the unified hierarchy", () => {
         const text = mount("/sys/fs/cgroup", "cgroup2");
         assert.deepEqual(parseCgroupLayout(text), { version: 2, hierarchies: ["/sys/fs/cgroup"] });
     });

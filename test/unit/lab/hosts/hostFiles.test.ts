@@ -3,7 +3,7 @@ import { renderHostFiles } from "../../../../lab/hosts/hostFiles";
 import { anonymousMemory } from "../../../../lab/hosts/status";
 import { findHost, labHosts } from "../../../../lab/topology";
 
-describe("lab hosts: files of one host", () => {
+describe("lab hosts: a host's generated files", () => {
     const files = renderHostFiles(findHost("cp2"), "ssh-ed25519 AAAA");
 
     it("name the host and its address", () => {
@@ -11,7 +11,7 @@ describe("lab hosts: files of one host", () => {
         assert.match(files["etc/systemd/network/10-host0.network"]!, /^Address=10\.89\.0\.22\/24$/m);
     });
 
-    it("let it find every other host by name, spare ones as well", () => {
+    it("let it resolve every other host by name, including spare hosts", () => {
         for (const { name, address } of labHosts) {
             assert.ok(files["etc/hosts"]!.split("\n").includes(`${address} ${name}`));
         }
@@ -30,7 +30,7 @@ describe("lab hosts: files of one host", () => {
 });
 
 describe("lab hosts: memory", () => {
-    it("is that of processes, without page cache, in either cgroup version", () => {
+    it("counts process memory without the page cache, in either cgroup version", () => {
         assert.equal(anonymousMemory("cache 99\nrss 1\ntotal_cache 99\ntotal_rss 4096\n"), 4096);
         assert.equal(anonymousMemory("anon 8192\nfile 99\n"), 8192);
         assert.equal(anonymousMemory(""), undefined);

@@ -39,7 +39,7 @@ describe("lab hosts: container arguments", () => {
         assert.ok(!words(2).some((word) => word.includes("cgroup_hierarchy") || word === legacy));
     });
 
-    it("show the kernel's configuration where the machine does", () => {
+    it("expose the kernel's configuration if the machine does", () => {
         const words = nspawnArguments(w1, hostFolders("w1"), { ...settings, kernelWithConfig: "6.1.0" });
         assert.ok(words.includes("--bind-ro=/proc/config.gz:/boot/config-6.1.0"));
     });

@@ -10,7 +10,7 @@ describe("lab hosts: traits", () => {
         assert.deepEqual(parseTraits("proxied,dash,deploy"), ["deploy", "dash", "proxied"]);
     });
 
-    it("are refused when unknown, without what they need, or with two login shells", () => {
+    it("are refused if unknown, without their prerequisites, or with two login shells", () => {
         assert.throws(
             () => parseTraits("deploy,loud"),
             refusal("unknown trait loud; expected one or more of\n  deploy: "),
@@ -35,7 +35,7 @@ describe("lab hosts: traits", () => {
         assert.equal(traitScript([]), "");
     });
 
-    it("open a host to its user by the lab's key, with the login shell that was asked for", () => {
+    it("let the host's user log in with the lab's key and the requested login shell", () => {
         const all = Object.keys(TRAITS).filter((name) => !["dash", "csh"].includes(name));
         assert.equal(traitFiles(all, "ssh-ed25519 AAAA")["home/deploy/.ssh/authorized_keys"], "ssh-ed25519 AAAA\n");
         assert.match(traitScript(all), /--shell \/usr\/bin\/fish deploy$/m);

@@ -24,7 +24,7 @@ function documents(text: string): Record<string, Record<string, unknown>> {
     return Object.fromEntries(all.map((document) => [document["kind"], document]));
 }
 
-describe("kubeadm by hand", () => {
+describe("the lab's manual kubeadm setup", () => {
     it("gets kubeadm's defaults, the lab's addresses and the hosts' images", () => {
         const config = clusterConfig(true);
         const init = documents(renderInit(config, find(config, "cp1"), secrets));

@@ -41,7 +41,7 @@ describe("an action", () => {
         }
     });
 
-    it("that is rolling has a simulation of its own", () => {
+    it("has a dedicated simulation if it is a rolling action", () => {
         for (const { command } of ROLLING_ACTIONS) {
             const file = path.join(ROOT, `test/unit/maintenance/engine/simulation/${command.split(" ")[1]}.test.ts`);
             assert.ok(existsSync(file), `${file} is missing; certs.test.ts is an example`);
@@ -53,7 +53,7 @@ describe("an action", () => {
         ["reads --dry-run", /\bdryRun\b(?!\?:)/, "engine/run.ts"],
         ["takes the lock", /\b(HostLock\.acquire|lockForPulumiStep : takeLock)\b/, "engine/lock/clusterLock.ts"],
     ] as const)
-        it(`leaves it to the engine, where one place ${what}`, () => {
+        it(`does not duplicate the engine, where a single place ${what}`, () => {
             const sources = ["actions", "engine"].flatMap((folder) => sourcesIn(`maintenance/${folder}`));
             const users = sources.filter((source) => pattern.test(readFileSync(path.join(ROOT, source), "utf8")));
             assert.deepEqual(users, [`maintenance/${file}`]);

@@ -59,7 +59,7 @@ describe("another installer's cluster", () => {
         );
     });
 
-    it("refuses to run next to kured, which is only a warning on quorate's own", async () => {
+    it("refuses to run next to kured, which is only a warning on a cluster that quorate created", async () => {
         const [other, own] = [setUp(), setUp(sampleInventory())];
         for (const { ports } of [other, own]) ports.nodes.rebooters = async () => [KURED];
         other.hosts["w1"].updates = ["openssl"];
@@ -140,7 +140,7 @@ describe("another installer's cluster", () => {
         );
     });
 
-    it("has other rebooters only while kured has pods, or a Plan is being applied", async () => {
+    it("reports other reboot tools only while kured has pods, or a Plan is being applied", async () => {
         const metadata = (name: string) => ({ namespace: "ops", name });
         const set = (name: string, image: string, desiredNumberScheduled: number) => ({
             metadata: metadata(name),

@@ -41,7 +41,7 @@ describe("a fence agent", () => {
         assert.equal(read("arguments"), "\n");
     });
 
-    it("is asked for the status before and after each change, and is not told to reboot", async () => {
+    it("is queried for the status before and after each change, and never gets the reboot action", async () => {
         const agent = openFenceAgent(settings());
         await agent.off();
         await agent.off();
@@ -49,7 +49,7 @@ describe("a fence agent", () => {
         assert.deepEqual(actions(), ["status", "off", "status", "status", "status", "on", "status"]);
     });
 
-    it("is not told to turn anything off after it has ignored an option", async () => {
+    it("gets no power-off command after it has ignored an option", async () => {
         const warning = `echo "WARNING:root:Parse error: Ignoring unknown option 'pasword=${PASSWORD}'" >&2`;
         const message = await failure(openFenceAgent(settings(`${warning}; ${WORKS}`)).off());
         assert.match(message, /^fence_test does not accept the option pasword \(`.* -o metadata` lists its options\)$/);
@@ -86,7 +86,7 @@ describe("a fence agent", () => {
             assert.deepEqual(actions(), []);
         });
 
-    it("is not told to turn a host off once the cluster lock is lost", async () => {
+    it("gets no power-off command once the cluster lock is lost", async () => {
         const power = openPowerControl({}, { hosts: [{ name: "w1", power: settings() }] }, {});
         const lost = () => Promise.reject(new Error("the lock is lost"));
         await assert.rejects(

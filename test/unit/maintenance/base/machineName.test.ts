@@ -7,7 +7,7 @@ import { isDeadHere } from "../../../../maintenance/engine/lock/lease";
 const NOBODY = 999_999_999;
 
 describe("the machine name in the lock", () => {
-    it("is unique to this machine, although many are called runner, localhost or MacBook-Pro.local", () => {
+    it("is unique to this machine, although many machines are named runner, localhost or MacBook-Pro.local", () => {
         assert.equal(isDeadHere({ machine: machineName(), pid: NOBODY }), true);
         assert.equal(isDeadHere({ machine: machineName(), pid: process.pid }), false);
         assert.equal(isDeadHere({ machine: hostname(), pid: NOBODY }), false);

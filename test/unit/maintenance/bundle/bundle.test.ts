@@ -22,7 +22,7 @@ const DIGESTS = Object.fromEntries(
         "etcd:3.6.99-0",
     ].map((image) => [`registry.k8s.io/${image}`, `sha256:${sha256(image)}`]),
 );
-/** Writes what it was asked for into the archive. The long test `site` runs the real one. */
+/** A fake skopeo that writes its arguments into the archive. The long test `site` runs the real skopeo. */
 const SKOPEO = `#!/bin/bash\n[ "$1" != --version ] || exit 0\nIFS=: read -r _ file _ <<<"\${!#}"\necho "$*" >"$file"\n`;
 
 describe("quorate bundle", () => {

@@ -4,7 +4,7 @@ import { reasons } from "../../../../maintenance/checks/evaluate";
 import type { DisruptionFacts } from "../../../../maintenance/facts/disruption/disruptionFacts";
 import { sampleDisruptionFacts } from "./disruption/sampleDisruptionFacts";
 
-/** A cluster with an external load balancer, so no managed one reports which API servers are up. */
+/** A cluster with an external load balancer, so quorate has no load balancer that reports which API servers are up. */
 function external(
     apiServers: Readonly<Record<string, string>>,
     change: Partial<DisruptionFacts> = {},

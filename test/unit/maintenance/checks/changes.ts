@@ -4,7 +4,7 @@ import { CLIENT_CERTIFICATE, KUBECONFIG } from "../../../../maintenance/cluster/
 import type { ClusterFacts, KubernetesFacts } from "../../../../maintenance/facts/clusterFacts";
 import { NOW, sampleDisk, sampleMember, sampleServer, sampleStatus } from "../../../fakes/sampleFacts";
 
-/** What a test changes in the facts of a healthy cluster. */
+/** A test's change to the facts of a healthy cluster. */
 export type Change = (facts: ClusterFacts) => Partial<ClusterFacts>;
 
 /** A change, and the one finding that it must cause. */

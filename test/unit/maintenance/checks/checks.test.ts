@@ -29,7 +29,7 @@ describe("the checks", () => {
         });
     }
 
-    it("all have a failing case here or in a file of their own", () => {
+    it("all have a failing case here or in a separate file", () => {
         const causes = ["host-locks", "maintenance-lease", "etcd-quorum", "pod-startup", "expired-certificates"];
         const tested = new Set([
             ...CASES.map(({ check }) => check),
@@ -67,12 +67,12 @@ describe("etcd health", () => {
         assert.match(quorum ?? "", /2 of 3 voters are healthy and quorum needs 2; expected 3/);
     });
 
-    it("says when quorum is lost", () => {
+    it("reports when quorum is lost", () => {
         const findings = healthOf(sick("cp2", "cp3"));
         assert.match(findings.at(-1) ?? "", /1 of 3 voters are healthy and quorum needs 2/);
     });
 
-    it("counts the member of a host that does not answer", () => {
+    it("counts the member of a host that is unreachable", () => {
         const findings = healthOf((facts) => ({
             units: { ...facts.units, cp3: queryFailed("no SSH") },
             etcd: { ...facts.etcd, health: { ...facts.etcd.health, cp3: queryFailed("no SSH") } },
@@ -143,7 +143,7 @@ describe("ingress frontends without a server that is up", () => {
 });
 
 describe("findings", () => {
-    it("come with problems before warnings", () => {
+    it("list problems before warnings", () => {
         const both: Observation = observation((facts) => ({
             ...kubernetes(({ nodes }) => ({ nodes: nodes.map((node) => ({ ...node, cordoned: node.name === "w1" })) }))(
                 facts,

@@ -16,7 +16,10 @@ const inventory = sampleInventory();
 const findings = (crashes) =>
     leases.findings({ inventory, facts: { ...healthyFacts(inventory), componentCrashes: crashes } });
 
-/** By default, cp1's controller manager failed 20 s ago and is backing off, next to an API server that has long been ready. */
+/**
+ * Returns the findings. By default, cp1's controller manager failed 20 s ago and is backing off, while its API server
+ * has long been ready.
+ */
 async function found({
     nodes = ["cp1"],
     component = "kube-controller-manager",

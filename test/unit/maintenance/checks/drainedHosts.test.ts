@@ -36,7 +36,7 @@ describe("the status of a cluster with a drained host", () => {
     }
 
     for (const host of ["w3", "cp3", "lb2"])
-        it(`is healthy while ${host} is off, and says who drained it and why`, async () => {
+        it(`is healthy while ${host} is off, and shows who drained it and why`, async () => {
             const status = await report(host, host);
             assert.deepEqual(
                 status.findings.map(({ message }) => message),

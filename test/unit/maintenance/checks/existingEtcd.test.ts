@@ -52,7 +52,7 @@ describe("the status of etcd with a voter that never started", () => {
         );
     });
 
-    it("does not take it for the member of a host with the same address", () => {
+    it("does not mistake it for the member of a host with the same address", () => {
         const members = onAll(listWith(inventory.etcd.members[0].peerUrl.replace("2380", "2382")));
         assert.match(causes(factsWith({ members })), /member f00d: .*never started/);
     });

@@ -29,7 +29,7 @@ describe("the checks of a cluster with external etcd", () => {
         assert.match(found, /e3: \/etc\/kubernetes\/pki\/etcd\/peer\.crt expires in 1 days/);
     });
 
-    it("name an ejected member once, and fold that under its outage", () => {
+    it("name an ejected member once, and group that under its outage", () => {
         const ejecting = querySucceeded({ ...QUIET_SERVICES, watchdog: "active", ejected: ["10.89.0.16:2379"] });
         const controlPlaneServices = { cp1: ejecting, cp2: ejecting };
         const [found, ...others] = findings(() => ({ controlPlaneServices }));
@@ -42,7 +42,7 @@ describe("the checks of a cluster with external etcd", () => {
         assert.match(folded.join("\n"), /^e2: its etcd member is ejected.*fix the cause first/m);
     });
 
-    it("say where a member's log is, and how members are started", () => {
+    it("explain where a member's log is, and how members are started", () => {
         const sick = querySucceeded({ healthy: false, reason: "deadline" });
         const one = findings(etcd(({ health }) => ({ health: { ...health, e1: sick } })));
         assert.match(one.join(), /e1: its etcd member fails.*read `journalctl -u quorate-etcd` on the host/);

@@ -3,7 +3,7 @@ import { hostsReachable } from "../../../../maintenance/checks/hostsReachable";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 
 describe("when no host is reachable", () => {
-    it("the advice is about this machine, and not to remove hosts", () => {
+    it("the advice is to check this machine, not to remove hosts", () => {
         const inventory = sampleInventory();
         const unreachable = Object.fromEntries(inventory.hosts.map(({ name }) => [name, "timed out"]));
         const findings = hostsReachable.findings({ inventory, unreachable });

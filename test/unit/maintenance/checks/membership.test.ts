@@ -13,7 +13,7 @@ function etcd(count: number, change: Readonly<Record<string, Partial<EtcdMemberV
     return { members, leader: "cp1", alarms: [] };
 }
 
-/** What blocks a host's removal from the sample cluster, which declares cp1, cp2 and cp3. */
+/** The findings that block a host's removal from the sample cluster, which declares cp1, cp2 and cp3. */
 function against(view: EtcdView | string, host: string): string[] {
     const facts = { inventory: sampleInventory(), etcd: view };
     return reasons(MEMBERSHIP, { ...facts, runId: "r", going: [host], forGood: true });
@@ -21,20 +21,20 @@ function against(view: EtcdView | string, host: string): string[] {
 
 const DEAD = { unhealthy: "no route to host" };
 
-describe("an etcd member that is being removed", () => {
-    it("may go if all others are healthy, whatever its own state", () => {
+describe("the removal of an etcd member", () => {
+    it("is allowed if all others are healthy, whatever the member's own state", () => {
         assert.deepEqual(against(etcd(3), "cp3"), []);
         const sick = { ...etcd(3, { cp3: DEAD }), alarms: [{ host: "cp3", alarm: "CORRUPT" }] };
         assert.deepEqual(against(sick, "cp3"), []);
         assert.deepEqual(against(etcd(3, { cp3: { started: false, learner: true } }), "cp3"), []);
     });
 
-    it("may go while there are members that the inventory no longer or not yet has", () => {
+    it("is allowed while there are members that are not in the inventory", () => {
         assert.deepEqual(against(etcd(2), "cp2"), []);
         assert.deepEqual(against(etcd(5, { cp4: { host: "" } }), "cp5"), []);
     });
 
-    it("may go while it and another member are dead, if the rest have quorum before and after", () => {
+    it("is allowed while it and another member are dead, if the rest have quorum before and after", () => {
         assert.deepEqual(against(etcd(5, { cp3: DEAD, cp5: DEAD }), "cp3"), []);
         const [first, second, quorum, ...more] = against(etcd(5, { cp2: DEAD, cp3: DEAD, cp5: DEAD }), "cp3");
         assert.deepEqual([first?.slice(0, 4), second?.slice(0, 4), more], ["cp2:", "cp5:", []]);
@@ -64,9 +64,9 @@ describe("an etcd member that is being removed", () => {
         ["etcd does not answer", "no quorum", /^etcd: no member returns the member list \(no quorum\)/],
     ];
     for (const [reason, view, says] of refusals)
-        it(`stays while ${reason}`, () => assert.match(against(view, "cp3").join("; "), says));
+        it(`is refused while ${reason}`, () => assert.match(against(view, "cp3").join("; "), says));
 
-    it("stays when it is the last one", () =>
+    it("is refused for the last member", () =>
         assert.match(
             against(etcd(1), "cp1").join(),
             /^etcd: without cp1, 0 of 1 voters are healthy and quorum needs 1/,

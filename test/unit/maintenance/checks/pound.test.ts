@@ -14,7 +14,7 @@ function told(change: Change): readonly string[] {
 }
 
 describe("the status of a cluster with Pound", () => {
-    it("says how to return a server to rotation, in Pound and in HAProxy", () => {
+    it("explains how to return a server to rotation, in Pound and in HAProxy", () => {
         const left = (backend: string, path = {}) =>
             server("lb1", sampleServer(backend, "cp2", { administrative: "maint", ...path }));
         assert.deepEqual(told(left("ingress-http", { path: "/ingress-http/ingress-http/1" })), [

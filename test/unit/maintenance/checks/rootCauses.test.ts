@@ -116,7 +116,7 @@ describe("status after quorum loss", () => {
         assert.doesNotMatch(diagnosed(lost).advice, /etcd replace|pulumi up/);
     });
 
-    it("folds the consequences in the table, and lists each of them in JSON", () => {
+    it("collapses the consequences in the table, and lists each of them in JSON", () => {
         const { report, text } = diagnosed(lost);
         const [cause, ...others] = report.findings;
         assert.deepEqual([cause?.check, cause?.causedBy], ["etcd-quorum", null]);
@@ -139,7 +139,7 @@ describe("status after quorum loss", () => {
         assert.match(problem, /wait for e2 and e3.*`quorate recover`.* e1/);
     });
 
-    it("advises recover at once if the hosts are up and their data is lost", () => {
+    it("advises recover immediately if the hosts are up and their data is lost", () => {
         const problem = onlyProblem([leaderless("cp1"), dataLost("cp2"), dataLost("cp3"), apiDown]);
         assert.match(problem, /\(no data on cp2 and cp3\).*; run `quorate recover`/);
     });
@@ -166,7 +166,7 @@ describe("status after quorum loss", () => {
         assert.doesNotMatch(problem, /quorate recover/);
     });
 
-    it("does not take a refused login for lost data", () => {
+    it("does not mistake a refused login for lost data", () => {
         const refused = each(["cp2", "cp3"], (host) => all(withoutSsh(host, "login refused"), memberDown(host)));
         const { advice, problems } = diagnosed([leaderless("cp1"), refused, apiDown]);
         assert.match(problems[0]!, /fix SSH access to cp2 and cp3/);
@@ -183,7 +183,7 @@ describe("status after quorum loss", () => {
     });
 });
 
-describe("status with one host in trouble", () => {
+describe("status with one failed host", () => {
     it("prints one problem for an unreachable control plane", () => {
         const changes = [off("cp2"), apiServerDown("cp2"), backendDown("ingress-http", "cp2"), notReady("cp2")];
         assert.match(onlyProblem(changes), /^PROBLEM cp2: no SSH/);

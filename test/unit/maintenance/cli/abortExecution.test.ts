@@ -45,7 +45,7 @@ describe("quorate abort", () => {
         assert.deepEqual([Object.keys(world.drains), world.lease?.holder], [["w1"], ""]);
     });
 
-    it("by a timer keeps the lock for a dead host, and says what to do when that is permanently lost", async () => {
+    it("by a timer keeps the lock for a dead host, and gives advice in case the host is permanently lost", async () => {
         const execution = await open();
         await assert.rejects(
             rollBackRun({ ...execution, session: { ...execution.session, supervisor: { fail() {} } } }),

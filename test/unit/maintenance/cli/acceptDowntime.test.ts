@@ -66,7 +66,7 @@ describe("--accept-downtime", () => {
         });
     }
 
-    it("takes the host of an outage down alone", async () => {
+    it("never batches a host whose reboot causes an outage", async () => {
         const { steps } = await planAll(shapedWorld("cp1 cp2 w1* w2 w3 w4"), random(1), 2);
         assert.deepEqual(
             steps.slice(0, 2).map(({ hosts }) => hosts.join()),
@@ -193,7 +193,7 @@ describe("--accept-downtime", () => {
             assert.equal(store.record!.holder, holderText(ANN));
         });
 
-        it("a host lock means that the outage is not this run's", async () => {
+        it("a host lock shows that this run did not cause the outage", async () => {
             const { world, ports } = await stoppedInOutage();
             const isOwn = () => REBOOT.downtime!.isApiDown({ inventory: world.inventory, ports });
             assert.equal(await isOwn(), true);
@@ -201,7 +201,7 @@ describe("--accept-downtime", () => {
             assert.equal(await isOwn(), false);
         });
 
-        it("an operator who reaches no host cannot tell that it is", async () => {
+        it("the outage is not attributed to this run if no host is reachable", async () => {
             const { world, ports } = await stoppedInOutage();
             for (const query of ["unreadyApiServer", "hostLock", "bootId"])
                 ports.hosts[query] = () => Promise.reject(new Error("no route to host"));

@@ -13,7 +13,7 @@ async function quorate(...args: string[]): Promise<{ code: number; out: string; 
     return { code, ...printed() };
 }
 
-/** Every command below this one, with the words that lead to it. */
+/** Every subcommand, recursively, with its command path. */
 function commandsOf(parent: Command, path: readonly string[] = []): { words: string[]; command: Command }[] {
     return parent.commands.flatMap((command) => {
         const words = [...path, command.name()];
@@ -73,7 +73,7 @@ describe("the host of a repair", () => {
 });
 
 describe("an option whose value is missing, as with an unset variable", () => {
-    it("does not take the next option for its value", async () => {
+    it("does not consume the next option as its value", async () => {
         for (const [args, message] of [
             [["drill", "--junit", "--dry-run", "--yes"], /'--junit <file>' argument missing: '--dry-run' is an option/],
             [["doctor", "--bundle", "--timeout=5s"], /'--bundle <file>' argument missing: '--timeout' is an option/],
@@ -159,7 +159,7 @@ describe("a usage error", () => {
 describe("an ambiguous command line", () => {
     const warnings = async (line: string) => (await quorate(...line.split(" "))).err.match(/warning: .*/g) ?? [];
 
-    it("gets a warning with the other reading when a list may have taken an argument", async () => {
+    it("gets a warning with the other interpretation when a list option may have consumed an argument", async () => {
         for (const command of ["reboot", "upgrade", "certs renew", "reconcile"])
             assert.deepEqual(await warnings(`${command} --out-of-service w3 w1 --yes`), [
                 "warning: `--out-of-service w3 w1` is read as `--out-of-service w3,w1`; " +
@@ -179,7 +179,7 @@ describe("an ambiguous command line", () => {
             assert.deepEqual(await warnings(line), [`warning: ${flag} is repeated, and only its last value is used`]);
     });
 
-    it("is not one that has a single reading", async () => {
+    it("is not reported for a command line with only one interpretation", async () => {
         for (const line of [
             "reboot w1 --out-of-service w3,w2",
             "reboot --out-of-service=w3 w1",

@@ -89,14 +89,14 @@ describe("the command line", () => {
         ["an empty stack, for which Pulumi would take the selected one", ["status", "--stack", ""]],
         ["two sources at once", ["status", "--outputs", "a.json", "--stack", "b"]],
     ] as const) {
-        it(`refuses ${what} with 2`, async () => {
+        it(`refuses ${what} with exit code 2`, async () => {
             const { code, stderr } = await quorate(args);
             assert.equal(code, 2);
             assert.match(stderr, /^error: /);
         });
     }
 
-    it("says what is needed when no cluster is named", async () => {
+    it("explains what is needed when no cluster is named", async () => {
         const { code, stderr } = await quorate(["status"]);
         assert.equal(code, 2);
         assert.match(stderr, /--outputs or --stack: one is needed/);
@@ -108,7 +108,7 @@ describe("the command line", () => {
         assert.match(stderr, /none\.json: cannot be read: ENOENT/);
     });
 
-    it("says how to get a kubeconfig if the outputs hide it", async () => {
+    it("explains how to get a kubeconfig if the outputs hide it", async () => {
         const outputs = file("outputs.json", JSON.stringify({ inventory: INVENTORY, kubeconfig: "[secret]" }));
         const { code, stderr } = await quorate(["status", "--outputs", outputs]);
         assert.equal(code, 2);
@@ -129,7 +129,7 @@ describe("the command line", () => {
         assert.match(await said(other + own), /--identity: no SSH key/, "one of several is enough");
     });
 
-    it("says how to get an SSH key when there is no agent", async () => {
+    it("explains how to get an SSH key when there is no agent", async () => {
         const kubeconfig = file("admin.conf", KUBECONFIG);
         const outputs = file("outputs.json", JSON.stringify({ inventory: INVENTORY }));
         const { code, stderr } = await quorate(["status", "--outputs", outputs], {
@@ -139,7 +139,7 @@ describe("the command line", () => {
         assert.match(stderr, /--identity: no SSH key: no agent is running/);
     });
 
-    it("refuses an identity file that is no key, before it connects", async () => {
+    it("refuses an identity file that is not a key, before it connects", async () => {
         const outputs = file("outputs.json", JSON.stringify({ inventory: INVENTORY, kubeconfig: KUBECONFIG }));
         const { code, stderr } = await quorate(["status", "--outputs", outputs, "--identity", outputs]);
         assert.equal(code, 2);
@@ -168,13 +168,13 @@ describe("the command line", () => {
         assert.doesNotMatch(stderr, /nonsense/);
     });
 
-    it("refuses an invalid leave request with 2", async () => {
+    it("refuses an invalid leave request with exit code 2", async () => {
         const { code, stderr } = await quorate(["leave"], { stdin: "{}" });
         assert.equal(code, 2);
         assert.match(stderr, /quorate leave, standard input: 1 problem\n {2}purpose: /);
     });
 
-    it("asks for a key when a leave has none", async () => {
+    it("asks for a key when a leave request has none", async () => {
         const host = {
             name: "w1",
             address: "127.0.0.1",

@@ -91,7 +91,7 @@ describe("--cluster", () => {
             [["upgrade"], /^quorate: upgrade refused: kubespray created prod; .*--packages; .*upgrade-cluster\.yml\n$/],
             [["reconcile"], /Kubespray's playbooks/],
         ] as const) {
-            // Should a refusal be lifted, the built-in client still connects to no host without its key.
+            // Even if a refusal is removed later, the built-in SSH client connects to no host without its key.
             const { code, err } = await quorate(...args, "--cluster", path, "--ssh", "builtin");
             assert.match(err, message);
             assert.equal(code, 4);
@@ -113,7 +113,7 @@ describe("--cluster", () => {
         assert.deepEqual(await readStackOutputs(outputsSource(status.opts())), readClusterFile(saved(CLUSTER_FILE)));
     });
 
-    it("says where to get a kubeconfig", async () => {
+    it("explains where to get a kubeconfig", async () => {
         const { code, err } = await quorate(
             "export",
             join(folder, "out"),

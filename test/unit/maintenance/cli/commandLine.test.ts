@@ -166,8 +166,8 @@ describe("duration options", () => {
     });
 });
 
-describe("the habits of kubectl and k0sctl", () => {
-    /** The options that a command's action would get. */
+describe("conventions from kubectl and k0sctl", () => {
+    /** The options that a command's handler would receive. */
     function optionsOf(...args: string[]): Record<string, unknown> {
         const root = program(fakeIo().io);
         const named = (parent: Command, name?: string) => parent.commands.find((command) => command.name() === name);
@@ -191,7 +191,7 @@ describe("the habits of kubectl and k0sctl", () => {
         assert.match((await quorate("status", "--output", "wide")).err, /Allowed choices are json, yaml/);
     });
 
-    it("what quorate does differently gets a hint", async () => {
+    it("an unsupported convention gets a hint", async () => {
         for (const [line, hint] of [
             ["cordon w1", /`quorate drain HOST`/],
             ["uncordon w1", /`quorate undrain HOST`/],

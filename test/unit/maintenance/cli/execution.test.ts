@@ -67,7 +67,7 @@ describe("executing a run", () => {
         assert.equal(printed().out, "");
     });
 
-    it("says that it measured nothing without a prober", async () => {
+    it("reports that it measured nothing without a prober", async () => {
         const { execution, printed } = await start(quietWorld(sampleInventory()));
         await executePlan(execution);
         assert.match(printed().err, /availability was not measured \(--no-probe\)\n$/);
@@ -81,13 +81,13 @@ describe("executing a run", () => {
         assert.doesNotMatch(printed().out, /Verdict/);
     });
 
-    it("resumes with a stored window whose zone is ambiguous, and says which zone applies", async () => {
+    it("resumes with a stored window whose zone is ambiguous, and reports which zone applies", async () => {
         const { execution, printed } = await start(quietWorld(sampleInventory()), { window: "daily 00:00-24:00 BST" });
         assert.equal(await executePlan(execution), 0);
         assert.match(printed().err, /warning: .*BST.*Asia\/Dhaka/);
     });
 
-    it("exits with 4 if the cluster is unhealthy after the last host, and says why", async () => {
+    it("exits with 4 if the cluster is unhealthy after the last host, and reports why", async () => {
         const world = quietWorld(sampleInventory());
         const { execution, printed } = await start(world);
         atLastReboot(execution, () => (world.hosts.get("w2")!.readyAt = Infinity));
@@ -99,7 +99,7 @@ describe("executing a run", () => {
         assert.equal(world.lease?.holder, "");
     });
 
-    it("exits with 130 when a signal ends the wait after the last host, and waits again when resumed", async () => {
+    it("exits with 130 when a signal interrupts the wait after the last host, and waits again when resumed", async () => {
         const world = quietWorld(sampleInventory());
         const { execution, printed } = await start(world);
         atLastReboot(execution, () => {
@@ -146,7 +146,7 @@ describe("executing a run", () => {
         assert.equal(printed().out, readFileSync(join(folder, "events.ndjson"), "utf8"));
     });
 
-    it("keeps the lock and says what to do when a host is stuck (F52)", async () => {
+    it("keeps the lock and gives advice when a host is stuck (F52)", async () => {
         const world = quietWorld(sampleInventory());
         world.hosts.get("w1")!.trouble = "never-back";
         const { execution } = await start(world);
@@ -203,7 +203,7 @@ describe("executing a run", () => {
 });
 
 describe("a run's settings", () => {
-    it("come back from the journal as they were written", () => {
+    it("are read back from the journal unchanged", () => {
         const settings = { ...SETTINGS, window: "daily 01:00-04:00 UTC", hookBefore: "true", route: { path: "/" } };
         const read = readSettings(JSON.parse(JSON.stringify(writeSettings(settings))));
         assert.deepEqual(read, settings);

@@ -68,7 +68,7 @@ describe("quorate init", () => {
             assert.match(printed().out, /quorate status --stack prod --identity /, "the stack's key is not for it");
         });
 
-        it("says why it does not prompt, unless --yes is the reason", async () => {
+        it("explains why it does not prompt, unless --yes is the reason", async () => {
             for (const yes of [false, true]) {
                 const { io, printed } = fakeIo();
                 await assert.rejects(runInit(options({ yes }), io, keys), ConfigError);
@@ -101,7 +101,7 @@ describe("quorate init", () => {
             assert.equal(hostKey, hostKeyOf("192.0.2.77"));
         });
 
-        it("makes a complete cluster of three hosts, with load balancers on the control planes", async () => {
+        it("creates a complete cluster of three hosts, with load balancers on the control planes", async () => {
             const { io } = fakeIo();
             await runInit(options({ ...FIVE, loadBalancers: "control-planes", yes: true }), io, keys);
             const { endpoint, hosts, schedulePodsOnControlPlanes } = cluster();
@@ -131,7 +131,7 @@ describe("quorate init", () => {
             }
         });
 
-        it("says so when no load balancer is made, and only then", async () => {
+        it("reports when no load balancer will be created, and only then", async () => {
             for (const loadBalancers of ["", "none", "control-planes", FIVE.loadBalancers]) {
                 const { io, printed } = fakeIo();
                 await runInit(options({ ...FIVE, loadBalancers, yes: true, replace: true }), io, keys);
@@ -142,7 +142,7 @@ describe("quorate init", () => {
             }
         });
 
-        it("takes `none` for load balancers, as its help says", async () => {
+        it("accepts `none` for load balancers, as its help states", async () => {
             await runInit(options({ ...FIVE, loadBalancers: "none", yes: true }), fakeIo().io, keys);
             assert.equal(cluster().endpoint.kind, "external");
         });
@@ -161,7 +161,7 @@ describe("quorate init", () => {
             assert.deepEqual(readdirSync(folder), ["Pulumi.yaml"]);
         });
 
-        it("reports all problems at once, by option, before it contacts any host", async () => {
+        it("reports all problems together, by option, before it contacts any host", async () => {
             const wrong = { ...FIVE, controlPlanes: "10.0.0.21,10.0.0.12", endpoint: "10.0.0.11", stack: "Shop" };
             const run = runInit(options({ ...wrong, yes: true }), fakeIo().io, {
                 ...keys,
@@ -203,7 +203,7 @@ describe("quorate init", () => {
             assert.deepEqual(readdirSync(folder), ["Pulumi.yaml"]);
         });
 
-        it("refuses hosts that share a key, as clones do, and says what to do", async () => {
+        it("refuses hosts that share a key, as clones do, with advice", async () => {
             const same = (address: string) => scan(address.replace(/2[23]$/, "21"));
             const run = runInit(options({ ...FIVE, yes: true }), fakeIo().io, { ...keys, scan: same });
             await assert.rejects(run, (error: Error) => {
@@ -247,7 +247,7 @@ describe("quorate init", () => {
             );
         });
 
-        it("advises only what helps against the cause", async () => {
+        it("gives only advice that fits the cause", async () => {
             const causes = {
                 "--ssh-port": { scan: () => Promise.reject(new Error("connect ECONNREFUSED")) },
                 "ssh-keygen -R": { knownHosts: `10.0.0.21 ${OTHER_HOST_KEY}\n` },
@@ -306,7 +306,7 @@ describe("quorate init", () => {
             assert.equal(cluster().endpoint.kind, "external");
         });
 
-        it("says what is wrong and asks again, keeping the rest", async () => {
+        it("reports the error and prompts again, keeping the other answers", async () => {
             const { io, printed } = person(
                 ...["prod", "shop", "10.0.0.11", "10.0.0.21", "", "10.0.0.10", "", "", ""],
                 ...["10.0.0.11 10.0.0.12", "yes"],
@@ -375,7 +375,7 @@ describe("quorate init", () => {
             const first = ["", "shop", "", "10.0.0.99", "", "10.0.0.10", "", "", ""];
             const silent = () => Promise.reject(new Error("no answer within 10s"));
 
-            it("says so and asks again, keeping the rest", async () => {
+            it("reports that and prompts again, keeping the other answers", async () => {
                 const { io, printed } = person(...first, "10.0.0.21", "", "yes");
                 const mistyped = (address: string) => (address === "10.0.0.99" ? silent() : scan(address));
                 await runInit(options({}), io, { ...keys, scan: mistyped });
@@ -436,7 +436,7 @@ describe("quorate init", () => {
             ["Pulumi.json", '{"name": "a", "runtime": "nodejs"}', "Pulumi.prod.json", JSON.parse],
             ["Pulumi.yaml", "name: a\nruntime: {name: nodejs}\nstackConfigDir: env\n", "env/Pulumi.prod.yaml", parse],
         ] as const) {
-            it(`writes ${file}, which is what Pulumi reads beside ${name}`, async () => {
+            it(`writes ${file}, which is what Pulumi reads next to ${name}`, async () => {
                 project(name, text);
                 const { out, err } = await init();
                 assert.ok(out.includes(`Wrote ${file}\n`), out);

@@ -31,7 +31,7 @@ describe("signals to a command", () => {
         assert.deepEqual(told, ["end", "end"]);
     });
 
-    it("stop it, then report what exiting now would leave behind, then exit", () => {
+    it("first stop it gracefully, then report what an exit would leave behind, then exit", () => {
         const { told, handle, ask } = setUp();
         handle();
         for (const now of [0, 5000, 10_000]) ask(now);
@@ -91,7 +91,7 @@ describe("what a run would leave behind", () => {
         );
     });
 
-    it("says when there is none", () => {
+    it("reports when no host is in progress", () => {
         assert.match(
             leftBehind({ action: REBOOT, runId: "run-1", journal: { entries: [] } }),
             /leaves behind no host half done, and the lock of run run-1/,

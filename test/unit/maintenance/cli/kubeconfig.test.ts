@@ -39,7 +39,7 @@ describe("quorate kubeconfig", () => {
         assert.deepEqual(await quorate([]), { code: 0, out: admin("sample", "QQ=="), err: "" });
     });
 
-    it("says how to get it when the outputs hide it", async () => {
+    it("explains how to get it when the outputs hide it", async () => {
         const { code, out, err } = await quorate([], { own: "[secret]" });
         assert.deepEqual([code, out], [2, ""]);
         assert.match(err, /--show-secrets/);
@@ -84,7 +84,7 @@ describe("quorate kubeconfig", () => {
         assert.equal(text(), before.replace("hunter2", "renewed"));
     });
 
-    it("refuses to overwrite another cluster of the same name, unless renamed or told to", async () => {
+    it("refuses to overwrite another cluster of the same name, unless renamed or forced", async () => {
         fs.writeFileSync(config, admin("sample", "Qg=="));
         const { code, err } = await quorate(["--merge"]);
         assert.equal(code, 4);

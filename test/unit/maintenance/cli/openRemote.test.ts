@@ -31,7 +31,7 @@ describe("the options for SSH and sudo", () => {
     it("refuse to ask for a password without a terminal", () =>
         assert.rejects(openRemote({ askSudoPassword: true }, io), /needs a terminal; use --sudo-password-file/));
 
-    it("do not take another option's input for the password", () => {
+    it("do not mistake another option's input for the password", () => {
         const options = { sudoPasswordFile: "-", outputs: "-" };
         return assert.rejects(openRemote(options, io), /cannot share standard input/);
     });

@@ -109,7 +109,7 @@ describe("the run that resume and abort open", () => {
         return { ended, before, text, world };
     }
 
-    it("keeps its journal as it is while its own process is alive", async () => {
+    it("keeps its journal unchanged while its process is alive", async () => {
         const { ended, before, text, world } = await resume(process.ppid);
         await setImmediate();
         world.lease = { ...world.lease!, resourceVersion: "renewed" };
@@ -117,7 +117,7 @@ describe("the run that resume and abort open", () => {
         assert.equal(text(), before);
     });
 
-    it("loses the unfinished last line of its journal once the lock is ours", async () => {
+    it("has the incomplete last line of its journal removed once the lock is acquired", async () => {
         const { ended, before, text } = await resume(process.pid);
         assert.equal(await ended, 1);
         assert.equal(text(), before.slice(0, before.lastIndexOf("\n") + 1));

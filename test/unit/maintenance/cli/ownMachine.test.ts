@@ -14,7 +14,7 @@ import { stage } from "../engine/simulation/simReleases";
 import { quietWorld } from "../engine/simulation/world";
 import { simCluster } from "./simExecution";
 
-describe("quorate on its own machine in the cluster", () => {
+describe("quorate running on a host of the cluster", () => {
     let state, world, ports;
     beforeEach(() => {
         state = mkdtempSync(join(tmpdir(), "quorate-own-"));
@@ -34,14 +34,14 @@ describe("quorate on its own machine in the cluster", () => {
     const UPGRADE = { host: ["cp1", "w1"], reboot: "always", dryRun: true, json: true };
     const reboots = (out) => JSON.parse(out).hosts.map(({ host, reboot }) => `${host} ${reboot}`);
 
-    it("reboots the other hosts, and says how to finish", async function () {
+    it("reboots the other hosts, and explains how to finish", async function () {
         runOn(this, ports, "cp1");
         const { code, err } = await quorate(rebootCluster, { host: ["cp1", "w1"] });
         assert.deepEqual([code, ...boots("cp1", "w1")], [0, 0, 1]);
         assert.match(err, /cp1 is skipped: .*`quorate reboot cp1` from another machine/);
     });
 
-    it("does not reboot it even if the plan has it", async function () {
+    it("does not reboot that host even if it is in the plan", async function () {
         const ask = async () => (runOn(this, ports, "lb2"), "yes");
         await assert.rejects(
             quorate(rebootCluster, { host: ["lb2"] }, {}, ask),
@@ -50,7 +50,7 @@ describe("quorate on its own machine in the cluster", () => {
         assert.deepEqual(boots("lb2"), [0]);
     });
 
-    it("upgrades it without a reboot", async function () {
+    it("upgrades that host without a reboot", async function () {
         runOn(this, ports, "cp1");
         const { out, err } = await quorate(upgradeCluster, UPGRADE);
         assert.deepEqual(reboots(out), ["cp1 never", "w1 always"]);

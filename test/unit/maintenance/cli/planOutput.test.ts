@@ -28,7 +28,7 @@ describe("the plan of a rolling run", function () {
         return printed();
     }
 
-    it("says what happens to the selected hosts, without phase names", async () => {
+    it("describes what happens to the selected hosts, without phase names", async () => {
         const { out } = await reboot("--dry-run");
         assert.match(out, /^ {2}worker: drain it, reboot it/m);
         assert.doesNotMatch(out, /gate-again|control-plane/);
@@ -41,7 +41,7 @@ describe("the plan of a rolling run", function () {
         );
     });
 
-    it("is printed before the first phase of a run that does not ask", async () => {
+    it("is printed before the first phase of a run that needs no confirmation", async () => {
         const { out, err } = await reboot("--yes");
         assert.match(err, /1\. w1 \(worker\)[^]*drain it[^]*w1: gate: /);
         assert.doesNotMatch(err, /Would/);

@@ -17,13 +17,13 @@ describe("the prober of a run", () => {
         assert.deepEqual([typeof startProber, err], ["function", ""]);
     });
 
-    it("does not start behind a jump host, and says why", async () => {
+    it("does not start behind a jump host, and reports why", async () => {
         const { startProber, whyUnmeasured, err } = await session(true);
         assert.equal(startProber, undefined);
         assert.ok(err.includes(`will not be measured: ${whyUnmeasured}`), err);
     });
 
-    it("does not start if the jump host shows only once the API is back", async () => {
+    it("does not start if the jump host is detected only once the API is back", async () => {
         const { io, printed } = fakeIo();
         let isBack = false;
         const { startProber } = await probedSession({ isApiRelayed: async () => isBack }, { probe: true }, io);

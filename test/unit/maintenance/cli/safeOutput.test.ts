@@ -14,13 +14,13 @@ function terminal(isTTY: boolean) {
 }
 
 describe("text from hosts and applications", () => {
-    it("stays text in everything that the command line prints", async () => {
+    it("is escaped in everything that the CLI prints", async () => {
         const { io, printed } = fakeIo();
         await run(["status", "--timeout", ESCAPES], io);
         assert.doesNotMatch(printed().err, /(?!\n)\p{Control}/u);
     });
 
-    it("stays text on a terminal, where colours and the progress line still work", () => {
+    it("is escaped on a terminal, where colours and the progress line still work", () => {
         const { output, text } = terminal(true);
         output.write(`${colours.bad("a")}\t${ESCAPES}\r\n`);
         progressLine({ ...fakeIo().io, stderr: output }).end();

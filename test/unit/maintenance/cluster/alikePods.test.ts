@@ -9,11 +9,11 @@ const budget = (disruptionsAllowed: number, ...pods: string[]) => ({
     pods,
 });
 
-describe("pods whose evictions the API server treats alike", () => {
+describe("pods that one dry-run eviction can represent", () => {
     const names = (groups: readonly (readonly { readonly name: string }[])[]) =>
         groups.map((group) => group.map(({ name }) => name).join(" "));
 
-    it("are those of a Deployment whose PDB allows evictions", () => {
+    it("include the pods of a Deployment whose PDB allows evictions", () => {
         const pods = [
             samplePod("w1", "a-1"),
             samplePod("w2", "a-2"),
@@ -23,12 +23,12 @@ describe("pods whose evictions the API server treats alike", () => {
         assert.deepEqual(names(alikePods(pods, [budget(1, "a-1", "a-2", "b-1")])), ["a-1 a-2", "b-1", "a-3"]);
     });
 
-    it("are not those of an exhausted PDB, of which only the unready may go", () => {
+    it("exclude the pods of an exhausted PDB, of which only the unready ones may be evicted", () => {
         const pods = [samplePod("w1", "a-1"), samplePod("w2", "a-2")];
         assert.deepEqual(names(alikePods(pods, [budget(1, "a-1", "a-2"), budget(0, "a-1", "a-2")])), ["a-1", "a-2"]);
     });
 
-    it("are not those that may have a leader among them", () => {
+    it("exclude pods that may have a leader among them", () => {
         const pods = ["StatefulSet/db", "Cluster.postgresql.cnpg.io/db", ""].flatMap((owner) =>
             ["1", "2"].map((index) => samplePod("w1", `${owner}-${index}`, { owner })),
         );

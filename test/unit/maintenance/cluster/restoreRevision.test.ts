@@ -14,7 +14,7 @@ describe("the revision of a restored cluster", () => {
         assert.ok(restored(next) > written + 1_000_000);
     });
 
-    it("is so even while etcd is unreachable, if hosts keep the data from before that restore", () => {
+    it("is above them even while etcd is unreachable, if hosts keep the data from before that restore", () => {
         const next = restoreId(at("10:30:00"), { ids: [wrong, "by-hand"], revision: SNAPSHOT });
         assert.ok(restored(next) > restored(wrong) + 1_000_000);
     });

@@ -3,7 +3,7 @@ import { givenDestination } from "../../../../maintenance/discover/destination";
 import { relayHosts } from "../../../../maintenance/discover/reachHosts";
 
 describe("an SSH destination of discover", () => {
-    it("may have a user and a port, but no part that ssh takes for an option", () => {
+    it("may have a user and a port, but no part that ssh would parse as an option", () => {
         const valid = ["lb1", "ops@lb1", "ssh://ops@lb1:2222", "fd00::1"];
         const invalid = ["-v", "ops@-v", "@lb1", "ops@", "ssh://lb1:70000", "lb1 lb2"];
         assert.deepEqual(

@@ -161,7 +161,7 @@ describe("a cluster of another installer", () => {
             assert.deepEqual(file.hosts[3].layout, { runtimeUnit: "crio" });
         });
 
-        it("takes a control plane for an endpoint on loopback", async () => {
+        it("uses a control plane's address if the endpoint is on loopback", async () => {
             cluster.kubeadm.controlPlaneEndpoint = "localhost:6443";
             cluster.names = { localhost: "127.0.0.1" };
             assert.deepEqual((await discovered()).file.endpoint, { address: "192.0.2.21" });
@@ -209,7 +209,7 @@ describe("a cluster of another installer", () => {
             });
         }
 
-        it("prefers a node's name, unless that leads to another machine", async () => {
+        it("prefers a node's name as the SSH destination, unless that reaches another machine", async () => {
             cluster.machine("cp1").reachedAt.push("cp1.example.org", "cp2.example.org");
             cluster.machine("cp3").reachedAt = ["third"];
             const { file } = await discovered({ destinations: { "cp3.example.org": "third" } });
@@ -219,7 +219,7 @@ describe("a cluster of another installer", () => {
             );
         });
 
-        it("keeps an unreachable worker, with a warning and the others' kind of destination", async () => {
+        it("keeps an unreachable worker, with a warning and the same kind of SSH destination as the others", async () => {
             for (const each of cluster.machines) each.reachedAt = each.role === "worker" ? [] : [each.name];
             const { text, warnings, saved } = await discovered();
             assert.equal(saved.hosts[3].ssh.address, "w1.example.org");
@@ -324,7 +324,7 @@ describe("a cluster of another installer", () => {
             );
         });
 
-        it("refuses a run for replaced workers, but only warns a restore and a resume", async () => {
+        it("refuses a run for replaced workers, but only warns in a restore and a resume", async () => {
             const comparison = await compared(() => cluster.machines.splice(3, 1, machine("w2", 32, "worker")));
             const { io, printed } = fakeIo();
             assert.throws(
@@ -379,7 +379,7 @@ describe("a cluster of another installer", () => {
                 });
             });
 
-        it("lets a recovery pass a host of another cluster, and sends nothing to that host", async () => {
+        it("lets a recovery skip a host of another cluster, and sends nothing to that host", async () => {
             const { saved: inventory } = await discovered();
             cluster.machine("cp2").prints["root-ca"] = btoa(testAuthority().pem);
             const options = { timeout, kubeconfig: "/dev/null", commandName: "recover" };

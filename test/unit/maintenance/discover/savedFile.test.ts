@@ -62,7 +62,7 @@ describe("quorate discover --save", function () {
         return { code: await run(args, io), ...printed() };
     }
 
-    it("says once that SSH uses the hosts' names, and keeps that while a worker is down", async () => {
+    it("reports once that SSH uses the hosts' names, and keeps that while a worker is down", async () => {
         for (const name of ["cp1", "cp2", "w1"]) cluster.machine(name).reachedAt = [`${name}.example.org`];
         await save();
         assert.doesNotMatch(text(), /address: \w+\.example/);
@@ -110,7 +110,7 @@ describe("quorate discover --save", function () {
             assert.deepEqual(readFileSync(`${path()}.bak`), encode(before));
         });
 
-    it("logs in as the file says, and keeps the entry of a worker in repair", async () => {
+    it("logs in with the file's settings, and keeps the entry of a worker in repair", async () => {
         await save();
         change("192.0.2.21", "192.0.2.21, ssh: { address: first, port: 2201 }");
         change("192.0.2.31", "192.0.2.31, outOfService: true, ssh: { address: gpu }");
@@ -235,7 +235,7 @@ describe("quorate discover --save", function () {
             return { remote: { exec: async (_, command) => host().run(command) }, ssh: {}, destinations: {}, timeout };
         }
 
-        it("leaves the file alone, and names the way over SSH", async () => {
+        it("leaves the file alone, and advises the renewal over SSH", async () => {
             const expired = await startApiServer(authority, {}, new Date(Date.now() - 60_000));
             host().write("/.kube/config", kubeconfig(expired.url));
             writeFileSync(path(), CLUSTER_FILE);

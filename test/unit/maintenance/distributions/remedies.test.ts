@@ -52,17 +52,17 @@ const MANAGED_ONLY = [
 const MANAGED_LINES =
     /isUpRun\(|"pulumi up"|is in progress there|Pulumi's placeholder|has injected a fault|if they change nothing|\/`\(/;
 
-describe("remedies on an existing cluster", () => {
+describe("advice on an existing cluster", () => {
     const refused = LIMITS.flatMap(({ commands }) => commands).filter((name) => name !== "upgrade");
     const wrong = new RegExp(`pulumi (up|destroy)\\b|\`quorate (${refused.join("|")})\\b`);
 
-    it("name neither `pulumi up` nor a refused command", () => {
+    it("names neither `pulumi up` nor a refused command", () => {
         for (const installer of ["kubeadm", "kubespray"] as const)
             for (const remedy of Object.values(remediesFor({ installer })))
                 assert.doesNotMatch(typeof remedy === "string" ? remedy : remedy("cp1", "a"), wrong);
     });
 
-    it("are the only way in which shared code advises such a command", () => {
+    it("is the only way in which shared code advises such a command", () => {
         const lines = readdirSync(join(root, "maintenance"), { recursive: true, encoding: "utf8" })
             .filter((file) => file.endsWith(".ts") && !MANAGED_ONLY.some((pattern) => pattern.test(file)))
             .flatMap((file) =>
@@ -74,7 +74,7 @@ describe("remedies on an existing cluster", () => {
         assert.deepEqual(lines, [], "add a remedy to model/remedies.ts");
     });
 
-    it("advise defragmenting a database that is nearly full", () => {
+    it("suggests defragmenting a database that is nearly full", () => {
         const facts = healthyFacts(inventory);
         const cp1 = querySucceeded({ ...facts.etcd.status.cp1.value, databaseBytes: 90, databaseQuotaBytes: 100 });
         const etcd = { ...facts.etcd, status: { ...facts.etcd.status, cp1 } };
@@ -82,7 +82,7 @@ describe("remedies on an existing cluster", () => {
         assert.match(next, /`quorate etcd defrag`/);
     });
 
-    it("name the command that clears the alarm NOSPACE", () => {
+    it("names the command that clears the alarm NOSPACE", () => {
         const etcd = { members: [{ host: "cp1", id: "a" }], alarms: [{ host: "cp1", alarm: "NOSPACE" }] };
         const [{ next }] = evaluate([etcdAlarms], { inventory, etcd, going: [] });
         assert.match(next, /`quorate etcd repair`/);

@@ -10,7 +10,7 @@ describe("hosts that reboot themselves", () => {
     const scheduled = { kind: "scheduled", action: "reboot", at: new Date("2027-01-05T02:00Z") };
     const state = (...automaticReboots) => querySucceeded({ ...CLEAN_PACKAGES, automaticReboots });
 
-    it("leave the status healthy, and are one warning of doctor for each cause", () => {
+    it("leave the status healthy, and get one doctor warning for each cause", () => {
         const { inventory, facts } = observation();
         const packages = { ...facts.packages, cp1: state(enabled), cp2: state(enabled, scheduled) };
         const { healthy, findings } = statusReport({ inventory, facts: { ...facts, packages } });

@@ -20,7 +20,7 @@ describe("doctor's warning about CPU requests", () => {
         );
     });
 
-    it("leaves out those with a request, and other pods", () => {
+    it("omits pods that have a request, and unrelated pods", () => {
         const pods = [pod("kube-system", "kube-proxy", "kube-proxy", { cpu: "50m" }), pod("logs", "agent", "agent")];
         assert.deepEqual(cpuRequestWarnings(pods), []);
     });

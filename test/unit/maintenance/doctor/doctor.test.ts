@@ -148,7 +148,7 @@ describe("quorate doctor", () => {
         assert.deepEqual([subject, evidence], ["node w1", ["it is 90.0 s behind the median of all hosts"]]);
     });
 
-    it("reports replicas that fail alike once, with the previous log", async () => {
+    it("reports replicas that fail in the same way once, with the previous log", async () => {
         const owned = { ownerReferences: [{ uid: "web" }] };
         const pods = ["web-0", "web-1"].map((name) => crashed({ reason: "OOMKilled", exitCode: 137 }, name, owned));
         const [{ rule, log, affects }, ...others] = await diagnose(cluster({ pods }), [], probes);
@@ -192,7 +192,7 @@ describe("quorate doctor", () => {
         assert.deepEqual(await rules(cluster({ lines: { kernel: ["I/O error, dev fd0, sector 0"] } })), []);
     });
 
-    it("takes no word of an advised command from an event", async () => {
+    it("copies no text from an event into an advised command", async () => {
         const events = [{ reason: "FailedCreate", message: "quota", involvedObject: { uid: "u", name: "x; reboot" } }];
         const metadata = { namespace: "a", name: "web", uid: "u" };
         const workloads = [{ kind: "replicaset", metadata, podLabels: {}, wanted: 1, created: 0 }];

@@ -6,7 +6,7 @@ import { bashHost } from "../../steps/bashHost";
 describe("the clock of an examined host", () => {
     const host = bashHost();
 
-    it("is right with a date that ignores the width of %N", async () => {
+    it("is read correctly with a `date` that ignores the width of %N", async () => {
         host().fake("date", 'exec /bin/date "${1/\\%3N/%N}"');
         const exec = async (_, script) =>
             script.startsWith("# quorate: examine") ? { code: 0, stdout: "", stderr: "" } : host().run(script);

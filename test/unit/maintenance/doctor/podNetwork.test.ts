@@ -38,7 +38,7 @@ describe("quorate doctor and a node that does not forward its pods' packets", ()
         assert.deepEqual(await findings([web("w1")], ["w1"]), FOUND);
     });
 
-    it("tells a NetworkPolicy from the fault by a replica on another node", async () => {
+    it("distinguishes a NetworkPolicy from the fault by checking a replica on another node", async () => {
         assert.deepEqual(await findings([web("w1"), web("w2")], ["w1", "w2"], ["shop"]), []);
         assert.deepEqual(await findings([web("w1"), web("w2")], ["w1"], ["shop"]), FOUND);
     });

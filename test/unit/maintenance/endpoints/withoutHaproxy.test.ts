@@ -87,7 +87,7 @@ describe("keepalived without HAProxy", () => {
         assert.deepEqual(await gapIds(inventoryBehind({ ...(await discover()), balancerHook: "/opt/drain" })), []);
     });
 
-    it("says how an older cluster file gains the move", async () => {
+    it("explains how to update an older cluster file so that the VIP can be moved", async () => {
         const text = gapsText(await cluster().gaps(UNLISTED));
         assert.match(text, /^Gap unlisted-keepalived on cp1, cp2, cp3\n.*\n.*quorate discover.*$/);
     });

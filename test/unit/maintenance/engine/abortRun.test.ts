@@ -33,7 +33,7 @@ describe("a run with a permanently lost host", () => {
     const open = (fate: Fate = {}) => openSession(world, random(1), entries, { pid: pid++, fate });
     const failsAt = (host: string) => (error: unknown) => error instanceof TurnFailed && error.host === host;
 
-    /** Both hosts have been told to reboot, and the run stops before w2 is back in service. */
+    /** A fault: both hosts have received the reboot command, and the run stops before w2 is back in service. */
     const apiFailsAtTheEnd = (entry: JournalEntry) => {
         if (entry.kind === "phase" && entry.host === "w2" && entry.phase === "uncordon") world.apiErrors = 1;
     };
@@ -76,7 +76,7 @@ describe("a run with a permanently lost host", () => {
         }
     });
 
-    it("touches no other host once the lock is lost, and says so", async () => {
+    it("touches no other host once the lock is lost, and reports that", async () => {
         world.hosts.get("w1")!.trouble = "none";
         await gaveUp();
         const before = entries.length;

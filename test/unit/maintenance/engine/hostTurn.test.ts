@@ -89,7 +89,7 @@ describe("a host whose run was killed right before the reboot request", () => {
         assertNothingLeft(turn.world);
     });
 
-    it("gives up the VIP again if it has got it back", async () => {
+    it("releases the VIP again if it has regained it", async () => {
         const turn = new Turn("lb1");
         await turn.killedAfter(isBack);
         turn.world.addressOwner = "lb1";
@@ -182,7 +182,7 @@ describe("a control plane that leads etcd again after its API server has stopped
 });
 
 describe("a host whose rollback fails", () => {
-    it("says what failed, and why it was being rolled back", async () => {
+    it("reports what failed, and why it was being rolled back", async () => {
         const turn = new Turn("cp1");
         const fate: Fate = {
             onEntry(entry, _count, stop) {
@@ -199,7 +199,10 @@ describe("a host whose rollback fails", () => {
 });
 
 describe("a host whose run stalls for minutes between the last gate and the reboot request", () => {
-    /** @param meanwhile happens during the stall */
+    /**
+     * Runs with a stall before the reboot request.
+     * @param meanwhile is called during the stall
+     */
     function pausing(turn: Turn, meanwhile: () => void, isMoment: (entry: JournalEntry) => boolean = isNoted) {
         let hasPaused = false;
         const onEntry = (entry: JournalEntry) => {
@@ -212,7 +215,7 @@ describe("a host whose run stalls for minutes between the last gate and the rebo
     }
 
     for (const [name, other] of Object.entries({ cp1: "cp2", lb1: "lb2" })) {
-        it(`is not rebooted when ${other} has failed meanwhile, and is when the run is resumed`, async () => {
+        it(`is not rebooted when ${other} has failed during the stall, but is when the run is resumed`, async () => {
             const turn = new Turn(name);
             const session = await pausing(turn, () => (turn.world.hosts.get(other)!.upAt = Infinity));
             const stuck = new RegExp(`^TurnFailed: ${name} failed in phase gate: ${other}: .*it stays out`);
@@ -266,7 +269,7 @@ describe("a host whose run stalls for minutes between the last gate and the rebo
         assert.equal(turn.host.boots, 1);
     });
 
-    it("gives up the VIP again if it has got it back, and is rebooted", async () => {
+    it("releases the VIP again if it has regained it, and is rebooted", async () => {
         const turn = new Turn("lb1");
         const session = await pausing(turn, () => (turn.world.addressOwner = "lb1"));
         assert.equal((await session.run(turn.plan)).kind, "finished");

@@ -60,7 +60,7 @@ describe("a sequence", () => {
         assert.deepEqual([log, end], [["a", "undo b", "undo a"], "refused"]);
     });
 
-    it("stays as it is after a failure, unless it rolls failures back", async () => {
+    it("is not rolled back after a failure, unless it is configured to be", async () => {
         assert.deepEqual((await runWith({ b: fails() })).log, ["a"]);
         assert.deepEqual((await runWith({ b: fails() }, { rollback: "before-change" })).log, ["a", "undo b", "undo a"]);
         const late = await runWith({ verify: fails() }, { rollback: "before-change" });

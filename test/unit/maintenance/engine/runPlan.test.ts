@@ -79,7 +79,7 @@ describe("a run of a reboot plan", () => {
         assertNothingLeft(world);
     });
 
-    it("continues without that host with policy skip, and says so", async () => {
+    it("continues without that host with policy skip, and reports that", async () => {
         const world = block(smallWorld(), "w1");
         const { run } = runOf(world, { plan: plan("w1", "w2"), settings: { ...SETTINGS, policy: "skip" } });
         assert.deepEqual(await runPlan(run), { kind: "finished", skipped: ["w1"], unwell: "" });

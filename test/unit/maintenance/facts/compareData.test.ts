@@ -7,7 +7,7 @@ const THREE = ["cp1", "cp2", "cp3"];
 type Answer = MemberHash | undefined | "silent";
 const said = (hash: number, compactedTo = 5): Answer => ({ hash, compactedTo, revision: 9 });
 
-/** Compares members that give these results in each round. */
+/** Compares three members. Each argument lists their responses in one round. */
 function compare(...rounds: readonly (readonly Answer[])[]) {
     return compareOn(THREE, rounds);
 }
@@ -23,7 +23,7 @@ function compareOn(hosts: readonly string[], rounds: readonly (readonly Answer[]
     return compareData(hosts, { upkeep, clock: fakeClock(), report: () => undefined });
 }
 
-describe("comparing the data of etcd's members", () => {
+describe("comparing the database hashes of etcd members", () => {
     it("retries if a compaction intervened, or a member is behind", async () => {
         const found = await compare(
             [said(1), said(2, 7), said(1)],

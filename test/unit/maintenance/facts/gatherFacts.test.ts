@@ -58,7 +58,7 @@ describe("gathering facts", () => {
         assert.deepEqual(await gather(observationPorts(inventory, facts)), facts);
     });
 
-    it("says why a damaged host lock cannot be parsed", async () => {
+    it("reports why a damaged host lock cannot be parsed", async () => {
         const ports = observationPorts(inventory, healthyFacts(inventory));
         ports.hosts.hostLock = async (host) => parseTraces('claim {"id":\n', host).claim;
         assert.match((await gather(ports)).hostLocks.cp1.value, /is damaged/);
@@ -76,7 +76,7 @@ describe("gathering facts", () => {
         assert.deepEqual(facts.kubernetes, queryFailed("no response within 200ms"));
     });
 
-    it("does not call a busy host unreachable because one of its queries was late", async () => {
+    it("does not report a busy host as unreachable because one of its queries was late", async () => {
         const facts = healthyFacts(inventory);
         const ports = observationPorts(inventory, facts);
         const late = new Set(["lb1", "cp1", "w2"]);

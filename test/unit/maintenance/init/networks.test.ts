@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { networksFor } from "../../../../maintenance/init/networks";
 import { problemsOf } from "../../../../maintenance/init/problems";
 
-describe("the networks of a new cluster", () => {
+describe("the default pod and Service networks of a new cluster", () => {
     for (const [hosts, beside] of [
         ["10.0.0.0/24", {}],
         ["192.168.0.0/16", {}],
@@ -24,7 +24,7 @@ describe("the networks of a new cluster", () => {
         assert.equal(networksFor("10.245.0.0/22", 300).pods, "10.246.0.0/15");
     });
 
-    it("are left to validation if the hosts' network is invalid or leaves no room", () => {
+    it("are left to validation if the hosts' network is invalid or leaves no free range", () => {
         for (const hosts of ["", "10.0.0.1/24", "0.0.0.0/0"]) assert.deepEqual(networksFor(hosts, 6), { hosts });
     });
 

@@ -14,7 +14,7 @@ import { clientKey, closingRemotes } from "../adapters/ssh/closingRemotes";
 
 const inventory = inventoryWithWorkers(300);
 
-/** Counts how many calls of `pass` are in flight at the most. */
+/** Records the highest number of concurrent calls of `pass`. */
 function concurrency() {
     let open = 0;
     const seen = {
@@ -49,7 +49,7 @@ describe("the status of 300 workers", () => {
         assert.equal(seen.most, 30);
     });
 
-    it("gives a worker its whole timeout, also behind workers that never respond", async () => {
+    it("gives a worker its full timeout, also behind workers that never respond", async () => {
         const services = (host) =>
             host.name === "w300" ? ports.hosts.services(host.name) : new Promise(() => undefined);
         const { units } = await gather(services, Duration.milliseconds(20));

@@ -17,7 +17,7 @@ describe("the status of many workers", () => {
     const report = (count: number, change?) => statusReport(observation(change, inventoryWithWorkers(count)));
     const lines = (count: number, change?) => statusTable(report(count, change), noColours).split("\n");
 
-    it("is no longer for 300 healthy workers than for 3, and its data lists all", () => {
+    it("has no more lines for 300 healthy workers than for 3, and its data lists all", () => {
         assert.ok(lines(300).length <= lines(3).length);
         assert.equal(lines(300).filter((line) => line === "  300 rows of healthy workers omitted").length, 3);
         assert.equal(report(300).hosts.length, 305);

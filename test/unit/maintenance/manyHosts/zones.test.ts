@@ -33,7 +33,7 @@ const summary = ({ steps }) => steps.map(({ hosts, zone = "" }) => `${zone}:${ho
 const distinct = (values) => values.filter((value, index) => index === 0 || value !== values[index - 1]);
 
 describe("a plan for a cluster with zones", () => {
-    it("goes zone by zone, and ends with the hosts that have none", () =>
+    it("proceeds zone by zone, and finishes with the hosts that have no zone", () =>
         assert.equal(summary(planOf(factsOf("-babab-a"), 2)), "a:w3+w5 a:w8 b:w2+w4 b:w6 :w1+w7"));
 
     it("prefers a host's declared zone to its node's label", () =>
@@ -44,7 +44,7 @@ describe("a plan for a cluster with zones", () => {
         assert.equal(summary(planOf(facts, 2, [])), "a:w2 b:w1 b:cp3 a:cp1 a:cp2 b:lb2 a:lb1");
     });
 
-    it("ends with the zone of a database's primary", () => {
+    it("finishes with the zone of a database's primary", () => {
         const pods = ["w1", "w2"].map((node) => samplePod(node, node, { owner: "StatefulSet/db", storage: true }));
         const budgets = [{ namespace: "shop", name: "primary", disruptionsAllowed: 0, pods: ["w1"] }];
         assert.equal(summary(planOf(factsOf("abab", {}, { pods, budgets }), 1)), "b:w2 b:w4 a:w3 a:w1");
@@ -109,7 +109,7 @@ describe("the zones of etcd's members", () => {
         );
     });
 
-    it("get none if they are spread or unknown, or if the cluster has one zone", () => {
+    it("get no warning if they are spread or unknown, or if the cluster has one zone", () => {
         assert.deepEqual(found("ab", { cp1: "a", cp2: "b", cp3: "c" }), []);
         assert.deepEqual(found("ab", {}), []);
         assert.deepEqual(found("a-", { cp1: "a", cp2: "a", cp3: "a" }), []);

@@ -45,7 +45,7 @@ describe("an object's file", () => {
         assert.ok((pathOf(`${long}b`).split("/").at(-1) ?? "").length < 255);
     });
 
-    it("gives the same object back, whatever strings, numbers and keys are in it", () => {
+    it("round-trips the object, whatever strings, numbers and keys it contains", () => {
         fc.assert(
             fc.property(awkwardSpec, (spec) => {
                 const given = { ...object("x"), spec };

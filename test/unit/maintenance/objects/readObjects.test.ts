@@ -24,7 +24,7 @@ describe("objects in a directory", () => {
         assert.deepEqual(names, ["a", "c", "b"]);
     });
 
-    it("are found next to JSON files that are no manifests, however those are written", async () => {
+    it("are found next to JSON files that are not manifests, whatever their format", async () => {
         write("a.yaml", map("a"));
         write("tsconfig.json", '{\n  "compilerOptions": {\n    "strict": true, // note: keep\n  }\n}');
         write("dashboard.json", '{"kind":"Dashboard","spec":{}}');
@@ -160,7 +160,7 @@ describe("objects in a directory", () => {
         await assert.rejects(names(), /formatVersion: is "next"/);
     });
 
-    it("are refused all at once, with their files", async () => {
+    it("are refused in one error that lists their files", async () => {
         write("a.yaml", "apiVersion: v1\nkind: ConfigMap\n");
         write("b.yaml", "a: [\n");
         write("c.yaml", map("c"));

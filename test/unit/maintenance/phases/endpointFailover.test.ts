@@ -15,7 +15,7 @@ describe("the endpoint while an API server stops @slow", function () {
         host()
             .calls()
             .flatMap((call) => /^systemctl (\w+) kubelet$/.exec(call)?.[1] ?? []);
-    /** The endpoint returns 200 until kubelet has stopped, and then what this shell prints. */
+    /** Makes the endpoint return 200 until kubelet has stopped, and then the output of this shell command. */
     const afterStop = (response) =>
         host().fake("curl", `[[ $* == */version && -e ${host().at("/stopped")} ]] || exec echo 200\n${response}`);
 

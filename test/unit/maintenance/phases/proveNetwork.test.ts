@@ -107,7 +107,7 @@ describe("the network check with the operator's CNI plugin", () => {
             assert.equal((await networkProof(scope)).seen, "1 pods on other nodes and DNS responded 5 times in a row");
         });
 
-    it("keeps to what an older journal has noted for the host", async () => {
+    it("uses the targets that an older journal has recorded for the host", async () => {
         const { scope } = cluster("none", ["db"]);
         await scope.notes.write("reachable", JSON.stringify({ pods: ["shop/web"], dns: true }));
         assert.equal((await networkProof(scope)).passed, true);

@@ -45,7 +45,7 @@ export class RebootingHost {
     deletions: (pod: EvictablePod) => Error | undefined = () => undefined;
     /** The UIDs of pods that never terminate, although their eviction was granted. */
     readonly endless = new Set<string>();
-    /** The replicas that a pod's owner currently lacks. */
+    /** The replicas that a pod's owner is currently missing. */
     lacking: (pod: Pick<EvictablePod, "owner">) => string[] = () => [];
     unsettled: string[][] = [[]];
     /** The PVCs with an attached volume, at successive polls. */

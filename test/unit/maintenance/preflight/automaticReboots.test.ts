@@ -12,7 +12,7 @@ describe("automatic reboots in the preflight", function () {
     let operator: Operator | undefined;
     afterEach(() => operator?.close());
 
-    /** Returns the function that removes them. */
+    /** Adds automatic reboots to hosts. Returns a function that removes them. */
     function plant(inventory, reboots: (host: string) => unknown[]) {
         operator = new Operator(undefined, inventory);
         return operator.inject(({ hosts }) => (hosts.automaticReboots = async (host) => reboots(host)));
@@ -59,7 +59,7 @@ describe("automatic reboots in the preflight", function () {
         assert.match(await exits(4, "reboot --host cp1"), /w3: could not check for a scheduled reboot \(timed out\)/);
     });
 
-    it("stop a run before its next host if one is scheduled meanwhile", async () => {
+    it("stop a run before its next host if one is scheduled during the run", async () => {
         const cancel = plant(KUBEADM, (host) => (boots("w1") > 0 ? onCp2(SCHEDULED)(host) : []));
         const { code, text } = await operator.quorate("reboot --host w1 --host cp1");
         assert.ok(code !== 0 && text.includes(CANCEL), text);

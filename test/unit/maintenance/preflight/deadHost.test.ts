@@ -58,7 +58,7 @@ describe("maintenance with a dead host @slow", function () {
     let operator: Operator;
     afterEach(() => operator.close());
 
-    /** Every host has an update. The dead one fails every command, and others have taken over its work. */
+    /** Gives every host an update, and kills one host: it fails every command, and others have taken over its roles. */
     function kill(name: string, shape = DEFAULT, inventory = {}): void {
         operator = new Operator(shape, inventory);
         const { world } = operator;

@@ -84,7 +84,7 @@ describe("a run that measures @slow", () => {
                 assert.deepEqual(rebooted(), ["w1", "w2", "w3"]);
             });
 
-        it("is ended as advised", async () => {
+        it("can be aborted as advised", async () => {
             await exits(0, advised(await exits(4, REBOOT), "end the run here"));
             assert.match(await exits(2, "resume --no-probe"), /has ended/);
             assert.deepEqual(rebooted(), ["w1"]);

@@ -14,7 +14,7 @@ describe("node remediation in the preflight", function () {
     let operator: Operator;
     afterEach(() => operator.close());
 
-    /** Returns the function that removes them. */
+    /** Adds node remediation objects to the cluster. Returns a function that removes them. */
     function plant(inventory, remediators) {
         operator = new Operator(undefined, inventory);
         const found = { healthChecks: [], machines: [], ...remediators };
@@ -26,7 +26,7 @@ describe("node remediation in the preflight", function () {
         return text;
     }
 
-    it("says which nodes the run excludes", async () => {
+    it("reports which nodes the run excludes", async () => {
         plant(KUBEADM, { healthChecks: [check()] });
         for (const line of [
             "reboot --host w1 --host cp1",
@@ -70,7 +70,7 @@ describe("node remediation in the preflight", function () {
         assert.match(await exits(0, "reboot --host w1"), /warning: could not check .* list nodehealthchecks/);
     });
 
-    it("says how to exclude the Machines of Cluster API", async () => {
+    it("explains how to exclude the Machines of Cluster API", async () => {
         plant(KUBEADM, { machines: ["w1", "w2"].map((node) => ({ node, namespace: "prod", name: `md-${node}` })) });
         const text = await exits(0, "reboot --host w1");
         assert.match(text, /`kubectl -n prod annotate machine md-w1 cluster.x-k8s.io\/skip-remediation=`/);

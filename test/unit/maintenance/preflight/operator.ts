@@ -84,7 +84,10 @@ export class Operator {
         return { code, error, seconds, text: printed().out + printed().err + error };
     }
 
-    /** Kills a command without a journal right after its nth change to the cluster. Returns false if it has finished before. */
+    /**
+     * Runs a command that has no journal, and kills it after its nth change to the cluster. Returns false if it
+     * finished first.
+     */
     async killed(line: string, changes: number): Promise<boolean> {
         const { world } = this;
         const state = () => changeable(world) + JSON.stringify([world.drains, world.power]);
@@ -93,7 +96,8 @@ export class Operator {
             if (count < changes && last !== (last = state()) && ++count === changes) lease = world.lease;
             if (count === changes) throw new Error("killed");
         };
-        // The engine retries its release in real time, so that succeeds, and is reverted below.
+        // The engine retries a failed lock release in real time. So the release is allowed to succeed, and is reverted
+        // below.
         const remove = this.inject((ports) => {
             for (const port of Object.values(ports).filter((each) => each !== ports.lease))
                 for (const [name, call] of Object.entries(port).filter(([key]) => !["now", "monotonic"].includes(key)))

@@ -77,7 +77,7 @@ const FAULTS = [
     },
 ];
 
-describe("what a run requires after a host's change", () => {
+describe("the verification after a host's change", () => {
     let operator: Operator;
     afterEach(() => operator.close());
     const hasBooted = (host: string) => operator.world.hosts.get(host).boots > 0;

@@ -8,7 +8,7 @@ import { readLane, writeLane, type Api } from "../../../../maintenance/probe/run
 import { unwatched } from "../../../../maintenance/probe/stallWatch";
 import type { ClusterAccess } from "../../../../maintenance/adapters/kubernetes/kubeconfig";
 
-/** A credential plugin whose tokens are `t1`, `t2` and so on, and which fails when told to. */
+/** A credential plugin whose tokens are `t1`, `t2` and so on, and which can be made to fail. */
 function countingAccess() {
     const plugin = { token: 0, fails: false };
     const applyToHTTPSOptions = (options: RequestOptions) => {

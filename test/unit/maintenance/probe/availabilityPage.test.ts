@@ -44,7 +44,7 @@ describe("the availability page", () => {
         assert.match(stalled, /<li>the prober itself stalled for 9s/);
     });
 
-    it("loads nothing from anywhere", () => {
+    it("loads no external resource", () => {
         const page = pageOf(failing, { events: reboot });
         assert.doesNotMatch(page, /(src|href|url)\s*[=(]|@import|https?:/);
         assert.match(page, /Content-Security-Policy" content="default-src &#39;none&#39;/);

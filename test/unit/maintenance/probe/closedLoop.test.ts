@@ -15,7 +15,7 @@ describe("the closed-loop figure", () => {
         assert.equal(closedLoop("ingress/new", hangs).failed, 2);
     });
 
-    it("sees nothing at all of an outage between two of its requests", () => {
+    it("completely misses an outage between two of its requests", () => {
         const short = every(10, (planned) => ({ ok: planned < 300 || planned > 900 }));
         assert.equal(closedLoop("ingress/new", short).failed, 0);
     });

@@ -6,7 +6,7 @@ import { percentiles } from "../../../../maintenance/probe/percentiles";
 const outcome = (planned: number, ok: boolean, channel = 0) => ({ planned, ok, channel });
 
 describe("the longest outage", () => {
-    it("is nothing when nothing failed", () => {
+    it("is zero if nothing failed", () => {
         assert.equal(longestOutage([outcome(0, true), outcome(10, true)], 20), 0);
     });
 
@@ -25,7 +25,7 @@ describe("the longest outage", () => {
         assert.equal(longestOutage([outcome(0, true), outcome(10, false)], 5010), 5000);
     });
 
-    it("sees one broken connection among healthy ones", () => {
+    it("detects one broken connection among healthy ones", () => {
         const outcomes = Array.from({ length: 100 }, (_, index) => outcome(index * 10, index % 4 !== 2, index % 4));
         assert.equal(longestOutage(outcomes, 1000), 980);
     });

@@ -42,7 +42,7 @@ describe("the probe's report", () => {
         assert.deepEqual(probeReportSchema.parse(JSON.parse(JSON.stringify(report))), report);
     });
 
-    it("leaves out what ended before it was measured", () => {
+    it("excludes events that finished before the measurement", () => {
         const event = { host: "w1", phase: "drain" };
         const phases = [
             { ...event, time: 100, state: "started" as const },
@@ -188,7 +188,7 @@ describe("an inconclusive request", () => {
         assert.deepEqual([report.verdict, report.failures], ["within budget", []]);
     });
 
-    it("is no failure of the cluster when the prober's machine was at fault", () => {
+    it("is not a failure of the cluster if the prober's machine was at fault", () => {
         const local = { ok: false, judged: false, error: "names" } as const;
         const run = measurement(every(100, (planned) => (planned === 500 ? local : {})));
         assert.deepEqual(probeReport(run, BUDGET).targets[0]?.failed, 0);

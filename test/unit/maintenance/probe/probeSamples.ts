@@ -2,7 +2,7 @@ import type { Measurement } from "../../../../maintenance/probe/measurement";
 import type { Sample } from "../../../../maintenance/probe/sample";
 import type { Target } from "../../../../maintenance/probe/target";
 
-/** A successful request of 2 ms to `ingress/new`, with changes. */
+/** A successful 2 ms request to `ingress/new`, with the given overrides. */
 export function sample(change: Partial<Sample> & { planned: number }): Sample {
     const { planned } = change;
     const ok = change.ok ?? true;
@@ -36,7 +36,7 @@ export const INGRESS: Target = {
 
 export const BACKEND: Target = { ...INGRESS, name: "backend/cp1", counted: false };
 
-/** A run over 10 s from time 0 in which everything planned was sent. */
+/** A 10 s measurement that starts at time 0, and in which every scheduled request was sent. */
 export function measurement(samples: readonly Sample[], change: Partial<Measurement> = {}): Measurement {
     const targets = change.targets ?? [INGRESS];
     const sent = (name: string) => samples.filter(({ target }) => target === name).length;
@@ -56,7 +56,7 @@ export function measurement(samples: readonly Sample[], change: Partial<Measurem
     };
 }
 
-/** A request every `interval` ms over 10 s, each as `outcome` says for its time. */
+/** One request every `interval` ms for 10 s. `outcome` returns each request's result from its time. */
 export function every(interval: number, outcome: (planned: number) => Partial<Sample> = () => ({})): Sample[] {
     return Array.from({ length: 10_000 / interval }, (_, index) =>
         sample({ planned: index * interval, ...outcome(index * interval) }),

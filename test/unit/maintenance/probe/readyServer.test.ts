@@ -18,7 +18,7 @@ describe("probing the API of a cluster without a shared endpoint", () => {
         assert.equal(count("kubespray", "10.89.0.21", "api.example.org"), 0);
     });
 
-    it("leaves a server that is not ready, but only for one that is", async () => {
+    it("switches away from an API server that is not ready, but only to one that is", async () => {
         let statuses = [200, 200];
         const listeners = [0, 1].map((index) =>
             createServer((_, response) => response.writeHead(statuses[index]!).end()).listen(0, "127.0.0.1"),

@@ -16,7 +16,7 @@ const API = { ...GET, name: "api-read/new", kind: "api-read", ok: 7 };
 const DIRECT = { ...GET, name: "backend/w1", counted: false, failed: 9 };
 
 describe("the verdict of a run", () => {
-    it("counts the application and the API apart, without servers that are probed directly", () => {
+    it("counts the application and the API separately, without servers that are probed directly", () => {
         const targets = [GET, { ...GET, name: "ingress/post-new" }, API, DIRECT];
         assert.deepEqual(runVerdict({ ...GOOD, targets }).split("\n"), [
             "Application: 0 of 200 requests failed (GET, POST over HTTP/1.1)",
@@ -39,7 +39,7 @@ describe("the verdict of a run", () => {
         assert.match(text, /^.*30 more inconclusive\n.*\n.*: inconclusive \(a; 2 more in the report\)$/);
     });
 
-    it("says that only the API was measured, as do the table and the page", () => {
+    it("reports that only the API was measured, as do the table and the page", () => {
         const report = { ...GOOD, targets: [API], suggestedApplication: { url: "https://a/$(b)", verified: false } };
         assert.match(runVerdict(report), /try --probe-ingress 'https:\/\/a\/\$\(b\)'\n.*\nMeasured only the API/);
         assert.match(availabilityTable(report, noColours), /Only the API was measured.*--ingress-url/);

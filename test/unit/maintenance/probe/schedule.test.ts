@@ -21,7 +21,7 @@ describe("the schedule of requests", () => {
         );
     });
 
-    it("is the same for the same seed and another for another seed or target", () => {
+    it("is the same for the same seed, and differs for another seed or target", () => {
         const plan = (seed: number, stream: string) =>
             Array.from({ length: 50 }, (_, index) => plannedAt({ seed, stream, rate: 50 }, index));
         assert.deepEqual(plan(7, "ingress/new"), plan(7, "ingress/new"));

@@ -3,10 +3,10 @@ import type { Sample } from "../../../../maintenance/probe/sample";
 import { type Moment, stallTracker, stalledBetween, TICK } from "../../../../maintenance/probe/stallTracker";
 import { sample } from "./probeSamples";
 
-/** From and to, in milliseconds. */
+/** A start and an end time, in milliseconds. */
 export type Span = readonly [number, number];
 
-/** A cluster, and a machine that stalls the prober now and then. Times are in milliseconds. */
+/** A simulated cluster, and a machine that occasionally stalls the prober. Times are in milliseconds. */
 export interface World {
     readonly stalls: readonly Span[];
     /** Requests that arrive during this span get no response. */

@@ -49,7 +49,7 @@ describe("the counts of a run in progress", () => {
         ]);
     });
 
-    it("are the last line of the live table, which says when they are stale", async () => {
+    it("are the last line of the live table, which shows when they are stale", async () => {
         let written = "";
         const [terminal, clock] = [{ write: (text: string) => (written = text), columns: 120 }, fakeClock()];
         const live = liveReporter(emptyView([{ host: "w1", role: "worker", phases: 1 }]), terminal, noColours, clock);

@@ -112,7 +112,7 @@ describe("the table of a run", () => {
         assert.equal(written.split("\n").length, 5);
     });
 
-    it("is drawn over itself, with lines above it", () => {
+    it("is redrawn in place, with log lines above it", () => {
         let written = "";
         const terminal = { write: (text: string) => (written += text), columns: 80, rows: 20 };
         const reporter = liveReporter(emptyView(HOSTS), terminal, noColours, fakeClock());

@@ -25,7 +25,7 @@ function lineOf(text: string, start: string): string {
 }
 
 describe("the status report", () => {
-    it("of a healthy cluster says so and has no findings", () => {
+    it("of a healthy cluster reports it as healthy, without findings", () => {
         const report = statusReport(observation());
         assert.equal(report.healthy, true);
         assert.deepEqual(report.findings, []);
@@ -224,7 +224,7 @@ describe("the status tables", () => {
         );
     });
 
-    it("show each server on every balancer side by side", () => {
+    it("show each server with a column for each load balancer", () => {
         const text = statusTable(
             statusReport(
                 observation(({ balancers }) => ({
@@ -283,7 +283,7 @@ describe("the status tables", () => {
         assert.doesNotMatch(withBackups(), /velero/i);
     });
 
-    it("use colours only on a terminal that wants them", () => {
+    it("use colours only on a terminal that supports them", () => {
         assert.equal(paintFor({ isTTY: true }, {}), colours);
         assert.equal(paintFor({ isTTY: true }, { NO_COLOR: "" }), colours);
         assert.equal(paintFor({ isTTY: true }, { NO_COLOR: "1" }), noColours);

@@ -99,7 +99,7 @@ config:
         assert.deepEqual([code, text()], [0, original]);
     });
 
-    it("does not take an empty mirror for a cluster that is up to date", async () => {
+    it("does not mistake an empty mirror for a cluster that is up to date", async () => {
         const { code, out, err } = await versions("runc");
         assert.match(out, /runc .*\(default\) +unknown/);
         assert.match(err, /runc: the source lacks checksum files/);
@@ -138,7 +138,7 @@ config:
         return times;
     }
 
-    it("retries a busy source, and waits as long as it asks", async () => {
+    it("retries a busy source, and waits as long as Retry-After requests", async () => {
         const [file, image] = [busy(KUBELET, [429], { "retry-after": "2" }), busy(PROXY, [503])];
         await pin("kubernetes=1.36.90");
         assert.deepEqual([file.length, image.length], [2, 2]);

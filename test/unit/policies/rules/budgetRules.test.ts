@@ -11,11 +11,11 @@ const web = deployment("web");
 const chart = resource("kubernetes:helm.sh/v3:Release", "chart", {});
 
 describe("budget-present", () => {
-    it("finds replicas without one", () => {
+    it("finds replicas without a PDB", () => {
         assertFindings(budgetPresent, [web, budget("other")], [/Deployment shop\/web: no PodDisruptionBudget in this/]);
     });
 
-    it("accepts one, one that may be for it, a single replica, and a chart that may bring it", () => {
+    it("accepts a PDB, a PDB whose selector may match, a single replica, and a chart that may include a PDB", () => {
         assertFindings(budgetPresent, [web, budget("web")], []);
         assertFindings(budgetPresent, [web, budget("web", { selector: UNKNOWN })], []);
         assertFindings(budgetPresent, [deployment("web", { replicas: 1 })], []);
@@ -43,7 +43,7 @@ describe("budget-allows-eviction", () => {
         }
     });
 
-    it("finds a budget for a single replica, and counts an autoscaler's minimum", () => {
+    it("finds a PDB for a single replica, and counts an autoscaler's minimum", () => {
         const one = deployment("web", { replicas: 1 });
         assertFindings(
             budgetAllowsEviction,
@@ -54,7 +54,7 @@ describe("budget-allows-eviction", () => {
         assertFindings(budgetAllowsEviction, scaled, [/has 2 replicas at least/]);
     });
 
-    it("counts the pods of all workloads that a budget selects", () => {
+    it("counts the pods of all workloads that a PDB selects", () => {
         assertFindings(budgetAllowsEviction, [web, canary("web"), budget("web", { minAvailable: 3 })], []);
         assertFindings(budgetAllowsEviction, [web, canary("web", UNKNOWN), budget("web", { minAvailable: 3 })], []);
         assertFindings(
@@ -68,7 +68,7 @@ describe("budget-allows-eviction", () => {
         assertFindings(budgetAllowsEviction, [web, web, budget("web", { minAvailable: 3 })], [/has 3 replicas/]);
     });
 
-    it("accepts budgets below the replicas, and what is not known yet", () => {
+    it("accepts PDBs that require fewer pods than the replicas, and unknown values", () => {
         for (const allowance of [{ minAvailable: 2 }, { minAvailable: "50%" }, { maxUnavailable: "1%" }]) {
             assertFindings(budgetAllowsEviction, [web, budget("web", allowance)], []);
         }
@@ -79,7 +79,7 @@ describe("budget-allows-eviction", () => {
 });
 
 describe("budget-overlap", () => {
-    it("finds pods under two budgets", () => {
+    it("finds pods under two PDBs", () => {
         assertFindings(
             budgetOverlap,
             [web, budget("one", {}, "web"), budget("two", {}, "web")],
@@ -89,7 +89,7 @@ describe("budget-overlap", () => {
         assertFindings(budgetOverlap, [web, budget("web"), everything], [/shop\/all/]);
     });
 
-    it("accepts one for each, and selectors that are not known yet", () => {
+    it("accepts one PDB for each workload, and unknown selectors", () => {
         assertFindings(budgetOverlap, [web, deployment("api"), budget("web"), budget("api")], []);
         assertFindings(budgetOverlap, [web, budget("web"), budget("two", { selector: UNKNOWN })], []);
         assertFindings(budgetOverlap, [web, budget("web"), budget("two", { selector: undefined })], []);
@@ -112,7 +112,7 @@ describe("budget-unhealthy-pods", () => {
 });
 
 describe("selector-matches", () => {
-    it("finds a Service and a budget whose labels no pods have", () => {
+    it("finds a Service and a PDB whose labels no pods have", () => {
         assertFindings(
             selectorMatches,
             [web, service("typo", { app: "wbe", tier: UNKNOWN }), budget("typo", {}, "wbe")],
@@ -138,7 +138,7 @@ describe("selector-matches", () => {
         assertFindings(selectorMatches, [service("web")], []);
     });
 
-    it("accepts pods that are made elsewhere", () => {
+    it("accepts pods that are created elsewhere", () => {
         const inSystem = (type: string, spec: Fields) =>
             resource(`kubernetes:${type}`, "x", { metadata: { name: "x", namespace: "kube-system" }, spec });
         const [serviceType, budgetType] = ["core/v1:Service", "policy/v1:PodDisruptionBudget"];
@@ -162,7 +162,7 @@ describe("selector-matches", () => {
         assertFindings(selectorMatches, stack, [/Service shop\/typo/]);
     });
 
-    it("is advisory: another stack may make the pods", () => {
+    it("is advisory: another stack may create the pods", () => {
         assert.equal(selectorMatches.level, "advisory");
     });
 

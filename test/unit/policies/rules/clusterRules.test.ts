@@ -10,7 +10,7 @@ const members = (count: number) => Array.from({ length: count }, (_, index) => `
 const founding = (name: string, count: number) => command(name, { create: kubeadm({ members: members(count) }) });
 
 describe("odd-etcd", () => {
-    it("finds an even number once per cluster, however many hosts get the list", () => {
+    it("finds an even number of members once per cluster, however many hosts get the list", () => {
         assertFindings(
             oddEtcd,
             [founding("cp1", 4), founding("cp2", 4)],
@@ -21,7 +21,7 @@ describe("odd-etcd", () => {
         assertFindings(oddEtcd, [founding("cp1", 2)], [/write 3$/]);
     });
 
-    it("finds too few and too many", () => {
+    it("finds too few and too many members", () => {
         assertFindings(oddEtcd, [founding("cp1", 1)], [/with 1 member .*expected an odd number from 3 to 7/]);
         assertFindings(oddEtcd, [founding("cp1", 9)], [/with 9 members .*from 3 to 7/]);
         assertFindings(oddEtcd, [founding("cp1", 1)], [], { minimum: 1 });
@@ -56,7 +56,7 @@ describe("two-load-balancers", () => {
         assertFindings(twoLoadBalancers, twice, [/lb1: puts the API servers behind HAProxy on 1 host; expected 2/]);
     });
 
-    it("accepts two hosts, as many as configured, and a stack without balancers", () => {
+    it("accepts two hosts, as many as configured, and a stack without load balancers", () => {
         const two = [file("lb1", haproxy()), command("lb2", { create: haproxy() })];
         assertFindings(twoLoadBalancers, two, []);
         assertFindings(twoLoadBalancers, two, [/on 2 hosts; expected 3/], { minimum: 3 });
@@ -115,7 +115,7 @@ describe("shutdown-outlasts-checks", () => {
         assertFindings(shutdownOutlastsChecks, stack("10s", "check"), []);
     });
 
-    it("accepts a longer one, asks for a margin that is configured", () => {
+    it("accepts a longer delay, and requires the configured margin", () => {
         assertFindings(shutdownOutlastsChecks, stack("5s"), []);
         assertFindings(shutdownOutlastsChecks, stack("5s"), [/Write more than 6s/], { marginSeconds: 2 });
     });
@@ -145,7 +145,7 @@ describe("shutdown-outlasts-checks", () => {
         );
     });
 
-    it("says nothing without a balancer, and nothing of intervals that cannot be read", () => {
+    it("reports nothing without a load balancer, or for intervals that cannot be parsed", () => {
         assertFindings(shutdownOutlastsChecks, stack("1s").slice(1), []);
         assertFindings(shutdownOutlastsChecks, stack("1s", "check inter $INTERVAL fall 2"), []);
     });

@@ -164,7 +164,7 @@ describe("scripts that quorate's steps have on standard input", () => {
 });
 
 describe("no-delete-with-triggers", () => {
-    it("finds both together", () => {
+    it("finds a command with both a delete command and triggers", () => {
         assertFindings(
             deleteWithTriggers,
             [command("w1", { delete: "kubeadm reset", triggers: ["a", UNKNOWN] })],

@@ -46,7 +46,7 @@ describe("readiness-probe", () => {
         assertFindings(readinessProbe, web({ readinessProbe: undefined }), [/container app: listens but has no readi/]);
     });
 
-    it("accepts one, and containers that do not listen", () => {
+    it("accepts a readiness probe, and containers without ports", () => {
         assertFindings(readinessProbe, web({ readinessProbe: UNKNOWN }), []);
         assertFindings(readinessProbe, web({ readinessProbe: undefined, ports: [] }), []);
         const metrics = { name: "http-metrics", containerPort: 9090 };
@@ -57,7 +57,7 @@ describe("readiness-probe", () => {
 describe("liveness-patience", () => {
     const probe = { httpGet: { path: "/ready", port: 8080 } };
 
-    it("finds the same check failing as soon as readiness", () => {
+    it("finds a liveness probe that fails as soon as the identical readiness probe", () => {
         assertFindings(
             livenessPatience,
             web({ readinessProbe: { ...probe, periodSeconds: 20 }, livenessProbe: probe }),
@@ -80,13 +80,13 @@ describe("pre-stop", () => {
         assertFindings(preStop, web({ lifecycle: undefined }), [/has no preStop; write lifecycle: .*seconds: 5/]);
     });
 
-    it("finds one that is too short, as an action or a command", () => {
+    it("finds a preStop delay that is too short, as an action or a command", () => {
         assertFindings(preStop, web({ lifecycle: { preStop: { sleep: { seconds: 2 } } } }), [/waits 2 s; write 5 s/]);
         assertFindings(preStop, waits("sh", "-c", "touch /tmp/x; sleep 3"), [/waits 3 s/]);
         assertFindings(preStop, waits("/bin/sleep", "8"), [/waits 8 s; write 10 s/], { seconds: 10 });
     });
 
-    it("accepts long ones, those of unknown length, and pods without ports", () => {
+    it("accepts long delays, delays of unknown length, and pods without ports", () => {
         for (const resources of [waits("sleep", "5"), waits("/drain"), web({ lifecycle: { preStop: UNKNOWN } })]) {
             assertFindings(preStop, resources, []);
         }
@@ -123,7 +123,7 @@ describe("pre-stop-fits-grace", () => {
 });
 
 describe("requests-and-limits", () => {
-    it("finds what is missing, all at once", () => {
+    it("finds all missing requests and limits together", () => {
         assertFindings(requestsAndLimits, web({ resources: { requests: { cpu: "1" } } }), [
             /has no resources\.requests\.memory, resources\.limits\.memory; set/,
         ]);

@@ -28,13 +28,13 @@ describe("replicas", () => {
         assertFindings(replicas, [deployment("web")], [/has 3 replicas; write 5/], { minimum: 5 });
     });
 
-    it("accepts more, none at all, and numbers that are not known yet", () => {
+    it("accepts more replicas, zero replicas, and unknown numbers", () => {
         for (const replicasOf of [2, 0, UNKNOWN]) {
             assertFindings(replicas, [deployment("web", { replicas: replicasOf })], []);
         }
     });
 
-    it("accepts one with the strategy Recreate", () => {
+    it("accepts one replica with the Recreate strategy", () => {
         assertFindings(replicas, [deployment("web", { replicas: 1, strategy: { type: "Recreate" } })], []);
     });
 
@@ -45,7 +45,7 @@ describe("replicas", () => {
 });
 
 describe("ingress-replicas", () => {
-    it("finds a single replica that an Ingress leads to", () => {
+    it("finds a single replica that an Ingress routes to", () => {
         assertFindings(
             ingressReplicas,
             [single, service("front", { app: "web" }), ingress("site", "front")],
@@ -69,7 +69,7 @@ describe("ingress-replicas", () => {
         assertFindings(ingressReplicas, [single, service("web"), byDefault], [/Ingress shop\/site/]);
     });
 
-    it("accepts several, and single ones that no Ingress surely leads to", () => {
+    it("accepts several replicas, and a single replica that no Ingress is known to route to", () => {
         assertFindings(ingressReplicas, [deployment("web"), service("web"), ingress("web")], []);
         assertFindings(ingressReplicas, [single, service("web")], []);
         assertFindings(ingressReplicas, [single, service("web"), ingress("web", "other")], []);
@@ -85,7 +85,7 @@ describe("autoscaler-minimum", () => {
         assertFindings(autoscalerMinimum, [autoscaler("web", {})], [/minReplicas is 1/]);
     });
 
-    it("accepts more, and what is not known yet", () => {
+    it("accepts a higher minimum, and unknown values", () => {
         for (const minReplicas of [2, UNKNOWN])
             assertFindings(autoscalerMinimum, [autoscaler("web", { minReplicas })], []);
     });
@@ -138,7 +138,7 @@ describe("a number of replicas that a scaler controls", () => {
         "a rollout that takes its pods over": scaler("argoproj.io/v1alpha1:Rollout", { workloadRef: target }),
     };
     for (const [who, owner] of Object.entries(scalers)) {
-        it(`is no finding: ${who}`, () => {
+        it(`is not a finding: ${who}`, () => {
             const stack = [unsaid, service("web"), owner, budget("web", { minAvailable: 1 })];
             assertFindings(replicas, stack, []);
             assertFindings(ingressReplicas, [...stack, ingress("web")], []);
@@ -146,7 +146,7 @@ describe("a number of replicas that a scaler controls", () => {
         });
     }
 
-    it("is one where the scaler is for another workload, or only gives pods more memory", () => {
+    it("is a finding if the scaler targets another workload, or only gives pods more memory", () => {
         const other = scaler("keda.sh/v1alpha1:ScaledObject", { scaleTargetRef: { name: "cart" } });
         const queue = scaler("keda.sh/v1alpha1:ScaledObject", { scaleTargetRef: { kind: "StatefulSet", name: "web" } });
         const vertical = scaler("autoscaling.k8s.io/v1:VerticalPodAutoscaler", { targetRef: target });
@@ -165,7 +165,7 @@ describe("a number of replicas that a scaler controls", () => {
     });
 });
 
-describe("workloads of one name, which are in different clusters", () => {
+describe("workloads with the same name in different clusters", () => {
     const web = (count: Value) => deployment("web", { replicas: count });
     const front = [service("web"), ingress("web")];
     const keeping = (minAvailable: number) => budget("web", { minAvailable });
@@ -184,17 +184,17 @@ describe("workloads of one name, which are in different clusters", () => {
         inBothOrders(ingressReplicas, [web(1), web(3), canary("web"), canary("web", 0), ...front], []);
     });
 
-    it("do not block a budget that may be meant for the larger one", () => {
+    it("do not block a PDB that may be meant for the larger one", () => {
         inBothOrders(budgetAllowsEviction, [web(3), web(5), keeping(2), keeping(4)], []);
         for (const larger of [3, UNKNOWN]) inBothOrders(budgetAllowsEviction, [web(2), web(larger), keeping(2)], []);
     });
 
-    it("block a budget that is too large for each of them", () => {
+    it("block a PDB that is too large for each of them", () => {
         for (const smaller of [2, 0])
             inBothOrders(budgetAllowsEviction, [web(smaller), web(3), keeping(3)], [/has 3 replicas/]);
     });
 
-    it("block a budget that every cluster has, and that is too large for one", () => {
+    it("block a PDB that every cluster has, and that is too large for one", () => {
         const both = [/has 1 replica/, /has 1 replica/];
         for (const elsewhere of [3, 0, UNKNOWN])
             inBothOrders(budgetAllowsEviction, [web(1), web(elsewhere), keeping(1), keeping(1)], both);

@@ -17,7 +17,7 @@ const sleeps = (seconds: number) => ({ lifecycle: { preStop: { sleep: { seconds 
 const silent = { ports: undefined, lifecycle: undefined };
 
 describe("rules on sidecars", () => {
-    it("find what they find in other containers", () => {
+    it("report the same faults as in other containers", () => {
         const probe = { tcpSocket: { port: 8080 } };
         assertFindings(readinessProbe, beside({ readinessProbe: undefined }), [/container proxy: listens but has no/]);
         assertFindings(livenessPatience, beside({ readinessProbe: probe, livenessProbe: probe }), [
@@ -34,7 +34,7 @@ describe("rules on sidecars", () => {
         assertFindings(spreadOverNodes, beside({}, silent, anywhere), [/may all be on one node/]);
     });
 
-    it("find one that stops as soon as the application, but not if the application has a preStop delay", () => {
+    it("find a sidecar that stops as early as the application, but not if the application has a preStop delay", () => {
         assertFindings(preStop, beside({ lifecycle: undefined }, silent), [
             /container proxy: listens but has no preStop/,
         ]);

@@ -26,7 +26,7 @@ describe("the table of releases", () => {
 });
 
 describe("the downloads of a node", () => {
-    it("are known for the versions that are the default", () => {
+    it("are known for the default versions", () => {
         const names = releaseDownloads(versions).map(({ name }) => name);
         assert.deepEqual(names, ["kubeadm", "kubelet", "kubectl", "etcd", "containerd", "runc", "cni-plugins"]);
     });

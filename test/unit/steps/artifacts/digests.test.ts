@@ -26,7 +26,7 @@ describe("the table of digests", () => {
         for (const version of first ?? []) assert.ok(version.slice(1) in releases.kubeadm, version);
     });
 
-    it("has the images of the versions that are the default", () => assert.deepEqual(digestProblems(configWith()), []));
+    it("has the images of the default versions", () => assert.deepEqual(digestProblems(configWith()), []));
 });
 
 describe("an image from a registry", () => {

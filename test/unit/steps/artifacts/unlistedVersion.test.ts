@@ -44,7 +44,7 @@ describe("a version that is not in the catalogue", () => {
         });
     }
 
-    it("is refused with every missing key at once", () => {
+    it("is refused with all missing keys together", () => {
         assert.deepEqual(
             problemsOf(unlisted).map(({ path }) => path),
             [

@@ -81,7 +81,7 @@ describe("the inventory of a configuration", () => {
         assert.ok(!("balancerHook" in inventory()));
     });
 
-    it("says how to reach every host", () => {
+    it("has the SSH settings of every host", () => {
         const [lb1] = inventory(rich).hosts;
         assert.deepEqual([lb1?.ssh.user, lb1?.ssh.port], ["admin", 2222]);
         assert.match(lb1?.ssh.hostKey ?? "", /^ssh-ed25519 /);

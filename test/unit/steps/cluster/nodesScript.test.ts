@@ -29,7 +29,7 @@ describe("labels and taints of nodes", () => {
         assert.deepEqual([...nodes().taints.keys()], ["cp1", "cp2", "cp3", "w1", "w2", "w3"]);
     });
 
-    it("mark control planes, which take no ordinary pods unless asked to", () => {
+    it("mark control planes, which take no ordinary pods unless configured", () => {
         assert.equal(nodes().labels.get("cp1")?.["node-role.kubernetes.io/control-plane"], "");
         assert.equal(nodes().taints.get("cp1"), "node-role.kubernetes.io/control-plane=:NoSchedule");
         assert.equal(nodes((input) => (input.schedulePodsOnControlPlanes = true)).taints.get("cp1"), "");

@@ -57,7 +57,7 @@ describe("the verification of the add-ons' rollout @slow", () => {
         assert.equal(host().step(step).code, 0);
     });
 
-    it("waits for a node that joins, and for more than what the dead ones miss", () => {
+    it("waits for a joining node, and for any missing pods that the dead nodes do not account for", () => {
         cluster(["w3"], NODES, 2, 5);
         assert.notEqual(host().step(step).code, 0);
         cluster(["cp9"], [...NODES, "cp9"], 2, 5);

@@ -55,17 +55,17 @@ describe("the verification", () => {
         assert.deepEqual([waits(true), waits(false)], [true, false]);
     });
 
-    it("does not wait for pods when the user brings the network", () => {
+    it("does not wait for pods when the user supplies the CNI plugin", () => {
         const { settings } = renderVerify(configWith((input) => (input.network.mode = "none")));
         assert.equal(settings?.["pod_network"], false);
     });
 });
 
-describe("the hosts that a verification has seen", () => {
+describe("the hosts that the verification step reports as verified", () => {
     const host = bashHost();
     const names = (said: string) => verifiedConfig(configWith(), said).hosts.map(({ name }) => name);
 
-    /** What the step's last line prints for a configuration. */
+    /** The output of the step's last line for a configuration. */
     const saidOf = (config: ReturnType<typeof configWith>) => {
         const { settings, body } = renderVerify(config);
         const machines = settings?.["machines"] as readonly string[];
@@ -73,7 +73,7 @@ describe("the hosts that a verification has seen", () => {
         return host().run(`machines=(${list}); ${body.trimEnd().split("\n").at(-1)}`).stdout;
     };
 
-    it("are all that it was given", () => {
+    it("are all hosts that it was given", () => {
         assert.deepEqual(names(saidOf(configWith())), ["lb1", "lb2", "cp1", "cp2", "cp3", "w1", "w2", "w3"]);
     });
 

@@ -21,14 +21,14 @@ describe("containerd's configuration", () => {
         for (const name of plugins) assert.match(name ?? "", /^io\.containerd\.cri\.v1\.(images|runtime)$/);
     });
 
-    it("pins the sandbox image that nodes bring", () => {
+    it("pins the sandbox image that nodes import", () => {
         const { versions } = configWith();
         assert.match(renderContainerdConfig(pauseImage(versions)), /sandbox = 'registry\.k8s\.io\/pause:3\.10\.2'/);
     });
 });
 
 describe("the runtime step", () => {
-    it("brings the images of the node's role", () => {
+    it("installs the images of the node's role", () => {
         const names = (role: "control-plane" | "worker", config = configWith()) => {
             const wanted = renderImages(role, config).settings?.["images"];
             assert.ok(Array.isArray(wanted));
@@ -74,7 +74,7 @@ describe("the runtime step", () => {
         }
     });
 
-    it("turns flannel's subnet into a CNI configuration, unless the user brings a network", () => {
+    it("turns flannel's subnet into a CNI configuration, unless the user supplies a CNI plugin", () => {
         assert.ok(paths("host-gw").includes("/etc/systemd/system/quorate-cni.path"));
         assert.ok(!paths("none").some((path) => path.includes("cni")));
         const { settings } = renderRuntime(
@@ -84,7 +84,7 @@ describe("the runtime step", () => {
         assert.deepEqual(settings?.["units"], []);
     });
 
-    it("brings the bundle's images that are named for workloads, whatever the role", () => {
+    it("imports the bundle's images that are named for workloads, whatever the role", () => {
         const own = { name: "shop", reference: "registry.example/shop:1.4.2" };
         const artifacts = {
             source: "bundle" as const,

@@ -26,7 +26,7 @@ describe("the images of a node", () => {
             .filter((call) => call.includes(` images ${verb} `));
 
     beforeEach(() => {
-        // Keeps names with their digests, one a line; what is pulled by digest has that digest.
+        // A fake ctr that stores one image name and digest per line. An image that is pulled by digest has that digest.
         host().fake(
             "ctr",
             `store="${host().at("/images")}"
@@ -63,7 +63,7 @@ describe("the images of a node", () => {
         assert.match(host().read("/images"), new RegExp(`^${PROXY} ${DIGEST} io.cri-containerd.pinned=pinned$`, "m"));
     });
 
-    it("are left as they are from a bundle, whose own sums were checked", () => {
+    it("are not pulled when they come from a bundle, whose checksums were already verified", () => {
         const archive = `${PROXY} ${OTHER}\n`;
         host().write("/opt/bundle/images/kube-proxy.tar", archive);
         const sum = host().run("sha256sum </opt/bundle/images/kube-proxy.tar").stdout.split(" ")[0];

@@ -32,7 +32,7 @@ describe("a change of containerd on a running node @slow", () => {
         assert.equal(code, 1);
         return stderr;
     };
-    /** A control plane at 10.0.0.1; `ready` matches the API servers that are. */
+    /** Sets up a control plane at 10.0.0.1. `ready` matches the API servers that are ready. */
     const controlPlane = (ready: string, nodes = "") => {
         host().write("/etc/kubernetes/manifests/kube-apiserver.yaml", "x.advertise-address.endpoint: 10.0.0.1:6443\n");
         host().fake("curl", `[[ $* =~ ${ready} ]]`);

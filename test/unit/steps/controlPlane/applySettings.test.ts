@@ -7,7 +7,10 @@ import { COMPONENTS, fakeKubelet, MANIFESTS, running } from "../manifests/fakeCo
 import { fakeElection } from "../manifests/fakeElection";
 import { config, cp1 } from "./fakePki";
 
-/** A member whose kubeadm renders manifests as `wanted` says. It is killed after it has installed one, if /break-off exists. */
+/**
+ * Sets up a control plane whose fake kubeadm renders the manifests in `wanted`. If /break-off exists, the step is
+ * killed after it has installed one.
+ */
 function prepare(host: BashHost, wanted: Readonly<Record<string, string>>): void {
     fakeCluster(host, { members: [{ name: "cp1", address: "10.89.0.21" }] });
     for (const name of ["member", "formed", "cluster.yaml"]) host.write(`/etc/kubernetes/quorate/${name}`, "");
@@ -118,7 +121,7 @@ describe("changed settings of a member @slow", () => {
             host().fake("curl", "[[ $* != *10.89.0.2[23]:6443* ]]");
         });
 
-        it("are refused, until the operator says that they are the repair", () => {
+        it("are refused, until the operator confirms that they are the repair", () => {
             const { code, stderr } = attempt();
             assert.deepEqual([code, host().read(`${MANIFESTS}/kube-apiserver.yaml`)], [1, "old\n"]);
             const [, advice] = /only API server that is ready.*`(touch \S+)`/.exec(stderr) ?? assert.fail(stderr);

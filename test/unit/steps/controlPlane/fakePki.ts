@@ -6,10 +6,10 @@ import type { BashHost } from "../bashHost";
 export const config = configWith();
 const [, , first, second] = config.hosts;
 if (first === undefined || second === undefined) throw new Error("the sample has no control planes");
-/** The first control plane of the sample, and the next one. */
+/** The sample cluster's first two control planes. */
 export const [cp1, cp2]: readonly [HostConfig, HostConfig] = [first, second];
 
-/** kubeadm's phases with the files that each makes, keys first, as kubeadm writes them. */
+/** kubeadm's certificate phases, each with the files that it writes, keys first. */
 const PHASES = {
     ca: "ca.key ca.crt",
     "front-proxy-ca": "front-proxy-ca.key front-proxy-ca.crt",
@@ -41,7 +41,7 @@ export function fakePki(host: BashHost, { broken = "" }: { broken?: string } = {
             pkey*) cat ;;
         esac`,
     );
-    // No other control plane serves anything.
+    // No other control plane is reachable.
     host.fake("curl", "exit 7");
 }
 

@@ -21,7 +21,7 @@ function handedOut(host: BashHost, founding = FOUNDING): string {
     fakePki(host);
     const { stdout } = runPki(host);
     host.run("rm -r /etc/kubernetes /var/lib/quorate");
-    // Made by the step that prepares every control plane.
+    // Created by the step that prepares every control plane.
     host.write("/var/lib/etcd/lost+found", "");
     return stdout.replace(/^founding .*$/m, `founding ${founding}`);
 }
@@ -207,7 +207,7 @@ describe("finalizing a control plane", () => {
         host().write("/etc/kubernetes/quorate/etcd-token", "quorate-sample-1");
     });
 
-    it("removes what only the bootstrap needed, also for an older quorate's cluster, and says so", () => {
+    it("removes what only the bootstrap needed, also for an older quorate's cluster, and reports that", () => {
         const { stdout, stderr } = finalize();
         assert.match(stdout, /"super-admin\.conf removed"/, stderr);
         for (const name of ["super-admin.conf", "quorate/token", "quorate/etcd-token"]) {

@@ -173,9 +173,9 @@ describe("kubeadm's cluster configuration", () => {
         });
     });
 
-    it("leaves cluster DNS to us", () => assert.deepEqual(cluster()["dns"], { disabled: true }));
+    it("leaves cluster DNS to quorate", () => assert.deepEqual(cluster()["dns"], { disabled: true }));
 
-    it("gives every argument as text, as the API wants it", () => {
+    it("gives every argument as a string, as the API requires", () => {
         const document = cluster();
         for (const keys of [["apiServer"], ["controllerManager"], ["scheduler"], ["etcd", "local"]]) {
             for (const value of Object.values(flags(document, ...keys))) assert.equal(typeof value, "string");
@@ -197,7 +197,7 @@ describe("kubeadm's cluster configuration", () => {
         );
     });
 
-    it("keeps ordinary pods off control planes unless asked to (TRAPS 24)", () => {
+    it("keeps ordinary pods off control planes unless configured (TRAPS 24)", () => {
         const taints = (change?: (input: ClusterConfigInput) => void) => {
             const config = configWith(change);
             const init = kind(renderClusterConfig(config, host(config, "cp2")), "InitConfiguration");
@@ -279,7 +279,7 @@ describe("a join configuration", () => {
         ]);
     });
 
-    it("of a worker registers with its pool's taints, so that no pod slips in before", () => {
+    it("of a worker registers with its pool's taints, so that no pod is scheduled there first", () => {
         const document = join("w1", [
             { key: "gpu", value: "yes", effect: "NoSchedule" },
             { key: "spot", value: "", effect: "NoExecute" },

@@ -60,7 +60,7 @@ describe("the member step of a joining control plane @slow", () => {
         assert.deepEqual(membersOf(host()), { cp1: "voter", cp2: "voter", cp3: "voter", cp4: "voter" });
     });
 
-    it("joins a cluster of one, and one of two that is on its way to three", () => {
+    it("joins a cluster of one member, and a cluster of two that is growing to three", () => {
         prepare(host(), { members: [cp(1)] });
         assert.equal(joinTurn(host(), "cp2", 1, 2, 3).code, 0);
         host().run("rm -r /etc/kubernetes/quorate/member /etc/kubernetes/kubelet.conf /var/lib/etcd/member");
@@ -75,7 +75,7 @@ describe("the member step of a joining control plane @slow", () => {
         assert.deepEqual(Object.keys(membersOf(host())), ["cp1", "cp2", "cp3", "cp4", "cp5"]);
     });
 
-    it("removes a dead member that is not configured any more first, and says so", () => {
+    it("first removes a dead member that is no longer configured, and reports that", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3, { dead: true })] });
         const { code, stdout, stderr } = joinTurn(host(), "cp4", 1, 2, 4);
         assert.equal(code, 0, stderr);
@@ -294,7 +294,7 @@ describe("the credentials of a join", () => {
 describe("a member step that is killed", function () {
     this.timeout(KILL_TIMEOUT_MS);
     const host = bashHost();
-    // Each line is counted, which takes its time.
+    // The kill test counts every executed line, which is slow.
     const slowly = (script: HostScript) => ({ ...script, settings: { ...script.settings, patience: 0, settling: 60 } });
     const ignore = /^\/cluster\/tokens$/;
 

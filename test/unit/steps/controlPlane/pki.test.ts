@@ -61,7 +61,7 @@ describe("the identity of a cluster @slow", () => {
     });
 
     it("is not recreated on a reinstalled host while another control plane serves the cluster", () => {
-        // So many headers that curl cannot write them all at once.
+        // So many headers that curl cannot write them all in one call.
         const answer = 'printf "HTTP/2 401\\r\\nAudit-Id: 1\\r\\n"; yes "X-More: 1" | head -n 20000';
         host().fake("curl", `case "$*" in *10.89.0.23:6443*) ${answer} ;; *) exit 7 ;; esac`);
         const { code, stdout, stderr } = runPki(host());
@@ -121,7 +121,7 @@ describe("the identity of a cluster @slow", () => {
         });
     }
 
-    it("is never made on a host that is a node of some cluster", () => {
+    it("is never created on a host that is a node of some cluster", () => {
         host().write("/etc/kubernetes/kubelet.conf", "");
         const { code, stdout, stderr } = runPki(host());
         assert.deepEqual([code, stdout], [1, ""]);

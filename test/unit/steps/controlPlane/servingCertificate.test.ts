@@ -15,7 +15,7 @@ renew_serving_certificate`,
 };
 const CERTIFICATE = "/etc/kubernetes/pki/apiserver.crt";
 
-/** A certificate with these names, as kubeadm would leave it; the key pair is made once. */
+/** Writes a certificate with these names, as kubeadm would. The key pair is generated once. */
 function certificate(host: BashHost, names: string, target = CERTIFICATE): void {
     const key = host.at("/tmp/any.key");
     const words = ["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "1"];

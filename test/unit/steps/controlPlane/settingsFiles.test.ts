@@ -77,7 +77,7 @@ describe("a control plane's settings", () => {
         assert.equal(bodies, rules.length - 1);
     });
 
-    it("are for root alone and hold no secret: the encryption key is made on the host", () => {
+    it("are readable only by root, and hold no secret: the encryption key is generated on the host", () => {
         for (const file of files()) assert.equal(file.mode, "0600", file.path);
         assert.ok(!files().some(({ path }) => path.endsWith("encryption.yaml")));
     });

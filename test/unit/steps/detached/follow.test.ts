@@ -102,7 +102,7 @@ ${command()}`);
         assert.deepEqual(follow({ attempt: "b2", script }), { kind: "stopping" });
     });
 
-    it("says why its unit cannot be started", () => {
+    it("reports why its unit cannot be started", () => {
         host().fake("sleep");
         host().fake("systemd-run", "echo Access denied >&2; exit 1");
         const { code, stderr } = host().run(command());

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { holdScript } from "../../../../steps/drain/drainScripts";
 import { bashHost } from "../bashHost";
 
-describe("holding a drained host", () => {
+describe("keeping a drained host out of service", () => {
     const host = bashHost();
 
     it("cancels the timers before it stops the units that they would start", () => {

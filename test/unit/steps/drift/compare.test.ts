@@ -85,7 +85,7 @@ describe("a host's comparison with its baseline", () => {
         assert.deepEqual(host().calls(), []);
     });
 
-    it("does not take kubectl's failure for a difference", () => {
+    it("does not mistake kubectl's failure for a difference", () => {
         apply({ body: "declares objects /etc/open.conf" });
         host().fake("kubectl", "echo 'connection refused' >&2; exit 1");
         assert.deepEqual(compared(), { drift: [], unknown: ["w1: /etc/open.conf: connection refused"] });

@@ -52,7 +52,7 @@ describe("a file that was edited by hand", () => {
         host().write(FILE, EDITED);
     });
 
-    it("is kept with a warning, and restarts nothing, while the configuration wants what it did before", () => {
+    it("is kept with a warning, and restarts nothing, while the configuration is unchanged", () => {
         for (const next of [step(), step(ORIGINAL.replace("3.10", "3.11"))]) {
             const { changed, warnings } = up(host(), next);
             assert.deepEqual([changed, host().read(FILE)], [[], EDITED]);

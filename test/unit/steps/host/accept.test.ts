@@ -53,7 +53,7 @@ describe("a host that passes the preflight checks", () => {
 describe("a host that is already in use @slow", () => {
     const host = bashHost();
 
-    it("is refused with all findings at once, and stays byte for byte as it was", () => {
+    it("is refused with all findings together, and stays byte for byte as it was", () => {
         acceptable(host(), {
             ps: "echo containerd-shim; echo containerd-shim; echo dockerd",
             ss: `echo 'LISTEN 0 128 127.0.0.1:10248 0.0.0.0:* users:(("kubelet",pid=7,fd=3))'
@@ -143,7 +143,7 @@ describe("a host that is already in use @slow", () => {
         assertRefused(host(), [/\/etc\/kubernetes contains pki\/x: /, /kubelet\.conf exists/]);
     });
 
-    it("lists the first three of many files, and says that there are more", () => {
+    it("lists the first three of many files, and reports that there are more", () => {
         acceptable(host());
         for (const name of ["a", "b", "c", "d"]) host().write(`/var/lib/kubelet/${name}`, "x");
         assertRefused(host(), [/\/var\/lib\/kubelet contains (\w ){3}and more: /]);
@@ -228,7 +228,7 @@ describe("the ownership marker of a host", () => {
         assertRefused(host(), [/owner names no cluster/]);
     });
 
-    it("is written on a node that an earlier version made, when its CA is the recorded one", () => {
+    it("is written on a node that an earlier version created, when its CA is the recorded one", () => {
         acceptable(host(), { ps: "echo kubelet" }).write("/etc/kubernetes/kubelet.conf", "");
         host().write("/etc/kubernetes/pki/x", "");
         const caHash = `sha256:${certificate(host(), host().at("/etc/kubernetes/pki/ca.crt")).stdout.trim()}`;
@@ -252,7 +252,7 @@ describe("the ownership marker of a host", () => {
         assertRefused(host(), [/pki contains ca\.crt/], { recorded: { caHash: "sha256:0a", servers: [] } });
     });
 
-    it("is written on a balancer that an earlier version made, when it has the recorded servers", () => {
+    it("is written on a load balancer that an earlier version created, when it has the recorded servers", () => {
         acceptable(host(), { ps: "echo keepalived", ss: "echo 'LISTEN 0 1 *:8404 *:*'" });
         host().write("/etc/haproxy/quorate/haproxy.cfg", OLD_BALANCER);
         const recorded = { caHash: "sha256:0a", servers: ["10.89.0.21:6443", "10.89.0.22:6443"] };

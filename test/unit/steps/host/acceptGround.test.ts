@@ -177,7 +177,7 @@ describe("the other hosts, as a host sees them", () => {
         assertRefused(host(), [/cp1 \(10\.89\.0\.21\) is up, but unreachable on 6443 \(no route\)/]);
     });
 
-    it("may be off: all in one line, and the host is taken", () => {
+    it("may be off: they are listed in one line, and the host is accepted", () => {
         acceptable(host(), { timeout: doors('"10.89.0.21 "* | "10.89.0.22 "*) ;;') });
         const { code, stderr } = accept(host());
         assert.equal(code, 0, stderr);

@@ -8,7 +8,10 @@ import type { BashHost, Finished } from "../bashHost";
 export const FOUNDING = "0f1e2d3c4b5a6978";
 export const MARK = "/var/lib/quorate/owner";
 
-/** Blocks available, blocks, their size, inodes available, inodes: 40 GiB, half of it free. */
+/**
+ * The fake file system's statistics: available blocks, total blocks, block size, available inodes, total inodes. That
+ * is 40 GiB, half of it free.
+ */
 export const SPACE = "5242880 10485760 4096 1300000 2600000";
 
 /** The fake commands of a host that passes the preflight checks. Each can be overridden. */
@@ -32,8 +35,8 @@ const ANSWERS: Readonly<Record<string, string>> = {
 };
 
 /**
- * A fake `timeout` that opens no real connection. `cases` of `ADDRESS PORT` define some results, and all others are
- * refused. The VIP is unused.
+ * A fake `timeout` that simulates TCP connection attempts. `cases` sets the result for some `ADDRESS PORT` pairs; all
+ * other connections are refused, and nothing responds at the VIP.
  */
 export function doors(cases: string): string {
     return `shift

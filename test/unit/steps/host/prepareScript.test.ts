@@ -22,7 +22,7 @@ describe("the step that prepares an accepted host", () => {
         assert.equal(file("w1", "/usr/local/lib/quorate/reset")?.mode, "0755");
     });
 
-    it("lets nodes forward packets and balancers listen on an address they do not hold yet", () => {
+    it("lets nodes forward packets and load balancers listen on an address they do not hold yet", () => {
         const sysctls = (name: string) => file(name, "/etc/sysctl.d/90-quorate.conf")?.content ?? "";
         assert.match(sysctls("w1"), /^net\.ipv4\.ip_forward = 1$/m);
         assert.match(sysctls("lb1"), /^net\.ipv4\.ip_nonlocal_bind = 1$/m);

@@ -5,7 +5,7 @@ import { bashHost } from "../bashHost";
 import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
 import { MARK, OURS, PROGRAMS, resettable, script } from "./resettableHost";
 
-/** The functions of the reset without its own calls, which would reach this machine's services. */
+/** The reset script's functions without its main calls, which would affect this machine's services. */
 const functions = script.slice(0, script.lastIndexOf('\nmain "$@"'));
 assert.ok(functions.length < script.length, "the reset is not taken apart as this test expects");
 const file = (content: string, mode = "0644") => ({ files: [{ path: "/etc/app/app.conf", mode, content }] });
@@ -14,7 +14,7 @@ describe("the reset of a host", () => {
     const host = bashHost();
     const restore = () => host().run(`${functions}\nrestore_files`);
 
-    it("removes the files that quorate made", () => {
+    it("removes the files that quorate created", () => {
         host().changes(file("ours"));
         assert.equal(restore().code, 0);
         assert.equal(host().exists("/etc/app/app.conf"), false);
@@ -29,7 +29,7 @@ describe("the reset of a host", () => {
     });
 
     for (const mode of ["0600", "0755"]) {
-        it(`brings a file back with the permissions it had, ${mode}`, () => {
+        it(`restores a file with its original permissions, ${mode}`, () => {
             host().write("/etc/app/app.conf", "theirs\n", Number.parseInt(mode, 8));
             host().changes(file("ours"));
             restore();
@@ -37,14 +37,14 @@ describe("the reset of a host", () => {
         });
     }
 
-    it("may run twice, and where quorate never was", () => {
+    it("can run twice, and on a host that quorate never changed", () => {
         assert.equal(restore().code, 0);
         host().changes(file("ours"));
         restore();
         assert.equal(restore().code, 0);
     });
 
-    it("kills the processes of pods on cgroup v1 although containerd does not respond, and asks it only twice", async () => {
+    it("kills the processes of pods on cgroup v1 although containerd does not respond, and queries it only twice", async () => {
         const pod = spawn("sleep", ["20"]);
         const ended = once(pod, "exit");
         resettable(host());
@@ -80,7 +80,7 @@ describe("the reset of a host and its ownership marker", () => {
         host().write("/etc/kubernetes/pki/ca.key", "theirs");
     };
 
-    it("touches nothing on a host without a marker, and says so", () => {
+    it("touches nothing on a host without a marker, and reports that", () => {
         foreign();
         const before = host().tree();
         const { code, stderr } = reset();
@@ -179,7 +179,7 @@ describe("a host after its reset @slow", () => {
     const host = bashHost();
     const reset = () => host().runWith(PROGRAMS, script);
     beforeEach(() => resettable(host()));
-    /** Where quorate puts something of its own. */
+    /** The paths to which quorate writes. */
     const ours = [
         ...["/etc/kubernetes/quorate/cluster.yaml", "/etc/containerd/config.toml", "/etc/haproxy/quorate/haproxy.cfg"],
         ...["/usr/local/bin/kubelet", "/opt/cni/bin/bridge", "/usr/local/lib/quorate/steps.sh"],

@@ -1,12 +1,12 @@
 import { RESET_SCRIPT } from "../../../../steps/host/prepareScript";
 import type { BashHost } from "../bashHost";
 
-/** The reset, as it is installed. */
+/** The reset script, as it is installed on a host. */
 export const script = RESET_SCRIPT;
 
 export const MARK = "/var/lib/quorate/owner";
 export const OURS = "cluster=sample\nhost=w1\nfounding=0f1e2d3c4b5a6978\n";
-/** What a reset needs of a host. */
+/** The programs that the reset script needs. */
 export const PROGRAMS = [
     "awk",
     "cat",
@@ -30,7 +30,7 @@ const SERVICES = [
     ...["iptables-save", "iptables-restore", "ip6tables-save", "ip6tables-restore"],
 ];
 
-/** A host with the programs that a reset needs, and a table of mounts in /mounts that its `umount` writes. */
+/** Sets up a host with the programs that a reset needs, and a mount table in /mounts that the fake `umount` updates. */
 export function resettable(host: BashHost, umount = ""): void {
     for (const name of SERVICES) host.fake(name, name === "systemctl" ? '[ "$1" != is-active ]' : "");
     host.write("/mounts", "/\n");

@@ -50,7 +50,7 @@ describe("kubelet settings that can affect running pods @slow", function () {
 
     beforeEach(() => fakeKubelet(host()));
 
-    it("are all fields but those of the table, which has only real ones", () => {
+    it("are all fields except those in the table, which lists only real fields", () => {
         const unknown = HARMLESS_FIELDS.filter((name) => similarKubeletField(name) === undefined);
         assert.deepEqual(unknown, ["serverTLSBootstrap"]);
     });
@@ -131,7 +131,7 @@ describe("kubelet settings that can affect running pods @slow", function () {
             assert.deepEqual([states(), running()], [[], OLD]);
         });
 
-    it("are applied at once if kubelet crashes with the active ones, but not by reconcile", () => {
+    it("are applied immediately if kubelet crashes with the active ones, but not by reconcile", () => {
         nodeWith({ maxPods: -1 });
         reconcile({ maxPods: 9 });
         assert.deepEqual(running(), { maxPods: -1 });

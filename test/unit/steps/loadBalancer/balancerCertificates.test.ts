@@ -38,7 +38,7 @@ describe("the certificates of load balancers that terminate TLS @slow", () => {
     const host = bashHost();
     beforeEach(() => controlPlane(host()));
 
-    /** With names that the made certificate has, or others. */
+    /** Runs the signing step for these host names. */
     const make = (names: readonly string[] = ["localhost"]) => {
         const script = renderMakeCertificates(pound, 0);
         const { code, stdout, stderr } = host().step({ ...script, settings: { certificate_names: names } });
@@ -169,7 +169,7 @@ describe("the certificates of load balancers that terminate TLS @slow", () => {
         assert.equal(make(), second);
     });
 
-    it("are reported missing if a step was left out", () => {
+    it("are reported missing if a step was skipped", () => {
         const { code, stderr } = host().step(take, "");
         assert.equal(code, 1);
         assert.match(stderr, /certificates did not come with this step; run pulumi up again without --target/);

@@ -24,7 +24,7 @@ describe("keepalived's configuration", () => {
         assert.deepEqual(block(render("lb1"), "virtual_ipaddress"), ["10.89.0.10/32"]);
     });
 
-    it("talks to the other balancers only, by unicast", () => {
+    it("talks only to the other load balancers, by unicast", () => {
         assert.equal(setting(render("lb2", third), "unicast_src_ip"), "10.89.0.12");
         assert.deepEqual(block(render("lb2", third), "unicast_peer"), ["10.89.0.11", "10.89.0.13"]);
     });
@@ -33,7 +33,7 @@ describe("keepalived's configuration", () => {
         assert.match(render("lb1"), /^global_defs \{[^}]*^ {4}vrrp_check_unicast_src$[^}]*\}/m);
     });
 
-    it("leaves the address where it is when a balancer returns, by equal priorities (TRAPS 30)", () => {
+    it("leaves the VIP where it is when a load balancer returns, because priorities are equal (TRAPS 30)", () => {
         for (const name of ["lb1", "lb2", "lb3"]) {
             assert.equal(setting(render(name, third), "state"), "BACKUP");
             assert.equal(setting(render(name, third), "priority"), "150");

@@ -107,7 +107,7 @@ esac`,
         ["HAProxy", HAPROXY],
         ["keepalived", KEEPALIVED],
     ] as const) {
-        it(`leaves everything as it runs when ${program} refuses its configuration`, () => {
+        it(`leaves the running services unchanged when ${program} rejects its configuration`, () => {
             host().changes(step());
             const before = [host().read(HAPROXY), host().read(KEEPALIVED)];
             host().fake(program.toLowerCase(), "echo line 7 is wrong; exit 1");

@@ -26,7 +26,7 @@ describe("Pound's configuration", () => {
         assert.match(text, /Service "forged"\n\s+Header "\^X-SSL-"\n\s+Error 400\n/);
     });
 
-    it("has all threads from the start, so that no connection waits for another one to end", () => {
+    it("has all threads from the start, so that no connection waits for another one to close", () => {
         assert.match(renderPoundConfig(config()), /^Threads 4000$/m);
     });
 

@@ -20,7 +20,7 @@ const FORMER = "/var/lib/quorate/kubelet-server";
 const UNIT = "kubelet.service";
 const BALANCER = "/etc/systemd/system/quorate-local-balancer.service";
 
-/** As client-go writes it. */
+/** A kubeconfig in the format that client-go writes. */
 const BEFORE = `apiVersion: v1
 clusters:
 - cluster:

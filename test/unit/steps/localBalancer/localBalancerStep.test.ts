@@ -35,7 +35,7 @@ describe("the step of a node-local load balancer @slow", () => {
         host().fake("socat", 'echo "Pid: $$"');
     });
 
-    it("starts a service of its own, and leaves the distribution's configuration alone", () => {
+    it("starts a separate service, and leaves the distribution's configuration alone", () => {
         host().write("/etc/haproxy/haproxy.cfg", "somebody's\n");
         assert.ok(host().changes(step()).includes(CONFIG));
         assert.match(loaded(host(), UNIT), /server cp1 /);

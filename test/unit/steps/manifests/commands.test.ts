@@ -80,7 +80,7 @@ describe("the manifests of a control plane with external etcd @simulation", func
         host.fake("etcdctl", list.map((url) => `echo "1d, started, e, https://peer, ${url}, false"`).join("\n"));
     const drift = () => parseComparison("cp1", host.run(COMPARE).stdout).drift.map(({ name }) => name);
     const edit = () => host.write(SERVER, host.read(SERVER) + EDIT, 0o600);
-    /** As an earlier quorate has left it. */
+    /** Resets the host to the state that an earlier quorate version left, without recorded inputs. */
     const forgetInputs = () => rmSync(host.at(STATE), { recursive: true });
 
     before(function () {
@@ -214,7 +214,7 @@ describe("the manifests of a control plane with external etcd @simulation", func
         assert.equal(host.read(SERVER), manifest({ servers: SURVIVOR }));
     });
 
-    it("reach the process although a backup copy lay next to them", () => {
+    it("reach the process even if a backup copy was next to them", () => {
         host.write(`${SERVER}.bak`, `kind: Pod\nmetadata:\n  namespace: kube-system\n${manifest()}`);
         assert.match(
             run(...up(AFTER)),

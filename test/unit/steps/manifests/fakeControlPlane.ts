@@ -27,7 +27,7 @@ export function fakeKubelet(host: BashHost): void {
     );
     host.fake("ps", "echo /kubepods/pod0123456789abcdef0123456789abcdef");
     const others = host.exists("/fakes/kubectl") ? host.read("/fakes/kubectl").split("\n").slice(2).join("\n") : "";
-    // Another control plane has led with the same manifest, unless a test calls `fakeElection`.
+    // Unless a test calls `fakeElection`, another control plane has already been leader with the same manifest.
     host.fake(
         "lease",
         `[[ $* =~ lease\\ ([a-z-]+) ]]; echo "15|||$(sha256sum <${host.at(MANIFESTS)}/\${BASH_REMATCH[1]}.yaml | cut -c-64)|cp2_a"`,

@@ -117,7 +117,7 @@ for (const { kind, layout, file, content, firstStart, problems } of LAYOUTS)
             assert.deepEqual([code, /has --force-new-cluster.*remove that flag/.test(stderr)], [1, true], stderr);
         });
 
-        it("reports data whose manifest or unit is missing, so that no recovery gives it up unasked", async () => {
+        it("reports data whose manifest or unit is missing, so that no recovery abandons it without confirmation", async () => {
             rmSync(host().at(file));
             host().fake("systemctl", "echo masked");
             assert.match((await recovery().remains("cp1")).dataProblem ?? "", /has etcd data, but no.*--gone/);

@@ -77,7 +77,7 @@ describe("the canary of a DaemonSet", () => {
         assert.equal(poll("kube-proxy", "", { scheduled: "0 0" }), "");
     });
 
-    it("ends by deleting the marked pod", () => {
+    it("finishes by deleting the marked pod", () => {
         host().fake("kubectl");
         assert.equal(host().run(END_ADDON_CANARY).code, 0);
         assert.equal(callsOf(host(), /delete pods -l quorate\.dev\/canary /).length, 1);
@@ -166,7 +166,7 @@ describe("pulumi up on a cluster whose add-ons run", () => {
         assert.equal(up(versions({ flannel: "0.27.4", coredns: "1.13.1" }), "0.27.4").code, 0);
     });
 
-    it("restores CoreDNS if the new one does not answer, also after an interruption, and can try again", () => {
+    it("restores CoreDNS if the new one does not respond, also after an interruption, and can try again", () => {
         const change = versions({ coredns: "1.13.1" });
         host().write("/live/coredns", `${COREDNS}1.13.1`);
         host().write("/var/lib/quorate/pending/addons", `image of CoreDNS, previously ${COREDNS}1.14.6\n`);

@@ -95,7 +95,7 @@ describe("kubeProxy.extraConfig on a running cluster @slow", () => {
         assert.deepEqual([state(), changes()], [before, ["apply", "delete", "apply", "delete"]]);
     });
 
-    it("does not take a pod that has not been replaced yet for one that works", () => {
+    it("does not mistake a pod that has not been replaced yet for a working one", () => {
         up(METRICS);
         const before = live("config");
         host().write("/live/unreplaced", "");
@@ -103,7 +103,7 @@ describe("kubeProxy.extraConfig on a running cluster @slow", () => {
         assert.equal(live("config"), before);
     });
 
-    it("does not take an interrupted change for an edit by hand", () => {
+    it("does not mistake an interrupted change for a manual edit", () => {
         up(METRICS);
         const before = live("config");
         host().fake("curl", "exit 1");

@@ -88,7 +88,7 @@ describe("flannel", () => {
         assert.ok(container?.env?.some(({ name }) => name === "HOST_IP"));
     });
 
-    it("is left out when the user brings a network", () => {
+    it("is omitted if the user supplies a CNI plugin", () => {
         const names = manifest((input) => (input.network.mode = "none")).map(({ metadata }) => metadata.name);
         assert.ok(!names.includes("flannel"));
         assert.ok(names.includes("coredns"));

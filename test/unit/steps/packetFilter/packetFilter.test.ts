@@ -53,7 +53,7 @@ describe("the packet filter", () => {
         ]);
     });
 
-    it("of a single balancer lets no VRRP in", () => {
+    it("of a single load balancer accepts no VRRP", () => {
         assert.deepEqual(rulesOf(file(balancer("lb1", single), RULES)), ["meta l4proto 112 drop"]);
     });
 
@@ -90,7 +90,7 @@ describe("the packet filter", () => {
         assert.doesNotMatch(text, /hook output/);
     });
 
-    it("is a table of its own, replaced as a whole", () => {
+    it("is a separate nftables table, which is replaced atomically", () => {
         for (const text of [node(), file(balancer("lb1"), RULES)]) {
             assert.match(text, /^table inet quorate\ndelete table inet quorate\ntable inet quorate \{\n/);
             assert.doesNotMatch(text, /flush|policy drop/);

@@ -3,7 +3,7 @@ import { packetFilterBody, packetFilterFiles } from "../../../../steps/packetFil
 
 const FILES = packetFilterFiles("").map(({ path }) => path);
 
-/** A step without its first part, which is tested on its own. */
+/** A step without its packet filter part, which has separate tests. */
 export function withoutPacketFilter(step: HostScript): HostScript {
     const files = step.files?.filter(({ path }) => !FILES.includes(path)) ?? [];
     return { ...step, files, body: step.body.replace(packetFilterBody(), "") };

@@ -68,7 +68,7 @@ describe("whether a host needs a reboot", () => {
         assert.equal(answer(), "no");
     });
 
-    it("depends only on packages in a container, which has no kernel of its own", () => {
+    it("depends only on packages in a container, which shares the host's kernel", () => {
         program("systemd-detect-virt", '[ "$*" = "--quiet --container" ]');
         assert.equal(answer(), "no");
         put("/run/reboot-required");

@@ -39,7 +39,7 @@ describe("a join", () => {
         assert.equal(hasJoined(), false);
     });
 
-    it("goes ahead with the cluster's versions", () => {
+    it("proceeds with the cluster's versions", () => {
         const { code, stderr } = join(NEW);
         assert.equal(code, 0, stderr);
         assert.ok(hasJoined());

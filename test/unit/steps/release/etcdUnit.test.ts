@@ -32,7 +32,7 @@ describe("a changed flag of external etcd", () => {
         assert.equal(host().exists(stagedPath(host(), UNIT)), false);
     });
 
-    it("is written at once where the member has never started", () => {
+    it("is written immediately if the member has never started", () => {
         up({ corrected: 1 });
         assert.match(host().read(UNIT), /--corrected=1/);
     });

@@ -138,7 +138,7 @@ describe("binaries from a release site", () => {
         assert.equal(host().run("ls -A /var/cache/quorate/downloads").stdout, "");
     });
 
-    it("say where to look when they cannot be downloaded", () => {
+    it("name the source to check when they cannot be downloaded", () => {
         host().fake("curl", "exit 22");
         assert.equal(host().step({ body: install(download(sha256(content))) }).code, 1);
         assert.match(
@@ -163,7 +163,7 @@ describe("binaries from a release site", () => {
         assert.equal(host().step({ body }).code, 0);
     });
 
-    it("are taken out of their archive", () => {
+    it("are extracted from their archive", () => {
         host().write("/opt/site/bin/tool", content);
         mkdirSync(host().at("/opt/site"), { recursive: true });
         const archive = host().at("/opt/site/tool.tgz");

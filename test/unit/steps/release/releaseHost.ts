@@ -26,7 +26,7 @@ export const NEW: Versions = { kubernetes: "v1.36.3" };
 
 export const sha256 = (content: string) => createHash("sha256").update(content).digest("hex");
 
-/** With a bundle, which needs no version to be in the catalogue. */
+/** A configuration with an artifact bundle, so that its versions need not be in the catalogue. */
 export const configOf = (versions: Versions, change?: (input: ClusterConfigInput) => void) =>
     configWith((input) => {
         input.versions = versions;
@@ -50,7 +50,7 @@ export function withoutSync(host: BashHost): void {
     symlinkSync("/bin/true", host.at("/fakes/sync"));
 }
 
-/** Prints its version, and writes manifests and the kubelet's files. */
+/** A fake kubeadm that prints its version, and writes the manifests and kubelet's files. */
 const kubeadm = (host: BashHost, version: string) => `#!/bin/bash
 case "$*" in
     version*) echo ${version} ;;
@@ -71,7 +71,7 @@ esac
 export interface BundleOptions {
     readonly change?: (input: ClusterConfigInput) => void;
     readonly role?: "control-plane" | "etcd";
-    /** More files by their path in the bundle, or other contents. */
+    /** Additional or replaced files, by their path in the bundle. */
     readonly files?: Readonly<Record<string, string>>;
 }
 

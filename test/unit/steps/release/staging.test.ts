@@ -84,7 +84,7 @@ describe("the install step with another release @slow", () => {
         assert.deepEqual(inUse(), before);
     });
 
-    it("activates a change of only pause, CoreDNS or flannel at once", () => {
+    it("activates a change of only pause, CoreDNS or flannel immediately", () => {
         inService();
         const versions = { ...OLD, pause: "3.10.2", coredns: "1.14.6", flannel: "0.28.4" };
         assert.deepEqual(up(versions), [ACTIVE]);

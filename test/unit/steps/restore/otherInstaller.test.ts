@@ -33,7 +33,7 @@ describe("a restore on another installer's control plane", function () {
         host().write(`${DATA}/restored-0a/member/snap/db`, "then");
     });
 
-    it("swaps the data in its directory, and leaves /etc as it was", async () => {
+    it("swaps the data in its directory, and leaves /etc unchanged", async () => {
         const before = etc();
         await ports().exchangeData("cp1", "0a");
         assert.deepEqual([serves(), (await ports().traces("cp1")).kept, etc()], ["then", ["0a"], before]);

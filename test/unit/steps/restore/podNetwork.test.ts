@@ -7,7 +7,11 @@ const SUBNET_FILE = "/run/flannel/subnet.env";
 describe("the pod network of a node after a restore", () => {
     const host = bashHost();
 
-    /** @param has the gateway address that the host uses @param flannel what a restarted flannel writes */
+    /**
+     * Runs the check.
+     * @param has the gateway address that the host uses
+     * @param flannel the subnet that a restarted flannel writes
+     */
     function check(has: string, flannel = "10.244.3.1/24") {
         host().write(SUBNET_FILE, `FLANNEL_SUBNET=${has}\n`);
         host().write("/etc/cni/net.d/10-quorate.conflist", `{ "subnet": "${has.replace(".1/", ".0/")}" }`);

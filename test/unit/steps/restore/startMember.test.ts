@@ -4,7 +4,7 @@ import { sampleInventory } from "../../../fakes/sampleCluster";
 import { bashHost } from "../bashHost";
 
 const MANIFEST = "/etc/kubernetes/manifests/kube-apiserver.yaml";
-/** While etcd runs alone. */
+/** The parked manifests while etcd runs alone. */
 const AWAY = "/etc/kubernetes/quorate/kube-apiserver-manifest.yaml";
 
 describe("etcd with another cluster's data", () => {

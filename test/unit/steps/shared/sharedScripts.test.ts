@@ -60,7 +60,7 @@ describe("steps that refer to shared scripts", () => {
         });
     }
 
-    it("run nothing while a shared script is missing, and say how to copy it again", () => {
+    it("run nothing while a shared script is missing, and explain how to copy it again", () => {
         const script = compactSteps(["echo ran\n", renderHostScript(steps().find(({ step }) => step === "prepare"))]);
         assert.match(send(script).stderr, /was reset or reinstalled/);
         deliver();

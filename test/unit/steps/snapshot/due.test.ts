@@ -5,7 +5,7 @@ import { SERIES, snapshotFunctions } from "./program";
 describe("the time at which a snapshot is due", () => {
     const host = bashHost();
 
-    /** Whether a control plane takes one at a time of 28 November 2026; `places[0]` is its own disk. */
+    /** Whether a control plane takes a snapshot at a given time on 28 November 2026. `places[0]` is its local disk. */
     function isDue(
         time: string,
         present: readonly string[],

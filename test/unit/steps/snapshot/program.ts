@@ -11,7 +11,10 @@ const FOUNDING = "0f1e2d3c4b5a6978";
 
 type Snapshots = NonNullable<ClusterConfigInput["snapshots"]>;
 
-/** The step that has a control plane of the sample take snapshots. @param place of the control plane, from 0 on */
+/**
+ * The step that sets up snapshots on a control plane of the sample cluster.
+ * @param place the control plane's index, from 0
+ */
 export function snapshotStep(snapshots: Snapshots = {}, place = 0) {
     const config = configWith((input) => (input.snapshots = { recipients: [RECIPIENTS[0]], ...snapshots }));
     const host = config.hosts.filter(({ role }) => role === "control-plane")[place];

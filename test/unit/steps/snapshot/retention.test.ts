@@ -90,7 +90,7 @@ describe("the retention of snapshots @slow", function () {
         fc.assert(check, RUNS);
     });
 
-    it("keeps no less when more is wanted", () => {
+    it("keeps no fewer snapshots when the retention is increased", () => {
         const check = fc.property(
             histories,
             wishes,

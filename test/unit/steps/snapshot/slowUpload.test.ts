@@ -11,10 +11,10 @@ const TEN = Date.parse("2026-11-28T10:00:00Z") / 1000;
 describe("a scheduled snapshot whose upload is slow", () => {
     const host = bashHost();
     const stored = () => readdirSync(host().at("/var/bucket"));
-    /** Shell of a control plane, some minutes after 10:00. */
+    /** Shell code that acts as a control plane, some minutes after 10:00. */
     const at = (minutes: number, commands: string, place = 0) =>
         snapshotFunctions(`unset EPOCHSECONDS; EPOCHSECONDS=${TEN + minutes * 60}\n${commands}`, { stores }, place);
-    /** Shell that prints whether cp2 would take one at that time. */
+    /** Shell code that prints whether cp2 would take a snapshot at that time. */
     function second(minutes: number): string {
         const script = at(minutes, "is_due far && echo due || echo waits", 1);
         host().run(`cat >/var/cp2-${minutes} <<'END_OF_SCRIPT'\n${script}\nEND_OF_SCRIPT`);
@@ -50,7 +50,7 @@ describe("a scheduled snapshot whose upload is slow", () => {
         assert.deepEqual([stdout, stored()], ["waits\n", []]);
     });
 
-    it("is taken over at once when its script is killed", () => {
+    it("is taken over immediately when its script is killed", () => {
         assert.equal(
             host().run(at(0, "distribute() { ls /var/bucket; kill -KILL $$; }; look")).stdout.trim(),
             `${SERIES}-20261128T100000Z-cp1.uploading`,

@@ -61,7 +61,7 @@ esac`,
     }
 }
 
-describe("a load balancer that has given up the VIP", () => {
+describe("a load balancer that has released the VIP", () => {
     const folder = mkdtempSync(join(tmpdir(), "quorate-address-"));
     const moving = { address: "10.89.0.10", apiPort: 6443, adminSocket: "/run/x.sock", ingressPorts: [80] };
     let told: string[] = [];
@@ -95,7 +95,7 @@ describe("a load balancer that has given up the VIP", () => {
     });
 });
 
-describe("a balancer with Pound that has given the VIP away", () => {
+describe("a load balancer with Pound that has released the VIP", () => {
     const host = bashHost();
 
     it("lets API clients leave after a reload, and restarts nothing under them", () => {

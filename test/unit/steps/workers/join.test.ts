@@ -17,7 +17,7 @@ const TOKEN = "abcdef.0123456789abcdef";
 const SECRET = `token ${TOKEN}\nauthority ${Buffer.from("ca\n").toString("base64")}\n`;
 const everywhere = (host: BashHost) => host.run(`grep -rl ${TOKEN} /etc/ /var/ /run/ || true`).stdout;
 
-/** An API that returns these responses for the node w1, each a status and a body. The last one repeats. */
+/** Fakes an API that returns these responses for the node w1, each a status and a body. The last response repeats. */
 function answersOfNode(host: BashHost, ...answers: readonly string[]): void {
     host.write("/answers", answers.join("\n"));
     host.fake(
@@ -42,7 +42,7 @@ describe("joining a worker @slow", () => {
     });
     const join = (secret = SECRET) => host().step({ ...script, bringsLibrary: true }, secret);
 
-    it("hands kubeadm the token and leaves none behind", () => {
+    it("passes the token to kubeadm and leaves none behind", () => {
         const seen = host().at("/run/seen");
         host().fake("kubeadm", `cat "$3" "\${3%/*}/discovery.conf" >"${seen}"`);
         assert.match(join().stdout, /"worker joined"/);
@@ -99,7 +99,7 @@ describe("joining a worker @slow", () => {
         assert.match(stderr, /node w1 is Ready; if it stays so, another machine of this name is in the cluster/);
     });
 
-    it("waits while the API cannot say whether the name is free", () => {
+    it("waits while the API cannot report whether the name is free", () => {
         const untold = [403, 429, 500, 503].map((code) => `${code} {"kind":"Status","code":${code}}`);
         answersOfNode(host(), ...untold, READY, NONE);
         const { code, stderr } = join();
@@ -115,7 +115,7 @@ describe("joining a worker @slow", () => {
         assert.match(stderr, /timed out waiting for the name of this host to be free; last seen: .*HTTP 403.*"Status"/);
     });
 
-    it("says what to do when its token has expired meanwhile", () => {
+    it("gives advice when its token has expired", () => {
         const refused = "curl: (22) The requested URL returned error: 401";
         host().fake("curl", `case "$*" in */kubelet-config*) echo "${refused}" >&2; exit 22 ;; esac`);
         const hasty = { ...script, body: script.body.replaceAll("wait_for 60", "wait_for 1") };

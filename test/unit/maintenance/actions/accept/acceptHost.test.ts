@@ -11,7 +11,7 @@ describe("the first step on a host", () => {
     const host = bashHost();
     let reported;
 
-    /** @param failures of the logins, in order */
+    /** @param failures the errors of successive login attempts */
     function accept(failures = [], scripts = sharedScriptsDigest()) {
         reported = "";
         const remote = {
@@ -49,7 +49,7 @@ describe("the first step on a host", () => {
         assert.match(reported, /^w1: down; retrying for 240s/);
     });
 
-    it("gives up after some minutes, and at once when sudo refuses", async () => {
+    it("gives up after some minutes, and immediately if sudo refuses", async () => {
         await assert.rejects(accept(Array(500).fill(new UnreachableError("w1", "down"))), /down/);
         await assert.rejects(accept([new RemoteError("w1", "sudo", 1)]), /sudo/);
     });

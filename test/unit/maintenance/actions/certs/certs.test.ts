@@ -34,7 +34,7 @@ describe("quorate certs", () => {
         return { world, ports, cluster: simCluster(world, ports), io, printed };
     }
 
-    it("renew: plans, and renews every control plane and worker in a run of its own", async () => {
+    it("renew: plans, and renews every control plane and worker in a separate run", async () => {
         const { world, cluster, io, printed } = setUp();
         assert.equal(await renewCerts(cluster, { ...OPTIONS, dryRun: true }, io), EXIT.ok);
         assert.match(printed().out, /^Would renew certificates, one step at a time:\n {2}1\. cp/);

@@ -88,7 +88,7 @@ describe("the plan of a certificate renewal", () => {
         assert.deepEqual(steps(plan({ w1: "no SSH" }, undefined, ["w2"])), ["w2"]);
     });
 
-    it("includes a host whose node is not ready, since its certificate may be why, and then no other host", () => {
+    it("includes a host whose node is not ready, since its certificate may be the cause, and then no other host", () => {
         const nodes = sampleDisruptionFacts().nodes.map((node) =>
             node.name === "w1" ? { ...node, ready: false } : node,
         );
@@ -134,7 +134,7 @@ describe("the plan of a certificate renewal on another installer's hosts", () =>
         assert.match(steps(planWith({ cp3: [certificate(API, true)] })).join(), /missing on cp3.*generate-csr/);
     });
 
-    it("renews the rest where etcd's certificates are another tool's, and says so", () => {
+    it("renews the other certificates if another tool manages etcd's, and reports that", () => {
         const planned = planWith({
             cp1: [certificate(API), certificate("/etc/ssl/etcd/ssl/member-cp1.pem", true)],
             w2: [certificate("/etc/kubernetes/kubelet.conf", true)],
@@ -146,7 +146,7 @@ describe("the plan of a certificate renewal on another installer's hosts", () =>
     });
 });
 
-describe("who renews a certificate", () => {
+describe("the tool that renews a certificate", () => {
     for (const [path, who] of [
         ["/etc/kubernetes/pki/apiserver-kubelet-client.crt", "quorate certs renew"],
         ["/var/lib/kubelet/pki/kubelet-client-current.pem", "kubelet"],
@@ -154,6 +154,6 @@ describe("who renews a certificate", () => {
         ["/etc/haproxy/quorate/certificates/endpoint.pem", "quorate certs renew"],
         ["/etc/kubernetes/pki/etcd/backup-client.crt", "whoever made it"],
     ] as const) {
-        it(`follows from its file: ${path}`, () => assert.equal(renewerOf(path), who));
+        it(`is determined by its file: ${path}`, () => assert.equal(renewerOf(path), who));
     }
 });

@@ -33,7 +33,7 @@ describe("quorate certs renew, after the certificates of control planes have exp
     };
 
     for (const isAlone of [false, true])
-        it(`renews ${isAlone ? "the only control plane" : "all of them"} over SSH, and says what is next`, async () => {
+        it(`renews ${isAlone ? "the only control plane" : "all of them"} over SSH, and names the next step`, async () => {
             world = expire(new EtcdWorld(sampleInventory({ isAlone })));
             const { code, err } = await renew();
             assert.deepEqual([code, expired(), world.locks], [0, [], []]);
@@ -47,7 +47,7 @@ describe("quorate certs renew, after the certificates of control planes have exp
         assert.deepEqual([(await renew({}, { ports })).code, expired()], [0, []]);
     });
 
-    it("finishes in spite of a signal", async () => {
+    it("finishes despite a signal", async () => {
         const { code } = await renew({
             before: (change, signal) => void (change.startsWith("renewInPlace") && signal()),
         });
@@ -62,7 +62,7 @@ describe("quorate certs renew, after the certificates of control planes have exp
         assert.equal(await isNeeded(["w1"]), false);
     });
 
-    it("keeps to the window", async () => {
+    it("respects the maintenance window", async () => {
         const { code } = await renew({ options: { window: "Sun 00:00-01:00 UTC" } });
         assert.deepEqual([code, expired().length, world.locks], [6, 3, []]);
     });
@@ -105,26 +105,26 @@ describe("quorate certs renew, after the certificates of control planes have exp
         assert.deepEqual([(await renew(failing(/^renewInPlace cp3/))).code, expired(), world.locks], [1, ["cp3"], []]);
     });
 
-    it("is refused while an API server serves that only this machine does not reach", async () => {
+    it("is refused while an API server is serving, even if this machine cannot reach it", async () => {
         world.host("cp3").hasExpired = false;
         assert.match((await renew()).error, /the API responds on cp3, but not from here; nothing was changed/);
         assert.deepEqual(expired(), ["cp1", "cp2"]);
     });
 
-    it("runs next to an interrupted restore, which could not finish without it", async () => {
+    it("runs despite an interrupted restore, which could not finish without it", async () => {
         world = new EtcdWorld();
         await killAt(world, (cluster) => restoreJob(cluster, SNAPSHOT, { identities: "key" }), /^settle/);
         expire(world);
         assert.deepEqual([(await renew()).code, expired(), world.locks.length], [0, [], 3]);
     });
 
-    it("is not for certificates that no API server needs", async () => {
+    it("does not apply to certificates that no API server needs", async () => {
         const paths = ["/etc/kubernetes/admin.conf", "/var/lib/kubelet/pki/kubelet.crt"];
         const found = { cp1: paths.map((path) => ({ path, notAfter: new Date(0), serial: "01" })) };
         assert.deepEqual(expiredHosts(found, NEEDED_TO_SERVE, new Date()), []);
     });
 
-    it("is not for a cluster whose API responds, even with a refusal", async () => {
+    it("does not apply to a cluster whose API responds, even with a refusal", async () => {
         assert.equal(await isNeeded([], failingApi(new ApiError(401, "Unauthorized", []))), false);
         assert.equal(await isNeeded(), true);
     });

@@ -38,7 +38,7 @@ describe("quorate drain and undrain", function () {
     });
     afterEach(() => rmSync(home, { recursive: true }));
 
-    /** Like the real ones, they know only the load balancers of their inventory. */
+    /** Simulated ports that, like the real ones, know only the load balancers in their inventory. */
     function ports(_route?, _warn?, { loadBalancers } = world.inventory) {
         const inventory = { ...world.inventory, loadBalancers };
         const seen = new Proxy(world, { get: (all, key) => (key === "inventory" ? inventory : all[key]) });
@@ -47,7 +47,7 @@ describe("quorate drain and undrain", function () {
         return opened;
     }
 
-    /** `undrain` runs on another machine. */
+    /** Runs a command. `undrain` runs as if on another machine. */
     async function quorate(line: string, ask?) {
         const [verb, ...words] = line.split(" ");
         const { io, printed } = fakeIo({
@@ -309,7 +309,7 @@ describe("quorate drain and undrain", function () {
         assert.deepEqual([world.ingress.get("lb1/w1"), world.ingress.get("lb2/w1")], ["maint", "maint"]);
     });
 
-    it("tells a returning load balancer which hosts were drained and returned meanwhile", async () => {
+    it("updates a returning load balancer with the hosts that were drained and returned during its absence", async () => {
         for (const line of ["drain w1", "drain lb2", "undrain w1", "drain w2", "undrain lb2"]) await succeeds(line);
         assert.deepEqual([world.ingress.get("lb2/w1"), world.ingress.get("lb2/w2")], ["ready", "maint"]);
     });

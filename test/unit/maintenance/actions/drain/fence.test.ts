@@ -78,7 +78,7 @@ describe("a dead host @slow", function () {
             assert.deepEqual(tainted(), ["w1"]);
         });
 
-        it("is not taken to be off while its verified BMC reports power", async () => {
+        it("is not assumed to be off while its verified BMC reports power", async () => {
             dies("w1");
             await changesNothing(4, "fence w1 --is-off --yes", /the fence agent reports that w1 is on/);
         });
@@ -147,7 +147,7 @@ describe("a dead host @slow", function () {
             await changesNothing(4, "fence w1 --yes", /not verified, so their report that it is off is inconclusive/);
         });
 
-        it("keeps its power if it runs quorate, and the plan says that it responds", async () => {
+        it("keeps its power if it runs quorate, and the plan reports that it responds", async () => {
             host("w1").readyAt = Infinity;
             await changesNothing(0, "fence w1 --dry-run", /warning: w1 loses power although it responds over SSH/);
             host("w1").boots = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();

@@ -26,20 +26,20 @@ describe("quorate drill", () => {
         await assert.rejects(drill([]), /cp2 still has the fault/);
     });
 
-    it("refuses if a healthy host could not be asked for an active fault", async () => {
+    it("refuses if a healthy host could not be checked for an active fault", async () => {
         const { drill, faults, calls } = simDrill();
         faults.isActive = async (host) => (host === "cp2" ? Promise.reject(new Error("connection lost")) : false);
         await assert.rejects(drill(["memory-pressure"]), /cp2 may have the fault of an earlier drill: connection lost/);
         assert.deepEqual(calls, []);
     });
 
-    it("requires --yes when it cannot ask", async () => {
+    it("requires --yes when it cannot prompt", async () => {
         const { drill, calls } = simDrill();
         await assert.rejects(drill([], { yes: false }), /--yes.*is required/);
         assert.deepEqual(calls, []);
     });
 
-    it("neither resets nor isolates its own machine", async function () {
+    it("neither resets nor isolates the machine that runs quorate", async function () {
         const { drill, ports, calls } = simDrill();
         runOn(this, ports, (await ports.etcd.view()).leader);
         for (const name of ["etcd-leader-reset", "etcd-leader-isolated"])
@@ -66,7 +66,7 @@ describe("quorate drill", () => {
         assert.notEqual(await hosts(1), await hosts(50));
     });
 
-    it("refuses to cost quorum, unless that is the drill's purpose", async () => {
+    it("refuses a fault that would lose quorum, unless that is the drill's purpose", async () => {
         const { drill, calls } = simDrill({ ...sampleInventory({ isAlone: true }), allowDrills: true });
         await assert.rejects(drill(["etcd-leader-killed"]), /etcd-leader-killed: /);
         assert.deepEqual(calls, []);

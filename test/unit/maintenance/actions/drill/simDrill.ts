@@ -12,7 +12,7 @@ import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { quietWorld } from "../../engine/simulation/world";
 
-/** `quorate drill` on a simulated cluster that ignores its faults. `calls` lists them. */
+/** Runs `quorate drill` on a simulated cluster. Injected faults have no effect, and are recorded in `calls`. */
 export function simDrill(inventory = { ...sampleInventory(), allowDrills: true }) {
     const world = quietWorld(inventory);
     const ports = simPorts(world, random(1), () => undefined);

@@ -103,7 +103,7 @@ describe("a drill's verdict", () => {
         assert.deepEqual(judged("etcd-leader-killed", [...lost, ...busy]).reasons, ["1 acknowledged write was lost"]);
     });
 
-    it("counts a lost write that shows after the recovery", () => {
+    it("counts a lost write that is detected after the recovery", () => {
         const lost = requests("api-read", [55, 55.1], () => ({ ok: false, error: "lost" }));
         assert.equal(judged("etcd-leader-killed", lost).figures?.lostWrites, 1);
     });
@@ -113,7 +113,7 @@ describe("a drill's verdict", () => {
         assert.equal(judged("cpu-pressure", [...requests("api-read"), ...unjudged]).verdict, "inconclusive");
     });
 
-    it("is never passed without measurements, an end of the fault, or a recovery", () => {
+    it("is never passed without measurements, a cleared fault, or a recovery", () => {
         assert.equal(judged("cpu-pressure", []).verdict, "inconclusive");
         assert.equal(judged("cpu-pressure", quiet, { clearedAt: undefined }).verdict, "inconclusive");
         assert.equal(judged("cpu-pressure", quiet, { healthyAt: undefined, error: "timed out" }).verdict, "failed");

@@ -12,7 +12,7 @@ const traffic = (world: EtcdWorld, host: string) =>
     world.changes.filter((change) => /^(setApi|endApi|defragment)/.test(change) && change.endsWith(host));
 
 describe("quorate etcd defrag", () => {
-    it("keeps API requests from each member meanwhile, and takes the leader last", async () => {
+    it("keeps API requests away from the member being defragmented, and defragments the leader last", async () => {
         const world = new EtcdWorld();
         const { out } = await world.run(defrag);
         assert.deepEqual(traffic(world, "cp2"), [
@@ -31,7 +31,7 @@ describe("quorate etcd defrag", () => {
         assert.deepEqual([[...world.apiDrained], world.locks], [[], []]);
     });
 
-    it("sets the operator's own load balancer if that has a hook, and none for external etcd", async () => {
+    it("drains an external load balancer through its hook, and no load balancer with external etcd", async () => {
         const hooked = inventoryWithHook(process.execPath);
         for (const [inventory, host, count] of [
             [hooked, "cp2", 4],
@@ -91,7 +91,7 @@ describe("etcd maintenance on an existing cluster", () => {
         assert.deepEqual([world.host("cp1").defragmentations, world.locks], [1, []]);
     });
 
-    it("says in the plan that the API waits for the only member", async () => {
+    it("warns in the plan that the API waits for the only member", async () => {
         const { out } = await worldOf("cp1* w1 w2").run(defrag, { options: { dryRun: true } });
         assert.match(out, /API requests wait .* etcd needs every member/);
     });
@@ -131,7 +131,7 @@ describe("quorate etcd repair", () => {
         assert.deepEqual([code, done(), world.locks], [4, ["defragment cp2"], []]);
     });
 
-    it("is what a replacement names, whose API server could not start", async () => {
+    it("is advised by a member replacement whose API server could not start", async () => {
         const { error } = await world.run((cluster) => replaceJob(cluster, "cp2", { evenHealthy: true }));
         assert.match(error, /alarm NOSPACE; nothing was changed; run `quorate etcd repair`/);
     });

@@ -74,7 +74,10 @@ class ChangedSample {
         this.world.lease = leaseHeldBy({ pid, runId });
     }
 
-    /** @param loadBalancers that the configuration names */
+    /**
+     * Runs the guard step of `pulumi up`.
+     * @param loadBalancers the load balancers in the new configuration
+     */
     admit(loadBalancers: string[], io: Partial<Io> = {}): Promise<void> {
         const request = {
             purpose: "change" as const,
@@ -93,7 +96,7 @@ class ChangedSample {
     }
 }
 
-describe("before pulumi up changes balancers or control planes", () => {
+describe("the guard step before pulumi up changes load balancers or control planes", () => {
     let cluster: ChangedSample;
     beforeEach(() => (cluster = new ChangedSample()));
 
@@ -159,7 +162,7 @@ describe("before pulumi up changes balancers or control planes", () => {
         });
     });
 
-    it("is not blocked by a stopped run, and gives it its lock back afterwards", async () => {
+    it("is not blocked by a stopped run, and returns its lock afterwards", async () => {
         cluster.maintainedBy("20261121-220000-9f3a", DEAD);
         const { holder } = cluster;
         await cluster.admit(["lb1"]);
@@ -209,7 +212,7 @@ describe("before pulumi up changes balancers or control planes", () => {
         assert.deepEqual(cluster.retired, []);
     });
 
-    it("waits for an API server, which may be booting, and continues if none comes", async () => {
+    it("waits for an API server, which may be booting, and continues if none responds", async () => {
         for (const name of CONTROL_PLANES) cluster.hosts.notServing.add(name);
         await cluster.admit(["lb1"]);
         assert.match(

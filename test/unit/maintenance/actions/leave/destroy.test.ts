@@ -8,7 +8,7 @@ import { sampleInventory } from "../../../../fakes/sampleCluster";
 
 const HOSTS = sampleInventory().hosts.map(({ name }) => name);
 
-/** Collects the warnings in the cluster. */
+/** Destroys the cluster, and records the warnings in the fake. */
 async function destroyed(request: DestroyRequest, cluster: LeaveCluster): Promise<void> {
     const write = (text: string) =>
         cluster.warnings.push(...(/^quorate: warning: (?!this run has no)(.*)/.exec(text)?.slice(1) ?? []));
@@ -39,7 +39,7 @@ describe("destroying a cluster", () => {
         ]);
     });
 
-    it("says how to reset a worker that is out of service", async () => {
+    it("explains how to reset a worker that is out of service", async () => {
         const cluster = new LeaveCluster();
         const hosts = [cluster.host("cp1")];
         await destroyed({ purpose: "destroy", hosts, cluster: cluster.identity, outOfService: ["w3"] }, cluster);

@@ -13,7 +13,7 @@ function never(name: string, traces: Partial<HostTraces>): LeaveCluster {
     return cluster;
 }
 
-describe("the removal of a host that is not this cluster's", () => {
+describe("the removal of a host that does not belong to this cluster", () => {
     const foreign: readonly (readonly [what: string, traces: (name: string) => Partial<HostTraces>, said: RegExp])[] = [
         [
             "without a mark",
@@ -33,7 +33,7 @@ describe("the removal of a host that is not this cluster's", () => {
     ];
     for (const [what, traces, said] of foreign) {
         for (const name of ["w3", "cp3", "lb2"]) {
-            it(`leaves it untouched ${what}, and says so: ${name}`, async () => {
+            it(`leaves it untouched ${what}, and reports that: ${name}`, async () => {
                 const cluster = never(name, traces(name));
                 assert.deepEqual(await leaving(cluster, name), []);
                 assert.equal(cluster.warnings.length, 1);
@@ -88,7 +88,7 @@ describe("a host whose cluster has a new ID because its state was recreated", ()
     });
 });
 
-describe("a control plane in the request that is not this cluster's", () => {
+describe("a control plane in the request that does not belong to this cluster", () => {
     const THEIRS = { cluster: "sample", host: "cp1", founding: "ff" };
     const marks: readonly (readonly [what: string, traces: Partial<HostTraces>])[] = [
         ["with another cluster's mark", { mark: THEIRS }],
@@ -113,7 +113,7 @@ describe("a control plane in the request that is not this cluster's", () => {
         );
     });
 
-    it("does not count as a destroyed cluster for a host that is still ours", async () => {
+    it("does not count as a destroyed cluster for a host that still belongs to this cluster", async () => {
         const cluster = new LeaveCluster();
         for (const name of ["cp1", "cp2", "cp3"]) cluster.otherTraces.set(name, { mark: { ...THEIRS, host: name } });
         await assert.rejects(leaving(cluster, "w3"), /cp1 .* is not this cluster's/);
@@ -134,7 +134,7 @@ describe("a control plane in the request that is not this cluster's", () => {
         assert.deepEqual(await leaving(cluster, "w3"), []);
     });
 
-    it("identifies no earlier version's host, if quorate did not make it a control plane", async () => {
+    it("cannot identify an earlier version's host if quorate did not set it up as a control plane", async () => {
         const cluster = new LeaveCluster();
         cluster.otherTraces.set("w3", { mark: undefined, caHash: "sha256:ff" });
         cluster.otherTraces.set("cp1", { mark: undefined, caHash: "sha256:ff", joinedAs: [] });
@@ -142,7 +142,7 @@ describe("a control plane in the request that is not this cluster's", () => {
         assert.deepEqual(await leaving(cluster, "w3", { old: true }), []);
     });
 
-    it("identifies no earlier version's host, if its marker is another host's", async () => {
+    it("cannot identify an earlier version's host if its marker names another host", async () => {
         const cluster = new LeaveCluster();
         cluster.otherTraces.set("w3", { mark: undefined, caHash: "sha256:ff" });
         cluster.otherTraces.set("cp1", { mark: { ...THEIRS, host: "node7" }, caHash: "sha256:ff" });

@@ -38,20 +38,20 @@ describe("the inventory for a host removal", () => {
         assert.deepEqual(loadBalancers, sampleInventory().loadBalancers);
     });
 
-    it("configures a departing load balancer like the others", () => {
+    it("configures a load balancer that is being removed like the others", () => {
         const { loadBalancers } = leaving(without("lb1"), "lb1");
         const [first, second] = [...loadBalancers].sort((a, b) => a.host.localeCompare(b.host));
         assert.deepEqual(first, { ...second, host: "lb1" });
     });
 
-    it("has the member of a departing control plane, so that leadership is moved off it", () => {
+    it("has the etcd member of a control plane that is being removed, so that leadership is moved off it", () => {
         const sample = sampleInventory();
         const members = sample.etcd.members.filter(({ host }) => host !== "cp3");
         const { etcd } = leaving({ ...without("cp3"), etcd: { ...sample.etcd, members } }, "cp3");
         assert.deepEqual(etcd, sample.etcd);
     });
 
-    it("has no member for a departing control plane with external etcd", () => {
+    it("has no member for a removed control plane with external etcd", () => {
         const etcd: ClusterInventory["etcd"] = { topology: "external", members: [] };
         assert.deepEqual(leaving({ ...without("cp3"), etcd }, "cp3").etcd, etcd);
     });

@@ -54,7 +54,7 @@ describe("the removal of replaced machines", () => {
         );
     });
 
-    it("starts with dead machines, which would block the others, and ends with load balancers", async () => {
+    it("starts with dead machines, which would block the others, and finishes with load balancers", async () => {
         cluster.unreachable.add("cp3");
         await replace([moved("lb1"), moved("cp2"), moved("cp3")]);
         assert.deepEqual(

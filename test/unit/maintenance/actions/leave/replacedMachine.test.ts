@@ -6,7 +6,7 @@ import { leaving } from "../../../../fakes/leaving";
 
 const DEAD_CONTROL_PLANE = ["gate", "move-leader", "gate-again", "remove-member", "move-leases", "delete-node"];
 
-describe("a removed host whose address another machine has", () => {
+describe("a removed host whose address now belongs to another machine", () => {
     const newcomers = {
         "with another key": (cluster: LeaveCluster, name: string) => cluster.otherKey.add(name),
         "with the same key": (cluster: LeaveCluster, name: string) =>
@@ -45,7 +45,7 @@ describe("a removed host whose address another machine has", () => {
         });
     }
 
-    it("is not assumed from another key of the bastion", async () => {
+    it("is not inferred from a changed host key of the bastion", async () => {
         const cluster = new LeaveCluster();
         const request = { purpose: "leave" as const, host: cluster.host("lb2"), controlPlanes: [], gone: false };
         const traces = () => Promise.reject(new HostKeyError("bastion jump", "host key mismatch"));
@@ -53,7 +53,7 @@ describe("a removed host whose address another machine has", () => {
     });
 });
 
-describe("a host whose name passes to a machine with another address", () => {
+describe("a host that is replaced by a machine with the same name and another address", () => {
     const fresh = { address: "10.89.0.99", hasJoined: false };
     const joined = { ...fresh, hasJoined: true };
 
@@ -65,7 +65,7 @@ describe("a host whose name passes to a machine with another address", () => {
         }
     });
 
-    it("does not take the node of its successor for its own in a rerun", async () => {
+    it("does not mistake its successor's Node for its own in a rerun", async () => {
         for (const fate of ["reset", "deleted"]) {
             const cluster = new LeaveCluster();
             cluster.nodeAddresses.set("w3", joined.address);

@@ -13,13 +13,13 @@ describe("the plan for the only worker", () => {
     const selection = { hosts: [], roles: ["worker" as const], onlyRequired: false };
     const options = { selection, maxParallelWorkers: 1, policy: "block" as const, surge: false, runId: "r1" };
 
-    it("counts on control planes for pods that tolerate them, such as cluster DNS", () => {
+    it("relies on control planes for pods that tolerate their taint, such as cluster DNS", () => {
         const planned = checkedReboot(facts, options);
         assert.ok(planned.kind === "plan", JSON.stringify(planned));
         assert.deepEqual(planned.plan.steps, [{ role: "worker", hosts: ["w1"] }]);
     });
 
-    it("is refused if they lack the capacity", () => {
+    it("is refused if the control planes lack the capacity", () => {
         const full = { cpu: 1950, memory: 0 };
         const nodes = facts.nodes.map((node) => ({ ...node, requested: full }));
         const planned = checkedReboot({ ...facts, nodes }, options);

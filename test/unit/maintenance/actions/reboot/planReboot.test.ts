@@ -50,7 +50,7 @@ describe("the plan of a rolling reboot", () => {
         assert.equal(required.skipped.length, 6);
     });
 
-    it("is refused if a selected host cannot be asked whether it needs a reboot", () => {
+    it("is refused if a selected host cannot be checked for a required reboot", () => {
         const facts = sampleDisruptionFacts({ unreachable: { w2: "no SSH" } });
         const planned = checkedReboot(facts, options({}, { onlyRequired: true }));
         assert.ok(planned.kind === "refused");
@@ -76,7 +76,7 @@ describe("the plan of a rolling reboot", () => {
         assert.deepEqual(steps(sampleDisruptionFacts(), given), ["w1+w2", "w3", "cp1", "cp3", "cp2", "lb2", "lb1"]);
     });
 
-    it("does not batch workers whose pods a PDB does not let go together", () => {
+    it("does not batch workers if a PDB forbids evicting their pods together", () => {
         const pods = [samplePod("w1", "a"), samplePod("w2", "b"), samplePod("w3", "c", { owner: "Deployment/other" })];
         const budgets = [{ namespace: "shop", name: "shop", disruptionsAllowed: 1, pods: ["a", "b"] }];
         const given = options({ maxParallelWorkers: 3 }, { roles: ["worker"] });
@@ -92,13 +92,13 @@ describe("the plan of a rolling reboot", () => {
         assert.deepEqual(steps(sampleDisruptionFacts({ pods }), given), ["w1", "w2"]);
     });
 
-    it("never batches all workers while there are pods that control planes do not take", () => {
+    it("never batches all workers while there are pods that cannot run on control planes", () => {
         const pods = ["w1", "w2", "w3"].map((node) => samplePod(node, `pod-${node}`));
         const given = options({ maxParallelWorkers: 3 }, { roles: ["worker"] });
         assert.deepEqual(steps(sampleDisruptionFacts({ pods }), given), ["w1+w2", "w3"]);
     });
 
-    it("counts the capacity of control planes that take pods", () => {
+    it("counts the capacity of control planes that are schedulable", () => {
         const isFull = ({ name }: { readonly name: string }) => /^w[23]$/.test(name);
         const facts = (reserved: boolean) =>
             sampleDisruptionFacts({
@@ -112,7 +112,7 @@ describe("the plan of a rolling reboot", () => {
         assert.equal(checkedReboot(facts(true), given).kind, "refused");
     });
 
-    it("skips hosts with blocked pods if the policy says so, and reports it", () => {
+    it("skips hosts with blocked pods under the skip policy, and reports them", () => {
         const pod = samplePod("w2", "a");
         const facts = sampleDisruptionFacts({ blocked: [{ pod, budget: "shop/shop", reason: "0 allowed" }] });
         const { skipped } = plan(facts, options({ policy: "skip" }));

@@ -49,7 +49,7 @@ describe("a reboot from start to finish", () => {
         assert.equal(world.hosts.get("w1")!.boots, 0);
     }
 
-    it("releases its lock and exits with 130 at a signal while it plans, even if a query hangs", async () => {
+    it("releases its lock and exits with 130 on a signal while it plans, even if a query hangs", async () => {
         const run = setUp();
         run.ports.nodes.list = () => {
             assert.match(run.world.lease?.holder ?? "", /planning$/);
@@ -59,7 +59,7 @@ describe("a reboot from start to finish", () => {
         await assertInterrupted(run, run.reboot());
     });
 
-    it("does the same at a signal while it takes the lock", async () => {
+    it("releases its lock and exits with 130 on a signal while it takes the lock", async () => {
         const run = setUp();
         const { create } = run.ports.lease;
         run.ports.lease.create = (record) => {
@@ -148,7 +148,7 @@ describe("a reboot from start to finish", () => {
         assert.equal(world.lease, undefined);
     });
 
-    it("stops at a signal between its plan and its first host", async () => {
+    it("stops on a signal between its plan and its first host", async () => {
         const { world, ports, reboot, interrupt } = setUp();
         const setAvoided = ports.nodes.setAvoided;
         ports.nodes.setAvoided = (names, avoided) => {
@@ -193,7 +193,7 @@ describe("a reboot from start to finish", () => {
             }
         });
 
-        it("exits with 130 at a signal during the prompt", async () => {
+        it("exits with 130 on a signal during the prompt", async () => {
             const run = setUp();
             const ask = () => {
                 run.interrupt();
@@ -204,14 +204,14 @@ describe("a reboot from start to finish", () => {
             assert.equal(run.world.lease, undefined);
         });
 
-        it("asks nothing with --yes, and for a dry run", async () => {
+        it("does not prompt with --yes, or in a dry run", async () => {
             const { reboot, questions } = answering(() => "no");
             assert.equal(await reboot({ yes: true }), EXIT.ok);
             assert.equal(await reboot({ dryRun: true }), EXIT.ok);
             assert.deepEqual(questions, []);
         });
 
-        it("plans again after a slow answer, and asks again if the plan has changed", async () => {
+        it("plans again after a slow answer, and prompts again if the plan has changed", async () => {
             const run = answering((asked) => {
                 run.world.now += 3_600_000;
                 if (asked === 1) run.ports.hosts.rebootRequired = (host) => Promise.resolve(host === "w2");

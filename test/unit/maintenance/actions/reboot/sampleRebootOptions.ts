@@ -4,7 +4,7 @@ import { Duration } from "../../../../../model/duration";
 
 const limit = Duration.seconds(60);
 
-/** What the command line gives for `quorate reboot --host w1 --no-probe`, with other time limits. */
+/** The parsed options of `quorate reboot --host w1 --no-probe`, with timeouts for tests. */
 export const REBOOT_W1: RebootRequest & RunOptions = {
     cwd: "/",
     json: false,

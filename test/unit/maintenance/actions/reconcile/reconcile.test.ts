@@ -89,7 +89,7 @@ describe("quorate reconcile", () => {
     }
 
     for (const others of [[], ["cp2"]]) {
-        it(`restores the labels of a node whose ingress is down, ${others.length ? "with" : "without"} drift of its own`, async () => {
+        it(`restores the labels of a node whose ingress is down, ${others.length ? "with" : "without"} drift on its host`, async () => {
             const { reconcile, repaired } = withoutLabel(...others);
             assert.equal(await reconcile(), 0);
             assert.deepEqual(repaired, [...others, "cp1"]);

@@ -36,7 +36,7 @@ describe("quorate recover", () => {
         world.assertHealthy("recovered");
     });
 
-    /** The operator answers after so many seconds, in which something happens. */
+    /** A prompt that the operator confirms after this many seconds, during which the cluster changes. */
     async function confirmedAfter(seconds: number, meanwhile: (world: EtcdWorld) => void) {
         const world = new EtcdWorld();
         world.lose("cp2", "cp3");
@@ -56,7 +56,7 @@ describe("quorate recover", () => {
         assert.deepEqual([world.changes, world.locks], [[], []]);
     });
 
-    it("asks again when the plan has changed before the confirmation, and otherwise runs", async () => {
+    it("prompts again when the plan has changed before the confirmation, and otherwise runs", async () => {
         const changed = await confirmedAfter(600, (world) =>
             Object.assign(world.host("cp2"), { isReachable: true, data: undefined }),
         );
@@ -117,7 +117,7 @@ describe("quorate recover", () => {
         world.assertHealthy("recovered");
     });
 
-    it("gives up a host whose commands fail only if --gone names it", async () => {
+    it("abandons a host whose commands fail only if --gone names it", async () => {
         const world = new EtcdWorld();
         world.lose("cp2", "cp3");
         const withBadDisk = (gone: string[]) => (cluster: SshCluster) => {
@@ -182,7 +182,7 @@ describe("quorate recover", () => {
 });
 
 describe("etcd of another installer", () => {
-    /** The cluster, in which one host reports this about its member. */
+    /** A cluster in which one host reports this state of its etcd member. */
     const reporting = (cluster: SshCluster, name: string, found: object): SshCluster => {
         const { recovery } = cluster.recovery;
         const remains = async (host: string) => ({ ...(await recovery.remains(host)), ...(host === name && found) });
@@ -197,7 +197,7 @@ describe("etcd of another installer", () => {
         assert.equal(result, fenced("docs/operations/disaster-recovery.md", "recovered kubeadm cluster"));
     });
 
-    it("gives up a host that has become another machine", async () => {
+    it("abandons a host that was replaced by another machine", async () => {
         const world = new EtcdWorld(kubeadmInventory());
         world.lose("cp2", "cp3");
         const { error } = await world.run((cluster) => {
@@ -224,7 +224,7 @@ describe("etcd of another installer", () => {
             assert.deepEqual([code, world.changes.length > 0], isRefused ? [4, false] : [0, true], error);
         });
 
-    it("gives up a host that has data but no manifest only if it is named with --gone", async () => {
+    it("abandons a host that has data but no manifest only if it is named with --gone", async () => {
         const world = new EtcdWorld(kubeadmInventory());
         world.lose("cp2");
         world.host("cp3").etcdRuns = false;
@@ -235,7 +235,7 @@ describe("etcd of another installer", () => {
         assert.equal((await withGone("cp3")).error, "");
     });
 
-    it("returns a learner to its installer's configuration before `etcd promote` gives it a vote", async () => {
+    it("returns a learner to its installer's configuration before `etcd promote` promotes it", async () => {
         const world = new EtcdWorld(kubeadmInventory());
         await killAt(world, (cluster) => replaceJob(cluster, "cp2", { evenHealthy: true }), /^finishJoin/);
         assert.equal(world.host("cp2").isJoining, true);
@@ -258,7 +258,7 @@ describe("etcd of another installer", () => {
         });
 });
 
-describe("a cluster whose members respond to nothing through consensus", () => {
+describe("a cluster whose members fail all linearizable requests", () => {
     const etcd = { view: () => Promise.reject(new Error("context deadline exceeded")) };
     const quorumOf = (seen) => {
         const memberStatus = (host: string) =>
@@ -266,11 +266,11 @@ describe("a cluster whose members respond to nothing through consensus", () => {
         return hasQuorum(["cp1", "cp2", "cp3"], { etcd, memberStatus, clock: fakeClock() } as never);
     };
 
-    it("has quorum while one of them follows a leader: disks are slow, and no host may be given up", async () => {
+    it("has quorum while one of them follows a leader: disks are slow, and no host may be abandoned", async () => {
         assert.equal(await quorumOf({ cp1: { leaderId: "b2", learner: false } }), true);
     });
 
-    it("has none without a leader, whatever a learner remembers", async () => {
+    it("has no quorum without a leader, even if a learner still reports one", async () => {
         assert.equal(await quorumOf({ cp1: { learner: false }, cp2: { leaderId: "b2", learner: true } }), false);
     });
 });

@@ -6,15 +6,15 @@ import {
 } from "../../../../../maintenance/actions/restore/otherCluster";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 
-describe("another cluster's state", () => {
+describe("restoring another cluster's snapshot", () => {
     const own = sampleInventory();
 
-    it("fits where addresses and networks are the same", () => {
+    it("is accepted if the addresses and networks are the same", () => {
         assert.deepEqual(otherClusterProblems(own, own), []);
         assert.deepEqual(otherClusterProblems({ ...own, network: { ...own.network, mode: "vxlan" } }, own), []);
     });
 
-    it("is refused with every reason at once", () => {
+    it("is refused with all reasons together", () => {
         const theirs = {
             ...own,
             endpoint: { ...own.endpoint, address: "10.1.1.1" },
@@ -27,7 +27,7 @@ describe("another cluster's state", () => {
         assert.deepEqual(others, []);
     });
 
-    it("is read by API servers of its minor version and the next one", () => {
+    it("is accepted for API servers of the same minor version and the next", () => {
         assert.deepEqual(snapshotVersionProblems("v1.36.9", "v1.36.3"), []);
         assert.deepEqual(snapshotVersionProblems("v1.35.0", "v1.36.3"), []);
         assert.match(snapshotVersionProblems("v1.34.0", "v1.36.3")[0] ?? "", /create a cluster with v1\.34\.0/);

@@ -10,7 +10,7 @@ const refuse = (...members: readonly ReturnType<typeof member>[]) =>
         QUORATE_REMEDIES,
     );
 
-describe("a restore of a cluster whose etcd has grown", () => {
+describe("a restore of a cluster whose etcd has additional members", () => {
     it("is refused while a member is on no host of the inventory, because it would keep the old data", async () => {
         await refuse(member("cp1", "a1"));
         await assert.rejects(refuse(member("cp1", "a1"), member("", "b2")), /member b2 .*quorate etcd remove b2/s);

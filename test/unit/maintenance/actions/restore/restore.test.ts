@@ -51,7 +51,7 @@ describe("a restore", () => {
             world.assertHealthy("own");
         });
 
-    it("stops at a signal while it stages the data, and finishes at one after that", async () => {
+    it("stops on a signal while it stages the data, but finishes on a later signal", async () => {
         assert.equal((await world.run(restore, signalAt(/^makeData/))).code, 130);
         world.assertHealthy("own");
         assert.equal((await world.run(restore, signalAt(/^stop /))).code, 0);
@@ -157,7 +157,7 @@ describe("a restore", () => {
             world.assertHealthy("snapshot");
         });
 
-        it("keeps its lock when it fails again, and finishes in spite of a signal", async () => {
+        it("keeps its lock when it fails again, and finishes despite a signal", async () => {
             await killAt(world, restore, /^makeData cp3/);
             assert.match((await world.run(restore, failing(/^makeData/))).error, /keeps its lock.*`quorate abort`/);
             assert.equal(world.locks.length, 3);

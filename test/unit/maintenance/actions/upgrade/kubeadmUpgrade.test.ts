@@ -119,7 +119,7 @@ describe("the upgrade of a kubeadm cluster", () => {
             return outcome;
         }
 
-        it("moves a leadership that has returned", async () => {
+        it("transfers etcd leadership again if it has returned", async () => {
             assert.equal((await upgradeWith((world) => (world.leader = "w1"))).kind, "finished");
         });
 
@@ -250,7 +250,7 @@ describe("the upgrade of a kubeadm cluster", () => {
         assert.match(await refusalOf(world), /on cp2, cp3\): set the image tag to 3.5.26-0 in \S+etcd.yaml/);
     });
 
-    it("says how to skip a worker that is off, and then plans without it", async () => {
+    it("explains how to skip a worker that is off, and then plans without it", async () => {
         const { world } = cluster({ shape: "lb1 lb2 cp1* cp2* cp3* w1+ w2+ w3+" });
         world.hosts.get("w3").upAt = Infinity;
         const ports = simPorts(world, random(1), () => undefined);

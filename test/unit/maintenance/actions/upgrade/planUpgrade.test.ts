@@ -18,7 +18,10 @@ const EXTERNAL = inventoryWithExternalEtcd();
 const PATCH = { kubernetes: "1.35.5" };
 const MINOR = { kubernetes: "1.36.3" };
 
-/** Releases are given as differences from the old one: `from` for all hosts, `on` for single ones, `objects` for what etcd stores. */
+/**
+ * Builds a simulated cluster. Releases are given as differences from the old release: `from` for all hosts, `on` for
+ * single hosts, and `objects` for what etcd stores.
+ */
 function worldOf({ to = {}, from = {}, on = {}, objects = from, inventory = STACKED, updates = [] }) {
     const world = quietWorld(inventory);
     const releases = stage(world, { ...OLD_RELEASE, ...from }, { ...OLD_RELEASE, ...to });
@@ -33,7 +36,7 @@ function worldOf({ to = {}, from = {}, on = {}, objects = from, inventory = STAC
 }
 
 const plan = (given) => planIn(worldOf(given), given.options, given.edit);
-/** Drained hosts by name, the others with `~`. */
+/** The plan's hosts in order. `~` marks a host that is not drained. */
 const order = ({ steps }) =>
     steps
         .map(({ hosts, role, sequence }) => (role ? `${role === sequence ? "" : "~"}${hosts.join("+")}` : sequence))
@@ -178,7 +181,7 @@ describe("the plan of an upgrade", () => {
             assert.match(objections[0], expected);
         });
 
-    it("is refused with every problem at once", async () => {
+    it("is refused with all problems together", async () => {
         const to = { kubernetes: "1.37.1", containerd: "2.4.3" };
         const world = worldOf({ to, inventory: { ...STACKED, snapshotPolicy: null } });
         world.hosts.get("w3").upAt = Infinity;
@@ -236,7 +239,7 @@ describe("the plan of an upgrade", () => {
     });
 
     describe("as text", () => {
-        it("says when there is nothing to do", async () => {
+        it("reports when there is nothing to do", async () => {
             assert.equal(upgradeText((await plan({})).plan), "Nothing to upgrade.");
         });
 

@@ -3,7 +3,7 @@ import { ordered } from "../../../../../maintenance/actions/upgrade/planUpgrade"
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 
 describe("the order of an upgrade with databases", () => {
-    /** Each database is a list of nodes, its primary's first. */
+    /** The upgrade's host order. Each database is a list of nodes, with the primary's node first. */
     function order(...databases) {
         const inventory = sampleInventory();
         const pods = databases.flatMap((nodes, id) =>
@@ -17,11 +17,11 @@ describe("the order of an upgrade with databases", () => {
             .join(" ");
     }
 
-    it("takes the node with the most primaries last", () => {
+    it("upgrades the node with the most primaries last", () => {
         assert.equal(order(["w1", "w2"], ["w1", "w3"], ["w2", "w3"]), "cp1 cp3 cp2 w3 w2 w1");
     });
 
-    it("takes a primary's control plane after the etcd leader", () => {
+    it("upgrades a primary's control plane after the etcd leader", () => {
         assert.equal(order(["cp1", "cp2", "cp3"]), "cp3 cp2 cp1 w1 w2 w3");
     });
 

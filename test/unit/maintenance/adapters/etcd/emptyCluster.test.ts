@@ -10,7 +10,10 @@ describe("the check for an empty etcd cluster", () => {
     const CLIENT_URL = "https://cp1.example.org:2379";
     const json = (value: unknown) => ({ stdout: JSON.stringify(value) });
 
-    /** cp1 is the healthy leader of so many members. @param data the result of the check of its database */
+    /**
+     * Checks cp1 as the healthy leader of this many members.
+     * @param data the result of its database check
+     */
     function leading(count: number, data: object) {
         const remote = new FakeRemote({
             "has-data": data,
@@ -34,7 +37,7 @@ describe("the check for an empty etcd cluster", () => {
         assert.deepEqual([(await etcd.health(cp1)).healthy, (await etcd.status(cp1)).leaderId], [true, "1"]);
     });
 
-    it("passes a recovered member whose client URL is not that of the cluster file", async () => {
+    it("passes a recovered member whose client URL differs from the cluster file", async () => {
         const health = await leading(1, { stdout: "data exists\n" }).healthAt(cp1, [CLIENT_URL]);
         assert.equal(health.get(CLIENT_URL)?.healthy, true);
     });

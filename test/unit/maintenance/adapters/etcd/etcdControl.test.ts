@@ -98,7 +98,7 @@ describe("controlling etcd", () => {
         assert.equal(etcd.leader, "id-cp1");
     });
 
-    it("learns the leader from other members, and says why a transfer fails", async () => {
+    it("learns the leader from other members, and reports why a transfer fails", async () => {
         const etcd = new FakeEtcd();
         etcd.sick = "cp1";
         await open(etcd).moveLeaderAway("cp2");

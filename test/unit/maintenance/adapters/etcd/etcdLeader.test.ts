@@ -22,7 +22,7 @@ function open(leader: number | undefined, unreachable: readonly string[] = []) {
 }
 
 describe("finding etcd's leader", () => {
-    it("takes one command once the members' names are known", async () => {
+    it("needs only one command once the members' names are known", async () => {
         const { remote, ask } = open(22);
         assert.equal(await ask(), "cp2");
         assert.equal(await ask(), "cp2");

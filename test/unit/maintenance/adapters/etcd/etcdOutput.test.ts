@@ -82,7 +82,7 @@ describe("etcdctl's output", () => {
 });
 
 describe("the alarms in a member's status", () => {
-    it("make only the member that they name corrupt", () => {
+    it("mark only the member that they name as corrupt", () => {
         const errors = [
             "etcdserver: no leader",
             "memberID:18446744073709551615 alarm:CORRUPT ",

@@ -35,7 +35,7 @@ describe("listing etcd members", function () {
         await assert.rejects(views.list("cp3"), /cp1: no SSH; cp2: no SSH; cp3: no SSH$/);
     });
 
-    it("uses the host to avoid only if all others fail, even if it responds first", async () => {
+    it("queries the host that it should avoid only if all others fail, even if that host responds first", async () => {
         const slowly = (isUp: boolean) => async (host: string) => {
             if (host === "cp1") return [];
             await new Promise(setImmediate);

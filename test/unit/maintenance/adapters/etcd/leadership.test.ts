@@ -32,7 +32,7 @@ describe("etcd's leadership, from each member's own status", () => {
         assert.deepEqual(await leadership(cutOff), { leader: "cp1", successors: [] });
     });
 
-    it("has no leader while no member reports being it", async () => {
+    it("has no leader while no member reports itself as the leader", async () => {
         assert.equal((await leadership({ cp2: said("b", "a", 9) })).leader, undefined);
     });
 });

@@ -13,9 +13,9 @@ describe("a leadership transfer", function () {
     const host = bashHost();
 
     /**
-     * Runs the real commands on a host whose time passes only in SSH and `sleep`.
-     * @param delay milliseconds until the host gets a command, by the number of commands before it
-     * @returns when pauses and transfers started
+     * Runs the real commands on a host whose clock advances only during SSH and `sleep`.
+     * @param delay the milliseconds until the host receives a command, by the command's index
+     * @returns the start times of pauses and transfers
      */
     async function transfer(delay: (index: number) => number, etcdctl = "") {
         const clock = fakeClock();

@@ -14,7 +14,10 @@ describe("a slow defragmentation", function () {
         for (const name of ["systemctl", "kubectl"]) host().fake(name);
     });
 
-    /** @param seconds settings of the script that are to be shorter */
+    /**
+     * Runs the real script, with shorter timings.
+     * @param seconds new values for the script's `NAME_seconds` variables
+     */
     function defragment(seconds: Readonly<Record<string, number>>): Promise<void> {
         const shortened = (script: string) =>
             script.replace(/^(\w+)_seconds=.*$/gm, (line, name: string) =>
@@ -33,7 +36,7 @@ describe("a slow defragmentation", function () {
         host()
             .calls()
             .filter((call) => call.startsWith(program));
-    /** A member that finishes once a program was called twice, or gives up. */
+    /** Fakes an etcdctl that finishes once the program was called twice, or fails after 10 s. */
     const finishesAfter = (program: string) =>
         host().fake(
             "etcdctl",
@@ -55,7 +58,7 @@ describe("a slow defragmentation", function () {
         assert.deepEqual(calls("systemctl"), []);
     });
 
-    it("fails when it writes nothing, and with etcd's own error", async () => {
+    it("fails if it stalls, and reports etcd's error if etcd fails", async () => {
         finishesAfter("nothing");
         await assert.rejects(defragment({ poll: 0.02, stall: 0 }), /has written nothing for 0 s; check the disk/);
         host().fake("etcdctl", 'echo "no space left on device" >&2; exit 1');

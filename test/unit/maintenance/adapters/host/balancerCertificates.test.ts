@@ -51,7 +51,7 @@ describe("new certificates of a load balancer that terminates TLS", () => {
             assert.ok(certificate.checkPrivateKey(createPrivateKey(text)));
         }
         assert.equal(new X509Certificate(endpoint).checkIP("10.89.0.10"), "10.89.0.10");
-        // API servers take no other name from a front proxy (kubeadm's --requestheader-allowed-names).
+        // API servers accept no other name from a front proxy (kubeadm's --requestheader-allowed-names).
         assert.equal(new X509Certificate(client).subject, "CN=front-proxy-client");
         assert.equal(host().mode(CERTIFICATE_FILES.endpoint), "0600");
         assert.deepEqual(

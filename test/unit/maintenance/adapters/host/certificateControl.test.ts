@@ -32,7 +32,7 @@ class Signer {
         readCertificateSigningRequest: () => Promise.resolve(this.request),
         replaceCertificateSigningRequestApproval: ({ body }: { readonly body: V1CertificateSigningRequest }) => {
             this.done.push("approve");
-            // The cluster's own approver has handled it meanwhile.
+            // The cluster's CSR approver has handled it concurrently.
             if (this.done.filter((what) => what === "approve").length === 1)
                 return Promise.reject(new ApiError(409, "the object has been modified", []));
             const denied = [{ type: "Denied", status: "True", message: "not on my watch" }];
@@ -47,7 +47,7 @@ class Signer {
     };
 }
 
-/** What kubeadm keeps on a control plane. */
+/** Writes the CA files that kubeadm keeps on a control plane. */
 function writeAuthorities(host: BashHost): TestAuthority {
     const authority = testAuthority();
     for (const name of ["ca", "etcd/ca", "front-proxy-ca"]) {
@@ -239,7 +239,7 @@ describe("a renewal in place", () => {
         assert.match(host().read(CURRENT), /^-+BEGIN CERTIFICATE-/);
     });
 
-    it("restarts its servers even if the renewal fails, and says why", async () => {
+    it("restarts its servers even if the renewal fails, and reports why", async () => {
         host().fake("kubeadm", "echo 'no such configuration' >&2; exit 1");
         await open().prepare("cp1");
         await assert.rejects(open().renewInPlace("cp1"), /exit status 1:\n[^]*no such configuration/);

@@ -35,7 +35,7 @@ describe("hosts over SSH", () => {
         assert.equal(await scripted({ boot_id: { stdout: "6f1c-1\n" } }).bootId("w1"), "6f1c-1");
     });
 
-    it("gives the boot ID query --timeout, and does not call a slow host lost", async () => {
+    it("applies --timeout to the boot ID query, and does not report a slow host as lost", async () => {
         const hanging = { start: () => ({ exit: new Promise(() => undefined), abort: () => undefined }) };
         const exec = (host, command, { timeout }) => runCommand(hanging, { host, command, timeout });
         const hosts = openHostControl({ exec }, { inventory, timeout: Duration.milliseconds(7) });

@@ -8,7 +8,7 @@ const open = (script: Script, unreachable: string[] = []) =>
     openHostControl(new FakeRemote(script, unreachable), { inventory });
 
 describe("inspecting a host", () => {
-    it("reads the host lock, and says why a damaged one cannot be parsed", async () => {
+    it("reads the host lock, and reports why a damaged one cannot be parsed", async () => {
         const claim = { id: "1", snapshot: "nightly", holder: "ann", since: "2026-11-21T11:55:00.000Z" };
         const lock = (text: string) =>
             open({ "/var/lib/quorate/restore": { stdout: `claim ${text}\n` } }).hostLock("cp1");

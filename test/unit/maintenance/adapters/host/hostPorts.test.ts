@@ -87,7 +87,7 @@ describe("etcd over SSH", () => {
 });
 
 describe("HAProxy over SSH", () => {
-    it("sends both queries at once to the admin socket's standard input", async () => {
+    it("sends both queries in one command to the admin socket's standard input", async () => {
         const hosts = remote({
             "show servers state": { stdout: "1\n# be_id be_name\n\n# pxname,svname,\n" },
         });

@@ -30,7 +30,7 @@ describe("a control plane whose kubelet is stopped without a drain", () => {
         return warnings;
     }
 
-    /** Runs the unit that the stop has started; each of its pauses passes at once. @returns how many renewals it made */
+    /** Runs the unit that the stop has started; its pauses return immediately. @returns the number of renewals */
     function runUnit() {
         const file = /bash (\S+)$/.exec(calls(/^systemd-run .*node-lease/)[0])[1];
         host().write("/calls", "");
@@ -47,7 +47,7 @@ describe("a control plane whose kubelet is stopped without a drain", () => {
         assert.equal(runUnit(), 15);
     });
 
-    it("does not take a renewal from before kubelet's stop for its return", async () => {
+    it("does not mistake a renewal from before kubelet's stop for kubelet's return", async () => {
         await stop(afterRenewals(2, afterRenewals(15, `echo ${KUBELETS}`, `echo ${OURS}`), `echo ${KUBELETS}`));
         assert.equal(runUnit(), 15);
     });

@@ -4,7 +4,7 @@ import { readInventoryRecord } from "../../../../../maintenance/adapters/kuberne
 import { inventoryWithHook } from "../../../../fakes/sampleCluster";
 
 describe("the inventory that is stored in the cluster", () => {
-    it("can name no program to run on this machine, whichever client wrote it", async () => {
+    it("cannot name a program to run on this machine, whichever client wrote it", async () => {
         const { balancerHook, ...inventory } = inventoryWithHook("/tmp/anything");
         const data = { inventory: JSON.stringify({ ...inventory, balancerHook }) };
         const api = { call: () => Promise.resolve(JSON.stringify({ data })) } as unknown as ApiCaller;

@@ -19,9 +19,9 @@ describe("an overload of an API server on loopback @slow", function () {
         return startOverload(openServerCaller(access, server.url, Duration.seconds(60)), Duration.parse(lifetime));
     }
 
-    it("only lists pods, and ends with its lifetime", async () => {
+    it("only lists pods, and stops after its lifetime", async () => {
         const stop = await overload({ body: { items: [] } }, "300ms");
-        // Time for further requests, which must not come.
+        // Allows time for further requests, of which there must be none.
         await setTimeout(1500);
         const { sent, served } = await stop();
         assert.ok(sent >= 100 && sent <= 400, String(sent));
@@ -36,7 +36,7 @@ describe("an overload of an API server on loopback @slow", function () {
 });
 
 describe("an overload of a fast API", () => {
-    it("keeps its rate, and ends at the first denial", async () => {
+    it("keeps its rate, and stops at the first denial", async () => {
         const sentIn = async (call) => {
             const start = performance.now();
             const stop = startOverload({ call }, Duration.seconds(2));

@@ -58,7 +58,7 @@ describe("the risks of evicting a pod", () => {
         assert.equal((await risksIn(pods)).readyReplicas, 2);
     });
 
-    it("say whether it runs to completion", async () => {
+    it("report whether it runs to completion", async () => {
         const found = [
             await risksOf({}),
             await risksOf({ restartPolicy: "OnFailure" }),

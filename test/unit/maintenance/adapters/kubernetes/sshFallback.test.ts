@@ -69,7 +69,7 @@ describe("the route to an API server", () => {
         );
     });
 
-    it("is given up at the deadline", () =>
+    it("is abandoned at the deadline", () =>
         assert.rejects(network({ direct: hangs }).dial(VIP, AbortSignal.timeout(1)), /no response/));
 
     it("counts as relayed only while the server is up and not directly reachable", async () => {

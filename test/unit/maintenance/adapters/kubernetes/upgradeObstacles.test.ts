@@ -12,11 +12,11 @@ const MISSING = { status: 404, body: { message: "not found" } };
 const FORBIDDEN = { status: 403, body: { message: "forbidden" } };
 const list = (...items: object[]) => ({ body: { items } });
 
-describe("obstacles to an upgrade", () => {
+describe("preflight findings for an upgrade", () => {
     let authority: TestAuthority;
     const servers: TestApiServer[] = [];
 
-    /** A caller of a new server, which returns 404 for all other paths. */
+    /** An API client for a new fake server, which returns 404 for all other paths. */
     async function open(answers: Answers) {
         const orMissing = new Proxy(answers, { get: (known, path: string) => known[path] ?? MISSING });
         const server = await startApiServer(authority, orMissing);
@@ -61,7 +61,7 @@ describe("obstacles to an upgrade", () => {
             "/apis/shop.test/v1/carts": list(...carts),
         });
 
-        it("reports each API once that any server has seen requested and that the target lacks", async () => {
+        it("reports each API once that the target version lacks and that any API server has seen requested", async () => {
             const first = metrics(sample("a", "1.37"), sample("later", "1.38"), sample("never", ""));
             const second = metrics(sample("a", "1.37", "status"), sample("b", "1.9"));
             const objections = await removedApisInUse(await open({}), [first, second], TARGET);

@@ -123,14 +123,14 @@ describe("the ingress check of a host, without a given route @slow", () => {
         assert.match(seen, /\/api through .* returns 404/);
     });
 
-    it("does not take a redirect that every request gets for a route", async () => {
+    it("does not mistake a catch-all redirect for a route", async () => {
         const redirected: Routes = () => 308;
         const { passed, seen } = await between({ cp1: redirected, cp2: redirected }).prove(WEB);
         assert.ok(passed);
         assert.match(seen, /but no route/);
     });
 
-    it("checks the default response if it is not 404, and does not take an application's 404 for a route", async () => {
+    it("checks the default response if it is not 404, and does not mistake an application's 404 for a route", async () => {
         const catchAll: Routes = (host) => (host === "web.test" ? 404 : 200);
         const { passed, seen } = await between({ cp1: catchAll, cp2: EMPTY }).prove(WEB);
         assert.equal(passed, false);
@@ -140,7 +140,7 @@ describe("the ingress check of a host, without a given route @slow", () => {
         assert.notEqual(same.doubt, undefined);
     });
 
-    it("does not take the rejection of an invalid path for a route", async () => {
+    it("does not mistake the rejection of an invalid path for a route", async () => {
         const strict: Routes = (_, path) => (path.includes("|") ? 400 : LOADED("", path));
         const { seen } = await between({ cp1: strict, cp2: strict }).prove([ingress("web.test", "/api(/|$)", "/api")]);
         assert.match(seen, /^http:\/\/web\.test\/api responded/);
@@ -187,7 +187,7 @@ describe("the ingress check of a host, without a given route @slow", () => {
         assert.equal(seen, "https://second.test/ responded 20 times in a row");
     });
 
-    it("does not pass on unexpected output", async () => {
+    it("fails on unexpected output", async () => {
         const options = { inventory: sampleInventory(), route: undefined, api: apiWith(WEB) };
         for (const stdout of ["", "Welcome to lb1\n"]) {
             const remote = new FakeRemote({ curl: { stdout } });
@@ -278,7 +278,7 @@ describe("the ingress check of a host, without a given route @slow", () => {
             assert.deepEqual(new Set(both.asked), new Set(["cp1 /", "cp1 /api", "cp2 /api"]));
         });
 
-        it("is not failed or weakened by those of a Gateway that is not behind the load balancers", async () => {
+        it("is not failed or weakened by the routes of a Gateway that is not behind the load balancers", async () => {
             const own: Routes = (host) => (host.endsWith("foreign.test") ? 404 : 200);
             const api = apiWith([], FOREIGN);
             assert.ok((await prove(between({ cp1: EMPTY, cp2: EMPTY }), api)).passed);
@@ -287,7 +287,7 @@ describe("the ingress check of a host, without a given route @slow", () => {
             assert.ok(!(await prove(between({ cp1: LOADED, cp2: EMPTY }), apiWith(WEB, FOREIGN))).passed);
         });
 
-        it("does without them if it may not list them, but not if the API fails", async () => {
+        it("ignores HTTPRoutes if it may not list them, but not if the API fails", async () => {
             const both = between({ cp1: LOADED, cp2: LOADED });
             assert.ok((await prove(both, apiWith(WEB, 403))).passed);
             await assert.rejects(prove(both, apiWith([], 503)), /503/);

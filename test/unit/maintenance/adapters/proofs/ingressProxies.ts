@@ -17,7 +17,7 @@ export const SILENCE = 0;
 /** An ingress controller's status code for a host and path. */
 export type Routes = (host: string, path: string) => number;
 
-/** Two ingress hosts, cp1 that has long been up and cp2 that has just booted, and a load balancer that probes them. */
+/** Two ingress hosts and a load balancer that probes them. cp1 has been up for a long time, and cp2 has just booted. */
 export class Proxies {
     readonly asked: string[] = [];
     private readonly servers: Server[] = [];

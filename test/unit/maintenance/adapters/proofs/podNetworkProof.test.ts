@@ -97,7 +97,7 @@ describe("the pod network check of a host", () => {
         assert.deepEqual((await prove({ dns: "10.96.0.10", silent: `${seen}\n` })).proof, { passed: false, seen });
     });
 
-    it("does not pass without any target, and says what it needs", async () => {
+    it("does not pass without any target, and reports what it needs", async () => {
         const { proof } = await prove({});
         assert.equal(proof.passed, false);
         assert.match(proof.seen, /nothing to probe: no node other than w1 .* kube-system\/kube-dns/);

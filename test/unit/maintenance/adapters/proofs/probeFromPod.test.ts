@@ -17,7 +17,7 @@ const refuse = (code, reason) => () => {
     throw new ApiError(code, reason, []);
 };
 
-/** Every host reaches everything; `fromPods` has what the pods of a node do not reach. */
+/** A cluster in which every host reaches every target. `fromPods` lists the targets that a node's pods cannot reach. */
 function cluster({ mode = "host-gw", fromPods = {}, isolated = [], pods = [agent("w3")], admit }) {
     const inventory = { ...sampleInventory(), network: { ...sampleInventory().network, mode } };
     const probes = [];
@@ -91,7 +91,7 @@ describe("the network check from a pod", () => {
         assert.equal((await denied(ALL, { isolated: ["kube-system"] })).passed, false);
     });
 
-    it("does not take an error for a policy or a refusal", async () => {
+    it("does not mistake an error for a policy or a refusal", async () => {
         const error = new Error("no SSH");
         await assert.rejects(cluster({ mode: "none", fromPods: { w1: ALL, cp1: error, w3: error } }).verify(), error);
         await assert.rejects(cluster({ admit: refuse(500, "etcdserver: no leader") }).verify(), /no leader/);

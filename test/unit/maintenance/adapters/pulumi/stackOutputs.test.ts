@@ -78,7 +78,7 @@ describe("reading outputs from Pulumi", () => {
             pulumi(`if [ $2 = export ]; then cat ${folder}/state; else echo '{"inventory":"ansible"}'; fi`);
         }
 
-        it("reads the component's from the state", async () => {
+        it("reads the component's outputs from the state", async () => {
             const kubeconfig = secret({ plaintext: '"k"' });
             for (const stored of [inventory, secret({ plaintext: JSON.stringify(inventory) })]) {
                 state({ inventory: stored, kubeconfig });
@@ -92,7 +92,7 @@ describe("reading outputs from Pulumi", () => {
         });
     });
 
-    it("continues without secrets that cannot be decrypted, and says why and what to set", async () => {
+    it("continues without secrets that cannot be decrypted, and reports why and what to set", async () => {
         pulumi(
             `case "$*" in *--show-secrets*) printf 'warning: there is a newer version\\nerror: passphrase must be set\\n' >&2; exit 255;; esac; echo '{"inventory":'$(cat ${folder}/outputs | sed 's/^{"inventory"://; s/,"kubeconfig":"k"}$//')'}'`,
         );
@@ -125,7 +125,7 @@ describe("reading outputs from Pulumi", () => {
         });
     }
 
-    it("says to install Pulumi where it is missing", async () => {
+    it("advises installing Pulumi if it is missing", async () => {
         process.env.PATH = folder;
         await assert.rejects(
             readStackOutputs(source),

@@ -57,7 +57,7 @@ describe("the SSH port behind a bastion", () => {
         }
     });
 
-    it("does not report a host as unreachable if the bastion's connection breaks meanwhile", async () => {
+    it("does not report a host as unreachable if the bastion's connection breaks during the attempt", async () => {
         const bastion = await startSshServer({ clientKey, trouble: "silent target" });
         try {
             const proxy = { host: "127.0.0.1", port: bastion.port, user: "jump", hostKey: bastion.hostKey };

@@ -61,7 +61,7 @@ describe("a command over SSH", () => {
         });
     }
 
-    it("is an error when sudo refuses, and says what to do", async () => {
+    it("is an error when sudo refuses, with advice", async () => {
         host.program("sudo", REFUSING_SUDO);
         await assert.rejects(exec("/bin/sh", "deploy", "echo installed"), (error: RemoteError) => {
             assert.ok(error instanceof RemoteError);

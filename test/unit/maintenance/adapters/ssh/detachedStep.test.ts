@@ -86,7 +86,7 @@ describe("a detached step (F50)", () => {
         assert.equal(remote.ran.length, 1);
     });
 
-    it("is not started by a stale request, because the run may have lost its lock meanwhile", async () => {
+    it("is not started by a stale request, because the run may have lost its lock since", async () => {
         const { remote, run } = host({ faults: ["away"] });
         await assert.rejects(run(), /cp1: doing it was not started: .* not restored within 10s/);
         assert.deepEqual(remote.ran, []);
@@ -99,7 +99,7 @@ describe("a detached step (F50)", () => {
         await assert.rejects(run(), expected);
     });
 
-    it("keeps its timeout if this machine is suspended meanwhile, and is not started after that", async () => {
+    it("keeps its timeout if this machine is suspended, and is not started after that", async () => {
         for (const [faults, expected] of [
             [["during", "unreachable"], "done\n"],
             [["before", "unreachable"], /was not started/],
@@ -205,7 +205,7 @@ describe("a detached step (F50)", () => {
     });
 });
 
-/** The clock's pauses. During the first, the wall clock advances by an hour. */
+/** A clock pause function. During the first pause, the wall clock advances by an hour. */
 function sleepingOnce(clock: FakeClock): FakeClock["pause"] {
     const { pause } = clock;
     let hour = 3_600_000;

@@ -12,7 +12,7 @@ import { temporaryLab } from "../../../lab/support";
 const REFUSED = "connect ECONNREFUSED 192.0.2.1:22";
 const SILENT = "no response within 5s";
 
-/** A host whose kernel is off from `off` to `on`, and whose sshd then starts at `ssh`; in seconds. */
+/** A host whose kernel is down from `off` to `on`, and whose sshd starts at `ssh`. Times are in seconds. */
 function rebooting({ off = 0, on, ssh, isLimited = false, rejections = [] as number[], others = [] as number[] }) {
     const hits = [...others];
     return (now: number): string | undefined => {
@@ -81,7 +81,7 @@ describe("the backoff of SSH dials", () => {
         assert.ok((await connectedAt(rebooting({ off: 95, on: 115, ssh: 116 }))) <= 117);
     });
 
-    /** The seconds of the first 30 at which a client that dials four times a second sends something. */
+    /** The times in the first 30 s at which a client that dials four times a second actually sends a packet. */
     async function dialsOf(failure: string) {
         let now = 0;
         const [attempt, dials] = [dialBackoff({ monotonic: () => now * 1000 }), [] as number[]];
@@ -103,7 +103,7 @@ describe("the backoff of SSH dials", () => {
         assert.equal((await dialsOf("connect EHOSTUNREACH 192.0.2.1:22")).length, 120);
     });
 
-    it("dials at once after a connection, and after a long time without dials", async () => {
+    it("dials immediately after a connection, and after a long time without dials", async () => {
         let now = 0;
         const attempt = dialBackoff({ monotonic: () => now });
         for (let count = 0; count < 10; count++) await attempt(() => Promise.resolve());
@@ -113,7 +113,7 @@ describe("the backoff of SSH dials", () => {
     });
 });
 
-describe("an SSH client whose host has long refused it @slow", () => {
+describe("an SSH client whose host has refused connections for a long time @slow", () => {
     const directory = temporaryLab();
     const { monotonic } = systemClock;
     const dialTimeout = Duration.milliseconds(100);

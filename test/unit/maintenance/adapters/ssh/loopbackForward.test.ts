@@ -7,7 +7,7 @@ import { startSshServer, testKey, type TestSshServer } from "../../../../fakes/s
 
 const clientKey = testKey();
 
-/** What a local port responds before it closes the connection. */
+/** Sends text to a local port, and returns the response up to the close of the connection. */
 async function say(port: number, words: string): Promise<string> {
     const socket = connect(port, "127.0.0.1");
     socket.write(words);

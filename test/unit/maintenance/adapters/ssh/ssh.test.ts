@@ -41,7 +41,7 @@ const answer: CommandHandler = async (command, channel, stdin) => {
     finish(channel, { stdout: `${command} got ${stdin}` });
 };
 
-/** sshd may send the exit status after the end of the output, which the library's server cannot do by itself. */
+/** Sends the exit status after the end of the output, as sshd may. ssh2's server does not support that directly. */
 async function statusAfterOutput(channel: ServerChannel, code: number): Promise<void> {
     const { _client, outgoing } = channel as unknown as {
         readonly _client: { readonly _protocol: { exitStatus(channel: number, code: number): void } };
@@ -135,7 +135,7 @@ describe("the SSH port", () => {
     it("reconnects after the connection broke", async () => {
         const remote = open();
         await remote.exec(server.asHost("cp1"), "one");
-        // A tunnel ends when the client has seen its connection end.
+        // A tunnel closes once the client has seen its connection close.
         const tunnel = (await remote.connect(server.asHost("cp1"), server.port)).resume();
         server.dropConnections();
         await once(tunnel, "close");
@@ -234,7 +234,7 @@ describe("the SSH port", () => {
         assert.equal((await pending).code, 0);
     });
 
-    it("keeps the connect timeout if the wall clock is corrected meanwhile", async () => {
+    it("keeps the connect timeout if the wall clock is corrected during the attempt", async () => {
         const { now } = Date;
         const hostKey = testKey();
         const { port } = server;

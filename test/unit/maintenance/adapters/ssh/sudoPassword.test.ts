@@ -8,7 +8,7 @@ describe("a sudo password for 30 hosts", () => {
     let sudo: SudoPassword;
     beforeEach(() => (sudo = new SudoPassword("secret")));
 
-    /** Runs two commands on every host, all at once. */
+    /** Runs two commands on every host, all concurrently. */
     async function onAllHosts(verdictOn) {
         const seen = { rejections: 0, inFlight: 0, peak: 0 };
         const attempt = async (host) => {
@@ -24,7 +24,7 @@ describe("a sudo password for 30 hosts", () => {
         return { ...seen, passed: results.filter(({ status }) => status === "fulfilled").length };
     }
 
-    it("is rejected twice in all after it has changed, and a host that needs none stays usable", async () => {
+    it("is rejected only twice in total after it has changed, and a host that needs none stays usable", async () => {
         await onAllHosts((host) => (host === "w9" ? "not asked" : "accepted"));
         const changed = (host) => (host === "w9" ? "not asked" : "rejected");
         assert.equal((await onAllHosts(changed)).rejections, 2);
@@ -32,7 +32,7 @@ describe("a sudo password for 30 hosts", () => {
         assert.deepEqual({ rejections, passed }, { rejections: 0, passed: 2 });
     });
 
-    it("is rejected twice in all if only the first host has it", async () => {
+    it("is rejected only twice in total if only the first host has it", async () => {
         assert.equal((await onAllHosts((host) => (host === "w0" ? "accepted" : "rejected"))).rejections, 2);
     });
 

@@ -4,7 +4,7 @@ import { openSystemSsh } from "../../../../../maintenance/adapters/openssh/syste
 import { Duration } from "../../../../../model/duration";
 import { temporaryLab } from "../../../lab/support";
 
-/** The jump host answers the first attempt. Later attempts have less time than its login takes. */
+/** The jump host accepts the first attempt. Later attempts have less time than its login takes. */
 const SLOW_JUMP_HOST = `#!/bin/sh
 exec >&2
 if [ -e "$0.called" ]; then

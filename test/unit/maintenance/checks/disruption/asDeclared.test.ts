@@ -50,7 +50,7 @@ const CASES: readonly (readonly [title: string, change: Partial<DisruptionFacts>
     ],
 ];
 
-describe("a cluster that is not as declared", () => {
+describe("a cluster that differs from its inventory", () => {
     for (const [title, change, words] of CASES) {
         it(`${title} blocks a reboot, with advice`, () => {
             const found = reasons(DISRUPTION, { ...sampleDisruptionFacts(change), runId: "run-1", going: ["w1"] });

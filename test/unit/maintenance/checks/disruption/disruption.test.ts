@@ -167,8 +167,8 @@ const CASES: readonly (readonly [title: string, change: Partial<DisruptionFacts>
     ],
 ];
 
-describe("before a host is taken down", () => {
-    it("capacity is found on the last of a hundred nodes, and is missing when that one is full too", () => {
+describe("the checks before a host is taken down", () => {
+    it("find capacity on the last of a hundred nodes, and block when that node is full too", () => {
         const full = Array.from({ length: 99 }, (_, index) => sampleNode(`full${index}`, { podRoom: 0 }));
         const against = (podRoom: number) => {
             const change = { nodes: [...full, sampleNode("last", { podRoom })], pods: [samplePod("w1", "a")] };
@@ -178,13 +178,13 @@ describe("before a host is taken down", () => {
         assert.match(against(0).join(), /the other nodes take 0 more/);
     });
 
-    it("nothing blocks it in a healthy cluster", () => {
+    it("pass in a healthy cluster", () => {
         for (const { name } of sampleDisruptionFacts().inventory.hosts) {
             assert.deepEqual(reasons(DISRUPTION, { ...sampleDisruptionFacts(), runId: "run-1", going: [name] }), []);
         }
     });
 
-    it("pods that are not recreated, are terminating or may come back need no capacity elsewhere", () => {
+    it("need no capacity elsewhere for pods that are not recreated, are terminating or may come back", () => {
         const requests = { cpu: 9000, memory: 0 };
         for (const change of [{ owner: "" }, { ending: true }, { toleratesCordon: true }]) {
             const facts = sampleDisruptionFacts({ pods: [samplePod("w1", "a", { ...change, requests })] });
@@ -193,7 +193,7 @@ describe("before a host is taken down", () => {
     });
 
     for (const [title, change, going, words] of CASES) {
-        it(`${title} blocks it, with advice`, () => {
+        it(`${title} blocks the host, with advice`, () => {
             const found = reasons(DISRUPTION, { ...sampleDisruptionFacts(change), runId: "run-1", going: [going] });
             assert.ok(
                 found.some((line) => words.test(line)),
@@ -202,7 +202,7 @@ describe("before a host is taken down", () => {
         });
     }
 
-    it("all reasons are reported at once", () => {
+    it("report all reasons together", () => {
         const facts = sampleDisruptionFacts({
             ...etcd(({ host }) => (host === "cp3" ? { unhealthy: "refused" } : {})),
             ...nodes("w3", { cordoned: true }),
@@ -218,7 +218,7 @@ describe("before a host is taken down", () => {
         assert.equal(planned.objections.length, 2);
     });
 
-    it("two voters never go down together, nor one that quorum needs", () => {
+    it("never let two etcd voters go down together, or a voter that quorum needs", () => {
         const facts = sampleDisruptionFacts(etcd(({ host }) => (host === "cp3" ? { unhealthy: "refused" } : {})));
         assert.match(
             reasons(GATE, { ...facts, runId: "r", going: ["cp1"] }).join(),
@@ -230,7 +230,7 @@ describe("before a host is taken down", () => {
         );
     });
 
-    it("an operator's cordon on the host itself does not block it, and is kept (F55)", () => {
+    it("accept an operator's cordon on the host itself, and keep it (F55)", () => {
         const facts = sampleDisruptionFacts(nodes("w1", { cordoned: true }));
         assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "run-1", going: ["w1"] }), []);
     });
@@ -239,19 +239,19 @@ describe("before a host is taken down", () => {
         ["by this run", "run-1"],
         ["by an operator (F55)", undefined],
     ] as const) {
-        it(`a node that was cordoned ${whose} and is in maintenance does not block it`, () => {
+        it(`accept a node that was cordoned ${whose} and is in maintenance`, () => {
             const facts = sampleDisruptionFacts(nodes("w3", { cordoned: true, cordonedByRun, ready: false }));
             assert.deepEqual(reasons(GATE, { ...facts, runId: "run-1", going: ["w1", "w3"] }), []);
         });
 
-        it(`a node that was cordoned ${whose} and is not Ready blocks it before any change`, () => {
+        it(`block before any change if a node was cordoned ${whose} and is not Ready`, () => {
             const facts = sampleDisruptionFacts(nodes("w3", { cordoned: true, cordonedByRun, ready: false }));
             const found = reasons(DISRUPTION, { ...facts, runId: "run-1", going: ["w1", "w3"] });
             assert.match(found.join(), /w3: the node is not Ready/);
         });
     }
 
-    it("a Node with an outdated boot ID does not block it during maintenance, nor if either ID is unknown", () => {
+    it("accept a Node with an outdated boot ID during maintenance, or if either ID is unknown", () => {
         const unknown = sampleDisruptionFacts(nodes("w3", { bootId: "" }));
         assert.deepEqual(reasons(GATE, { ...unknown, runId: "run-1", going: ["w1"] }), []);
         const unasked = sampleDisruptionFacts({ bootIds: { lb1: "boot-2" } });
@@ -262,7 +262,7 @@ describe("before a host is taken down", () => {
         assert.deepEqual(reasons(GATE, { ...leaving, runId: "run-1", going: ["w1", "w3"] }), []);
     });
 
-    it("the next host blocks it if it is not Ready and not yet in maintenance", () => {
+    it("block if the next host is not Ready and not yet in maintenance", () => {
         const facts = sampleDisruptionFacts(nodes("w3", { ready: false }));
         assert.match(reasons(GATE, { ...facts, runId: "run-1", going: ["w3"] }).join(), /w3: the node is not Ready/);
     });

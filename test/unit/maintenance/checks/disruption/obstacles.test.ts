@@ -173,7 +173,7 @@ describe("the dry-run evictions before a plan", () => {
         assert.deepEqual(asked, ["kept-1", "kept-2", "other-1", "web-1"]);
     });
 
-    it("try the next pod if one has gone meanwhile", async () => {
+    it("try the next pod if one was deleted since the listing", async () => {
         const refuse = ({ name }: EvictablePod): EvictionResult | undefined => {
             if (name === "kept-1") return { kind: "gone" };
             return name === "kept-2" ? { kind: "blocked", budget: "shop/kept", reason: "no" } : undefined;
@@ -185,7 +185,7 @@ describe("the dry-run evictions before a plan", () => {
         assert.deepEqual((await tried(true)).asked, ["api-1", "kept-1", "other-1", "web-1"]);
     });
 
-    it("apply a refusal to every pod that the tried one stands for", async () => {
+    it("apply a refusal to every pod that the tested pod represents", async () => {
         const refuse = ({ owner }: EvictablePod): EvictionResult | undefined =>
             owner === "Deployment/shop" ? { kind: "blocked", budget: "", reason: denied } : undefined;
         assert.deepEqual((await tried(true, refuse)).blocked, ["other-1", "web-1", "web-2"]);

@@ -38,7 +38,7 @@ function plan(
     });
 }
 
-describe("the plan for pods that are the only one of their owner", () => {
+describe("the plan for single-replica pods", () => {
     const details = (surge, change = {}) =>
         impactOf(sampleDisruptionFacts({ pods, singles: [web, database], ...change }), ["w1", "w2"], { surge }).map(
             ({ workload, detail }) => `${workload}: ${detail}`,
@@ -59,7 +59,7 @@ describe("the plan for pods that are the only one of their owner", () => {
         assert.deepEqual(plan(false, change).warnings, []);
     });
 
-    it("warns of each by name, and says where --surge would help", () => {
+    it("warns about each by name, and reports where --surge would help", () => {
         const planned = plan(false);
         assert.ok(planned.kind === "plan");
         assert.deepEqual(details(false), [helpless, "Deployment/web: pass --surge to start the replacement first"]);
@@ -75,7 +75,7 @@ describe("the plan for pods that are the only one of their owner", () => {
         assert.deepEqual(planSchema.parse(JSON.parse(JSON.stringify(planned.plan))), planned.plan);
     });
 
-    it("says nothing about hosts that stay up", () => {
+    it("omits hosts that stay up", () => {
         const selection = { hosts: ["w3"], roles: [], onlyRequired: false };
         for (const surge of [true, false]) {
             const planned = plan(surge, {}, { selection });

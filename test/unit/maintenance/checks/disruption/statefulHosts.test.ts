@@ -22,7 +22,10 @@ const layout = (domainOf, dataless = []) => ({
     dataless,
 });
 
-/** The batches of w1 to w3. @param zones those of w1 to w4 */
+/**
+ * The planned batches of w1 to w3.
+ * @param zones the zones of w1 to w4
+ */
 function batchesOf(pods, more = {}, zones = "aaaa") {
     const facts = sampleDisruptionFacts(
         {
@@ -42,19 +45,19 @@ function batchesOf(pods, more = {}, zones = "aaaa") {
 }
 
 describe("hosts with storage in one zone", () => {
-    it("go together as far as the PDB of their bound pods allows", () => {
+    it("are batched as far as the PDB of their bound pods allows", () => {
         const db = replicas("StatefulSet/db");
         assert.equal(batchesOf(db, { budgets: [pdb(db, 3)] }), "w1+w2+w3");
         assert.equal(batchesOf(db, { budgets: [pdb(db, 2)] }), "w1+w2 w3");
         assert.equal(batchesOf(db, { budgets: [pdb(db, 1)] }), "w1 w2 w3");
     });
 
-    it("never take all replicas, even if the PDB allows that", () => {
+    it("are never batched with all replicas, even if the PDB allows that", () => {
         const db = replicas("StatefulSet/db");
         assert.equal(batchesOf(db, { budgets: [pdb(db, 3, 0)] }), "w1+w2 w3");
     });
 
-    it("go alone without a PDB, also if each copy has its own owner or PDB", () => {
+    it("are not batched without a PDB, even if each replica has a separate owner or PDB", () => {
         const db = replicas("StatefulSet/db");
         assert.equal(batchesOf(db), "w1 w2 w3");
         assert.equal(batchesOf(osds), "w1 w2 w3");
@@ -63,15 +66,15 @@ describe("hosts with storage in one zone", () => {
         assert.equal(batchesOf(roles, { budgets: roles.map((each) => pdb([each], 1, 0)) }), "w1 w2 w3");
     });
 
-    it("go together if their bound pods are in different namespaces", () =>
+    it("are batched if their bound pods are in different namespaces", () =>
         assert.equal(batchesOf(WORKERS.map((node) => pod(node, "StatefulSet/db", { namespace: node }))), "w1+w2+w3"));
 
-    it("go alone with bound pods of one custom resource", () => {
+    it("are not batched with bound pods of one custom resource", () => {
         const db = replicas("Cluster.postgresql.cnpg.io/db");
         assert.equal(batchesOf(db, { budgets: [pdb(db, 3)] }), "w1 w2 w3");
     });
 
-    it("go alone under PDBs that block until the cordon, as Longhorn's do", () => {
+    it("are not batched under PDBs that block until the cordon, as Longhorn's do", () => {
         const managers = WORKERS.map((node) =>
             pod(node, `InstanceManager.longhorn.io/${node}`, { isBound: false, isBlocked: true, storage: false }),
         );
@@ -84,7 +87,7 @@ describe("hosts with storage in one zone", () => {
         assert.equal(batchesOf(db, {}, "aaab"), "w1+w2 w3");
     });
 
-    it("go together within one of Rook's failure domains", () => {
+    it("are batched within one of Rook's failure domains", () => {
         const rook = (domainOf, budgets = [pdb(osds, 1)]) =>
             batchesOf(osds, { budgets, storageLayout: layout(domainOf) });
         const rack = (node) => (node === "w2" ? "r2" : "r1");
@@ -113,7 +116,7 @@ describe("hosts with storage in one zone", () => {
 });
 
 describe("hosts with storage and without a zone", () => {
-    it("go alone whatever their PDB allows", () => {
+    it("are not batched, whatever their PDB allows", () => {
         const db = replicas("StatefulSet/db");
         assert.equal(batchesOf(db, { budgets: [pdb(db, 3)] }, ""), "w1 w2 w3");
     });

@@ -58,7 +58,7 @@ vrrp_instance VI_1 {
 };
 const UNWEIGHTED = FILES[KEEPALIVED]!.replace("  weight -2\n", "");
 
-/** Hosts that all have these files, as the scripts describe them. */
+/** Fake hosts that all have these configuration files, in the output format of the inspection scripts. */
 function cluster(more: Record<string, string> = {}, readyz: Record<string, string> = {}) {
     const files: Record<string, string> = { ...FILES };
     const lines = (file: string) => [`file\t${file}`, ...files[file]!.split("\n").map((line) => `line\t${line}`)];
@@ -105,7 +105,7 @@ function inventoryWith(balancers: unknown) {
 }
 
 describe("the load balancers of a cluster file", () => {
-    it("list alike hosts once, resolve server names, and do not probe a database", async () => {
+    it("list identical hosts once, resolve server names, and do not probe a database", async () => {
         assert.deepEqual(await cluster().discover(), {
             haproxy: [
                 {
@@ -249,7 +249,7 @@ describe("availability gaps", () => {
         assert.deepEqual(edits.at(-1), { file: "/etc/keepalived/role", remove: ["state MASTER"], add: [] });
     });
 
-    it("put lines inside a block whose brace is on a line of its own", async () => {
+    it("put lines inside a block whose brace is on a separate line", async () => {
         const { files, gaps } = cluster();
         files[KEEPALIVED] = UNWEIGHTED.replace("VI_1 {", "VI_1\n{");
         for (const edit of (await gaps()).find(({ id }) => id === "nopreempt")!.edits)
@@ -277,7 +277,7 @@ describe("availability gaps", () => {
         assert.deepEqual((await gaps()).find(({ id }) => id === "readyz-check")!.edits, []);
     });
 
-    it("do not call a check without a result a failed one", async () => {
+    it("do not report a check without a result as failed", async () => {
         const { gaps, remote } = cluster();
         const { exec } = remote;
         remote.exec = async (host, command) => {

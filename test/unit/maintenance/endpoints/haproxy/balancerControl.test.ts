@@ -16,13 +16,13 @@ const STATE_HEADER =
 /** `srv_op_state` and `srv_admin_state`. */
 const STATES: Readonly<Record<string, string>> = { ready: "2 0", drain: "2 8", maint: "0 1" };
 
-/** HAProxy 3.0's runtime socket, as far as commands in one line are concerned. */
+/** A fake of HAProxy 3.0's runtime socket that supports single-line commands. */
 class FakeHaproxies implements Remote {
     readonly asked: string[] = [];
     readonly scripts: string[] = [];
     private readonly admin = new Map<string, string>();
 
-    /** @param deaf hosts that accept commands but ignore them */
+    /** @param deaf the hosts that accept commands but ignore them */
     constructor(
         private readonly deaf: readonly string[] = [],
         private readonly unreachable: readonly string[] = [],

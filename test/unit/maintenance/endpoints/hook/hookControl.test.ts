@@ -36,7 +36,7 @@ describe("controlling an external load balancer", () => {
         assert.deepEqual(fake.told, ["drain k8s-api/cp2"]);
     });
 
-    it("drops queued calls if the lock was lost meanwhile", async () => {
+    it("drops queued calls if the lock was lost while they waited", async () => {
         const fake = new FakeHook();
         const control = open(fake);
         const look = () => (fake.told.length > 0 ? Promise.reject(new Error("the lock was lost")) : Promise.resolve());

@@ -55,7 +55,7 @@ describe("the VIP", () => {
         assertTidy(pair);
     });
 
-    it("stays away from a balancer that is about to reboot, until it is released", async () => {
+    it("stays away from a load balancer that is about to reboot, until it is released", async () => {
         const pair = new FakePair();
         await open(pair).handOver("lb1");
         assert.deepEqual([...pair.preference.values()], [-1, 0]);
@@ -116,7 +116,7 @@ describe("the VIP", () => {
         assert.equal(pair.preference.get("lb1"), 0);
     });
 
-    it("is refused, with nothing changed, when no other balancer can take it", async () => {
+    it("is not moved, and nothing changes, if no other load balancer can take it", async () => {
         const pair = new FakePair();
         pair.unfit = "lb2";
         await assert.rejects(open(pair).handOver("lb1"), {
@@ -140,7 +140,7 @@ describe("the VIP", () => {
         assertTidy(pair);
     });
 
-    it("is left where it is when keepalived does not move it", async () => {
+    it("stays on its owner if keepalived does not move it", async () => {
         const pair = new FakePair();
         pair.isStuck = true;
         await assert.rejects(

@@ -11,7 +11,7 @@ const VIP = "10.89.0.10";
 const SAMPLE = sampleInventory();
 const HOSTS = ["cp1", "cp2", "cp3"];
 
-/** keepalived on three control planes. cp3 has the highest priority among the backups. */
+/** A fake of keepalived on three control planes. cp3 has the highest priority among the backups. */
 class Trio implements Remote {
     owner: string | undefined = "cp1";
     readonly stopped = new Set<string>();
@@ -24,7 +24,7 @@ class Trio implements Remote {
     isFaulty = false;
     nopreempt = true;
     hasBackups = true;
-    /** Commands until the quorate process is killed. */
+    /** The number of commands until the quorate process is killed. */
     life = Infinity;
 
     constructor(readonly isPod = false) {}
@@ -197,7 +197,7 @@ describe("stopping a hand-written keepalived", () => {
         assert.doesNotMatch(calls(), /stop/);
     });
 
-    it("is not undone where the operator has stopped it", () => {
+    it("does not start a keepalived that the operator has stopped", () => {
         host().fake("systemctl", '[ "$1" != is-active ]');
         assert.equal(host().run(startKeepalivedScript("keepalived")).code, 0);
         assert.doesNotMatch(calls(), /start keepalived/);

@@ -23,7 +23,7 @@ export class FakePair implements Remote {
     isStuck = false;
     canPassOn = true;
     unfit = "";
-    /** Backends without a server, by balancer. */
+    /** Backends without a healthy server, by load balancer. */
     readonly unserved = new Map<string, string[]>();
     unreachable = "";
 

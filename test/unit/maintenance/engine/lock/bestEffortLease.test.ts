@@ -7,7 +7,7 @@ import { ANN, BOB, setUp } from "./lockInMemory";
 const FULL = "the API server says 500: etcdserver: mvcc: database space exceeded";
 
 describe("the lock while etcd refuses writes", () => {
-    /** A cluster whose etcd is full until `mend` is called. */
+    /** A cluster whose etcd refuses writes until `mend` is called. */
     function fullCluster() {
         const { store, options } = setUp();
         let isFull = true;

@@ -8,7 +8,7 @@ import { ANN, BOB, keepAlive, setUp } from "./lockInMemory";
 
 const leaving = (host: string, pid = 9): LockHolder => ({ user: "ci", machine: "runner", pid, runId: `leave-${host}` });
 
-/** Ann's run has stopped half-way, and a host removal borrows its lock. */
+/** A run of the operator Ann has stopped halfway, and a host removal borrows its lock. */
 async function lentToDeparture() {
     const { store, clock, options } = setUp();
     const claim = (holder: LockHolder, change: Partial<LockOptions> = {}) =>
@@ -20,7 +20,7 @@ async function lentToDeparture() {
     return { store, clock, claim, departure };
 }
 
-describe("the lock that a stopped run has lent", () => {
+describe("the lock of a stopped run, while another command borrows it", () => {
     it("returns to that run if the borrower was killed, and no other run gets it", async () => {
         const { claim, store } = await lentToDeparture();
         await assert.rejects(claim(BOB), /by ann@bastion pid 4711 run run-1,.*quorate resume.*unlock --run run-1/);
@@ -43,7 +43,7 @@ describe("the lock that a stopped run has lent", () => {
         await assert.rejects(claim(leaving("w2", 10), { borrows: true }), /by ci@runner pid 9 run leave-w1/);
     });
 
-    it("is free once the run is unlocked, and returns to the run once the borrower is", async () => {
+    it("is free once the run is unlocked, and returns to the run once the borrower is unlocked", async () => {
         for (const [runId, taken, left] of [
             [ANN.runId, ANN, ""],
             ["leave-w1", leaving("w1"), holderText(ANN)],

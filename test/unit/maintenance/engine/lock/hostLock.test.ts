@@ -29,19 +29,19 @@ describe("the host lock", () => {
     beforeEach(() => (world = new EtcdWorld()));
     const holders = () => [...world.hosts.values()].map(({ lock }) => lock?.holder);
 
-    it("is withdrawn when a host does not take it", async () => {
+    it("is withdrawn from all hosts if one host fails to take it", async () => {
         assert.match((await world.run(restore, failing(/^claim cp3/))).error, /it failed/);
         assert.deepEqual([world.locks, world.changes], [[], []]);
     });
 
-    it("goes back to the interrupted command then, whose data is on the hosts", async () => {
+    it("returns to the interrupted command in that case, because its data is on the hosts", async () => {
         await killAt(world, restore, /^stop /);
         const before = holders();
         await world.run(restore, failing(/^claim cp3/));
         assert.deepEqual(holders(), before);
     });
 
-    it("stays with a command that was faster to take it over", async () => {
+    it("stays with a concurrent command that took it over first", async () => {
         await killAt(world, restore, /^stop /);
         const [dead] = holders();
         const before = () => ["cp2", "cp3"].forEach((host) => (world.host(host).lock = lockOf(ELSEWHERE)));
@@ -49,7 +49,7 @@ describe("the host lock", () => {
         assert.deepEqual(holders(), [dead, ELSEWHERE, ELSEWHERE]);
     });
 
-    it("never lets two replacements that start at once stop two members", async () => {
+    it("never lets two replacements that start concurrently stop two members", async () => {
         const ends = await Promise.all([world.run(replace("cp1")), world.run(replace("cp2"))]);
         assert.ok(ends.some(({ code }) => code === 75));
         assert.ok(world.changes.filter((change) => change.startsWith("stop")).length < 2);

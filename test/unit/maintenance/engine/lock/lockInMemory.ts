@@ -37,7 +37,7 @@ class FakeLease implements RunLease {
     }
 }
 
-/** A free lock, and two runs that may want it. */
+/** Creates a free lock, and the options of two competing runs. */
 export function setUp() {
     const store = new FakeLease();
     const clock = fakeClock();
@@ -52,7 +52,7 @@ export function setUp() {
     return { store, clock, options };
 }
 
-/** From now on a holder renews its lock while others wait. @returns a function that stops the renewals */
+/** Makes a holder keep renewing its lock while others wait. @returns a function that stops the renewals */
 export function keepAlive(clock: FakeClock, lock: RunLock): () => void {
     const pause = clock.pause.bind(clock);
     clock.pause = async (milliseconds) => {

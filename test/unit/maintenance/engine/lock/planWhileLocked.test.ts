@@ -27,7 +27,7 @@ async function planned(kind, read, plan, ask?) {
     return { code, ...printed() };
 }
 
-describe("a plan that is made without the lock", () => {
+describe("a plan that is computed without the lock", () => {
     const waits = { name: "RefusedError", message: /^(?!.*resume).*by ann@elsewhere pid 4711.*wait until/ };
 
     for (const kind of ["lease", "transient", "hosts"]) {
@@ -41,7 +41,7 @@ describe("a plan that is made without the lock", () => {
             assert.rejects(planned(kind, heldBy(ANN), refuse), waits));
     }
 
-    it("does the same before a prompt", () =>
+    it("advises only to wait before a prompt, too", () =>
         assert.rejects(planned("hosts", heldBy(ANN), refuse, assert.fail), waits));
 
     it("keeps its reasons if the Lease is free, expired, unreadable, or held by a dead process", async () => {

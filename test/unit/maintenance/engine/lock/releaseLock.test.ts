@@ -41,7 +41,7 @@ describe("releasing the lock of a run", () => {
         assert.equal(store.record?.holder, "");
     });
 
-    it("gives up after a minute without a response, and says how to free the lock", async () => {
+    it("gives up after a minute without a response, and explains how to free the lock", async () => {
         const { options, store, clock } = setUp();
         const lock = await RunLock.acquire(options(ANN));
         store.failures = Infinity;

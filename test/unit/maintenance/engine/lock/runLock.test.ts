@@ -6,7 +6,7 @@ import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
 import { ANN, BOB, keepAlive, SECONDS, setUp } from "./lockInMemory";
 
 describe("the lock of a run", () => {
-    it("has one holder at a time, and a second run is told who that is (F47)", async () => {
+    it("has one holder at a time, and a second run's refusal names the holder (F47)", async () => {
         const { options } = setUp();
         await RunLock.acquire(options(ANN));
         await assert.rejects(RunLock.acquire(options(BOB)), (error: Error) => {
@@ -63,7 +63,7 @@ describe("the lock of a run", () => {
         await RunLock.acquire(options(BOB));
     });
 
-    it("stays with a holder that has stopped renewing it, and the refusal says what to do (TRAPS 47)", async () => {
+    it("stays with a holder that has stopped renewing it, and the refusal gives advice (TRAPS 47)", async () => {
         const { options, clock } = setUp();
         await RunLock.acquire(options(ANN));
         await clock.pause(3600 * SECONDS);
@@ -225,7 +225,7 @@ describe("the lock of a run", () => {
         );
     });
 
-    it("keeps that retry time if the machine is suspended meanwhile", async () => {
+    it("keeps that retry time if the machine is suspended", async () => {
         const { options, store, clock } = setUp();
         const lock = await RunLock.acquire(options(ANN));
         await clock.pause(40 * SECONDS);

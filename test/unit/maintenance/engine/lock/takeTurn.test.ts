@@ -57,7 +57,7 @@ describe("the lock for a host removal", () => {
         assert.match(world.lease!.holder, /run leave-w3 planning$/);
     });
 
-    it("stops waiting at a signal", async () => {
+    it("stops waiting on a signal", async () => {
         const { turn, stop } = whileHeld({ runId: departureRun("w2"), pid: ALIVE });
         stop.ask("a signal");
         await assert.rejects(turn, /interrupted|signal/);

@@ -20,7 +20,7 @@ describe("unlocking", () => {
         await RunLock.acquire(options(BOB));
     });
 
-    it("takes it at once from a process of this machine that is dead", async () => {
+    it("takes it immediately from a dead process on this machine", async () => {
         const { options, store, clock } = setUp();
         await RunLock.acquire(options(ANN));
         const before = clock.monotonic();
@@ -28,7 +28,7 @@ describe("unlocking", () => {
         assert.equal(clock.monotonic(), before);
     });
 
-    it("is refused for another run, and for one that is alive", async () => {
+    it("is refused for another run's ID, and for a live run", async () => {
         const { options, store, clock } = setUp();
         keepAlive(clock, await RunLock.acquire(options(ANN)));
         const asked = { store, clock, isDead, report };
@@ -36,7 +36,7 @@ describe("unlocking", () => {
         await assert.rejects(unlock({ ...asked, runId: "run-1" }), /has just renewed.*stop that run first/);
     });
 
-    it("leaves a live run its lock, even from a machine whose clock is 100 s ahead", async () => {
+    it("leaves the lock with a live run, even from a machine whose clock is 100 s ahead", async () => {
         const { options, store, clock } = setUp();
         keepAlive(clock, await RunLock.acquire(options(ANN)));
         const ahead = { ...clock, now: () => new Date(clock.now().getTime() + 100 * SECONDS) };

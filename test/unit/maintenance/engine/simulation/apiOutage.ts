@@ -20,7 +20,7 @@ function hasQuorum(world: World): boolean {
     return members.filter((host) => isMemberUp(world, host)).length * 2 > members.length;
 }
 
-/** The only API server keeps running while its kubelet is stopped. */
+/** Whether a host's API server responds. A cluster's only API server keeps running while its kubelet is stopped. */
 function serves(world: World, name: string): boolean {
     const host = world.hosts.get(name)!;
     return (
@@ -34,7 +34,7 @@ export function isApiDown(world: World): boolean {
     return !world.inventory.hosts.some(({ name, role }) => role === "control-plane" && serves(world, name));
 }
 
-/** The same ports, which fail without an API server or without quorum. */
+/** Wraps the ports so that API requests fail while no API server is up or etcd has no quorum. */
 export function withApiOutages(world: World, ports: ClusterPorts, alive: () => void): ClusterPorts {
     const failing = (name: string, isDown: () => boolean) => {
         const methods = Object.entries(ports[name]).map(([method, work]) => [

@@ -14,7 +14,7 @@ import { Killed, openSession, RUN_ID } from "./simSession";
 import { quietWorld, randomWorld, type World } from "./world";
 import { certifiedHosts } from "../../../../../maintenance/facts/topology";
 
-/** `QUORATE_SIMULATIONS=10000` runs the full number. */
+/** The number of random clusters. `QUORATE_SIMULATIONS=10000` runs the full simulation. */
 const RUNS = Number(process.env.QUORATE_SIMULATIONS ?? 300);
 
 async function planAll(world: World, dice: Random): Promise<RunPlan> {

@@ -9,14 +9,14 @@ import { settle } from "./simRollouts";
 import { healthyPods, isReady, isUp } from "./worldRules";
 
 const STACKED = "lb1 lb2 cp1* cp2* cp3* w1+ w2+ w3+";
-/** A shape, the host that is rebooted, and the one that fails. */
+/** Test cases: a cluster shape, the host that is rebooted, and the host that fails. */
 const PAIRS = [
     [STACKED, "cp1", "cp2"],
     ["cp1*+ cp2*+ cp3*+ w1 w2 w3", "cp1", "cp2"],
     ["lb1 lb2 e1* e2* e3* cp1 cp2 w1+ w2+", "cp1", "cp2"],
     ["lb1 lb2 cp1* cp2* w1*+ w2+ w3+", "w1", "cp2"],
 ];
-/** No check can see a failure that follows it. */
+/** A failure this shortly before a change is too recent for any check to detect. */
 const UNSEEN_MILLISECONDS = 500;
 const CHANGES = {
     nodes: ["cordon", "uncordon"],
@@ -47,7 +47,7 @@ class Incident extends Operator {
             };
             for (const name of ["stopApiServer", "startApiServer", "reboot"]) wrap("hosts", name, reach);
             const { reboot } = ports.hosts;
-            // The power may fail while the request is on its way, and a reboot turns no host on.
+            // The power may fail while the request is in flight, and a reboot turns no host on.
             ports.hosts.reboot = (name) =>
                 reboot(name).finally(() => this.offSince.has(name) && (this.host(name).upAt = Infinity));
             for (const name of Object.keys(ports.kubelets)) wrap("kubelets", name, reach);
@@ -99,7 +99,7 @@ class Incident extends Operator {
         );
     }
 
-    /** Does what the stopped run has advised, and checks that nothing is left of it. */
+    /** Follows the stopped run's advice, and asserts that the run leaves nothing behind. */
     async finish(stopped) {
         repairHosts(this.world);
         this.world.now += 60_000;
@@ -138,7 +138,10 @@ async function withIncident(shape, test) {
     }
 }
 
-/** Moments of an undisturbed run, until its last reboot: right after each change, and a second before it. */
+/**
+ * The times at which to inject a failure: right after each change of an undisturbed run, and a second before it, up to
+ * its last reboot.
+ */
 function momentsOf(shape, line, prepare) {
     return withIncident(shape, async (incident) => {
         prepare(incident.world);
@@ -161,7 +164,7 @@ describe("a second failure during a reboot @simulation", function () {
     this.timeout(0);
 
     for (const [shape, rebooted, crashed] of PAIRS)
-        it(`of a control plane costs neither quorum nor the last API server (${shape})`, async () => {
+        it(`of a control plane loses neither quorum nor the last API server (${shape})`, async () => {
             const line = `reboot --host ${rebooted}`;
             const prepare = (world) => addPods(world, [rebooted, rebooted, "w2"]);
             for (const time of await momentsOf(shape, line, prepare))

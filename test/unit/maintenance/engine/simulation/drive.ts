@@ -31,11 +31,11 @@ interface Drive {
     readonly settings?: DisruptionSettings;
     /** Whether an operator fixes stuck hosts between two quorate processes. Default: true. */
     readonly repairs?: boolean;
-    /** What happens between two quorate processes. */
+    /** Called between two quorate processes. */
     readonly meanwhile?: () => void;
 }
 
-/** Starts quorate processes one at a time, each with its fate, until the run has finished. */
+/** Starts quorate processes one at a time, each killed as `fates` specifies, until the run has finished. */
 export async function driveToTheEnd(
     world: World,
     dice: Random,
@@ -60,7 +60,7 @@ export async function driveToTheEnd(
     }
 }
 
-/** What an operator does between two attempts: repairs the hosts that are stuck. */
+/** Simulates an operator who repairs the stuck hosts between two attempts. */
 export function repairHosts(world: World): void {
     world.now += 1000;
     for (const host of world.hosts.values()) {

@@ -21,7 +21,7 @@ import { fakeIo } from "../../../../fakes/fakeIo";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { Killed } from "./simSession";
 
-/** One etcd cluster: what a data directory belongs to. */
+/** The etcd cluster to which a data directory belongs. */
 export interface Dataset {
     readonly name: string;
     readonly members: Map<string, { id: string; learner: boolean; started: boolean }>;
@@ -42,7 +42,7 @@ export class EtcdHost {
     isCorrupt = false;
     etcdRuns: boolean;
     apiRuns: boolean;
-    /** Nothing may start its member. */
+    /** Whether the host's member is blocked from starting. */
     isHeld = false;
     /** Its new member runs from quorate's configuration, not from that of its installer. */
     isJoining = false;
@@ -70,7 +70,7 @@ const dataset = (name: string, hosts: readonly string[]): Dataset => ({
 
 export const SNAPSHOT = "sample-0f1e2d3c-20261128T090000Z-cp1";
 
-/** What happens to one quorate process. Changes are counted from 0. */
+/** The faults to inject into one quorate process. Changes are counted from 0. */
 export interface EtcdFate {
     readonly killedAt?: { readonly change: number; readonly isMade: boolean };
     /** Called before each change; may throw to fail it. */
@@ -102,7 +102,7 @@ export class EtcdWorld {
     watchResponse = '{"code":410}';
     secretsWithoutToken = (): Promise<readonly string[]> => Promise.resolve([]);
     isReconciled = false;
-    /** Of any host; a repair removes it, and starts the host's API server. */
+    /** Configuration drift on any host. A repair clears it, and starts the host's API server. */
     drift: Drift[] = [];
     isEndpointDown = false;
     private hasRenewedSecrets = false;
@@ -139,13 +139,13 @@ export class EtcdWorld {
         );
     }
 
-    /** A host loses power. */
+    /** Cuts a host's power. */
     lose(...names: string[]): void {
         for (const name of names)
             Object.assign(this.host(name), { isReachable: false, etcdRuns: false, apiRuns: false });
     }
 
-    /** Every reachable host serves this cluster as a voter, and nothing of a run is left. */
+    /** Asserts that every reachable host serves this cluster as a voter, and nothing of a run is left. */
     assertHealthy(name: string): void {
         assert.deepEqual(this.violations, []);
         assert.equal(this.serving?.name, name);
@@ -160,17 +160,17 @@ export class EtcdWorld {
         }
     }
 
-    /** Runs a job in a process of its own. */
+    /** Runs a job in a new simulated quorate process. */
     run(job: (cluster: SshCluster) => Job<Context>, fate: EtcdFate = {}) {
         return this.process(fate, (cluster, options, io) => run(job(cluster), sessionOf(options, io)));
     }
 
-    /** `quorate resume` or `quorate abort`, on a machine that has no state. */
+    /** Runs `quorate resume` or `quorate abort` from a machine without local state. */
     continue(verb: "resume" | "abort", fate: EtcdFate = {}) {
         return this.process(fate, (cluster, options, io) => continueRun(cluster, verb, options, io));
     }
 
-    /** Returns how it ended, and what it printed. */
+    /** Runs one simulated quorate process, and returns its exit status and output. */
     async process(fate: EtcdFate, work: (cluster: MaintenanceCluster, options, io: Io) => Promise<number>) {
         let signal = (): void => assert.fail("a signal would end the process");
         const environment = { XDG_STATE_HOME: "/dev/null" };
@@ -386,7 +386,7 @@ export class EtcdWorld {
             upkeep: {
                 database: read(({ defragmentations }) => {
                     const bytes = defragmentations > 0 ? quota * this.usedShare : quota;
-                    // A full etcd still counts what it has compacted.
+                    // Compaction alone does not reduce the size that counts against etcd's quota.
                     const bytesInUse = this.serving?.alarms.length ? bytes : quota * this.usedShare;
                     return { revision: 9, bytes, bytesInUse, quotaBytes: quota };
                 }),
@@ -535,7 +535,7 @@ export async function killAt(world: EtcdWorld, job: Parameters<EtcdWorld["run"]>
     assert.ok((await world.run(job, { killedAt, before })).wasKilled, `no change matches ${change}`);
 }
 
-/** A fate in which every change whose name matches fails. */
+/** A fault that fails every change whose name matches. */
 export function failing(change: RegExp, error: Error = new Error("it failed")): EtcdFate {
     return {
         before(title) {

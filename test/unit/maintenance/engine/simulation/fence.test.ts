@@ -74,7 +74,7 @@ describe("a fence or repair that is killed @simulation", function () {
     }
 
     for (const [what, happen] of Object.entries(MEANWHILE))
-        it(`never taints a host that has power, if meanwhile ${what}`, () =>
+        it(`never taints a host that has power, if after the kill ${what}`, () =>
             killAtEachChange("w1", "repair w1 --yes", async (operator, host) => {
                 happen(operator.world, host);
                 operator.world.now += DAY;

@@ -34,9 +34,9 @@ import { random } from "./random";
 interface Scenario {
     readonly action: { readonly name: string };
     readonly job: (cluster: SshCluster, members: readonly string[]) => Job<Context>;
-    /** Breaks the cluster. */
+    /** Injects the fault that the action repairs. */
     readonly setUp?: (world: EtcdWorld) => void;
-    /** The job has had its effect. */
+    /** Whether the action has had its effect. */
     readonly isDone: (world: EtcdWorld) => boolean;
     readonly variant?: string;
 }
@@ -130,7 +130,10 @@ function withMemberOnWorker(inventory: ClusterInventory): ClusterInventory {
     return { ...inventory, etcd: { ...inventory.etcd, members } };
 }
 
-/** Its own clusters, and for the commands that change members or data, those of other installers. */
+/**
+ * The clusters to simulate: those that quorate creates and, for commands that change members or data, those of other
+ * installers.
+ */
 function clustersOf({ action, variant }: Scenario): Record<string, ClusterInventory> {
     if (variant !== undefined || ![RESTORE, RECOVER, REPLACE, PROMOTE, REMOVE].includes(action)) return TOPOLOGIES;
     const kubespray = { ...kubeadmInventory({ etcdUnit: "etcd" }), installer: "kubespray" } as const;
@@ -234,7 +237,10 @@ describe("an action on the hosts that is killed at each of its changes @simulati
                     }
             }
 
-            /** Killed before its first lock, or after its last one was released, it has left nothing to finish. */
+            /**
+             * Finishes a killed command. One that was killed before its first lock, or after its last release, has
+             * nothing to finish.
+             */
             async function finish(world: EtcdWorld, next: () => ReturnType<EtcdWorld["run"]>): Promise<void> {
                 if (world.locks.length === 0 && world.changes.length === 0) return;
                 if (world.locks.length > 0) {
@@ -250,7 +256,7 @@ describe("an action on the hosts that is killed at each of its changes @simulati
             it(`is finished by resume: ${name}`, () =>
                 afterEachKill((world) => finish(world, () => world.continue("resume", WITH_KEY))));
 
-            it(`is rolled back or finished by abort, or abort says to resume: ${name}`, () =>
+            it(`is rolled back or finished by abort, or abort advises resuming: ${name}`, () =>
                 afterEachKill(async (world) => {
                     if (world.locks.length === 0) return;
                     const { code, error } = await world.continue("abort");

@@ -38,7 +38,7 @@ export function assertAllBooted(world: World, plan: RunPlan): void {
     for (const name of plannedHosts(plan)) assert.equal(world.hosts.get(name)!.boots, 1, `boots of ${name}`);
 }
 
-/** Everything that a run may change, apart from its own records. */
+/** The cluster state that a run may change, excluding the run's records. */
 export function changeable({ hosts, pods, ingress, apiDrained, addressOwner, leader }: World): string {
     return JSON.stringify([...hosts.values(), ...pods.values(), ...ingress, ...apiDrained, addressOwner, leader]);
 }

@@ -12,10 +12,10 @@ import { Killed, openSession, type Fate } from "./simSession";
 import { randomWorld, type World } from "./world";
 import { isBalancer } from "./worldRules";
 
-/** `QUORATE_SIMULATIONS=10000` runs the full number. */
+/** The number of random clusters. `QUORATE_SIMULATIONS=10000` runs the full simulation. */
 const RUNS = Number(process.env.QUORATE_SIMULATIONS ?? 300);
 
-/** What is left to do, as `pulumi up` finds it each time. */
+/** The remaining work of the removal, as `pulumi up` determines it on each attempt. */
 async function departure(world: World, name: string, { nodes, etcd }: ClusterPorts): Promise<Action | undefined> {
     const { host, isInstalled: onHost } = world.hosts.get(name)!;
     const node = host.role === "load-balancer" ? undefined : await nodes.node(name);

@@ -5,8 +5,8 @@ import { isBalancer, isMemberUp, isUp } from "./worldRules";
 const HOUR_MILLISECONDS = 3_600_000;
 
 /**
- * An hour without a quorate process: leadership and the VIP may have moved back, and an operator may have uncordoned
- * nodes.
+ * Simulates an hour between two quorate processes: etcd leadership and the VIP may move back, and an operator may
+ * uncordon nodes.
  */
 export function anHourLater(world: World, dice: Random): void {
     world.now += HOUR_MILLISECONDS;
@@ -15,7 +15,7 @@ export function anHourLater(world: World, dice: Random): void {
     for (const host of world.hosts.values()) host.cordonedBy = undefined;
 }
 
-/** A host dies, and its roles fail over. */
+/** Simulates a host failure, and the failover of its roles. */
 export function takeDown(world: World, dice: Random, host: SimHost): void {
     host.upAt = Infinity;
     elect(world, dice);

@@ -15,7 +15,7 @@ import { settle } from "./simRollouts";
 import { Killed, openSession, planAll } from "./simSession";
 import { handWrittenWorld, quietWorld, randomWorld } from "./world";
 
-/** `QUORATE_SIMULATIONS=10000` runs the full number. */
+/** The number of random clusters. `QUORATE_SIMULATIONS=10000` runs the full simulation. */
 const RUNS = Number(process.env.QUORATE_SIMULATIONS ?? 300);
 const FEW = Math.ceil(RUNS / 5);
 /** Longer than the lock lives without renewal. */
@@ -91,7 +91,7 @@ describe("a simulated rolling reboot @simulation", () => {
         assertNothingBroken(world);
         assertAllBooted(world, plan);
         for (const owner of world.singles) {
-            // Each host is cordoned once, so what is cordoned at two restarts is in one batch.
+            // Each host is cordoned once, so hosts that are cordoned at two restarts belong to one batch.
             const cordoned = world.restarts.filter((restart) => restart.owner === owner).flatMap((one) => one.cordoned);
             assert.deepEqual(cordoned, [...new Set(cordoned)], owner);
         }
@@ -135,7 +135,7 @@ describe("a simulated rolling reboot @simulation", () => {
         let before = "";
         const onEntry = (_entry: JournalEntry, count: number) => {
             if (count !== when) return;
-            // The process was stalled, and another run has taken the lock meanwhile.
+            // The process was stalled, and another run took the lock during the stall.
             world.now += 200_000;
             const holder = holderText({ user: "bob", machine: "other", pid: 1, runId: "run-2" });
             world.lease = { ...world.lease!, holder, resourceVersion: "thief" };
@@ -148,7 +148,7 @@ describe("a simulated rolling reboot @simulation", () => {
             session.run(plan),
             (error) =>
                 (error instanceof LockLostError && /bob@other/.test(error.message)) ||
-                // A wait that has timed out meanwhile fails before anything verifies the lock.
+                // A wait that has timed out during the stall fails before anything verifies the lock.
                 (error instanceof TurnFailed && error.cause instanceof DeadlineError),
         );
         assert.equal(changeable(world), before);

@@ -9,7 +9,7 @@ import { handWrittenWorld, randomWorld, type World } from "./world";
 export const RUNS = Number(process.env["QUORATE_SIMULATIONS"] ?? 200);
 export const DAY = 86_400_000;
 
-/** Turns a host off, and notes what that breaks. `repairHosts` turns it on. */
+/** Powers a host off, and records any invariant that this violates. `repairHosts` powers it on again. */
 export async function powerOff(world: World, name: string): Promise<void> {
     const host = world.hosts.get(name)!;
     // As the manual advises, the operator has stopped a worker's kubelet a minute earlier.
@@ -27,7 +27,10 @@ export function randomRepair(seed: number) {
     return { dice, world, name, plan };
 }
 
-/** Kills the first three processes, after a change or at a journal entry. */
+/**
+ * Returns the kill point for each attempt: the first three quorate processes are killed after a random change or
+ * journal entry.
+ */
 export function kills(dice: Random) {
     return (attempt: number): Fate => {
         assert.ok(attempt < 10, "the run never finishes");

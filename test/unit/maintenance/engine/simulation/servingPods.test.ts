@@ -7,7 +7,10 @@ import { Killed, openSession, planAll } from "./simSession";
 import { quietWorld } from "./world";
 import { isKubeletSilent, KUBELET_RETURN_MILLISECONDS } from "./worldRules";
 
-/** Kills a reboot of one host after each of its changes in turn, and calls `next` where kubelet is left disconnected. */
+/**
+ * Kills a reboot of one host after each of its changes one at a time, and calls `next` where kubelet is left
+ * disconnected.
+ */
 async function afterEachKill(name, next) {
     let marked = 0;
     for (let change = 0; ; change++) {

@@ -7,7 +7,7 @@ import { schedule, settle } from "./simRollouts";
 import { POD_REQUESTS, type SimPod, type World } from "./world";
 import { brokenByEviction, healthyPods, isKubeletSilent, isMarkedUnready, isServing } from "./worldRules";
 
-/** Pods, their budgets and evictions. */
+/** The simulated port for pods, PodDisruptionBudgets and evictions. */
 export function pods(world: World, random: Random, request: Request): ClusterPorts["pods"] {
     const view = ({ uid, owner, node, readyAt, storage, namespace = "default" }: SimPod): EvictablePod => ({
         namespace,

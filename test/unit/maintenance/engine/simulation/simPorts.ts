@@ -35,7 +35,7 @@ import {
 /** Called before every request. Throws if the simulated quorate process is dead. */
 export type Alive = () => void;
 
-/** Where requests overlap. */
+/** The duration of a request, when the simulation lets requests overlap. */
 const REQUEST_MILLISECONDS = 20;
 const YEAR_MILLISECONDS = 365 * 24 * 3_600_000;
 

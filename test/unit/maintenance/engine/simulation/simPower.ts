@@ -16,7 +16,7 @@ export function withPower(world: World, isVerified = true): World {
     return world;
 }
 
-/** The host stops responding to anything, and keeps its power. It may still write to its volumes. */
+/** Simulates a kernel lockup: the host is unreachable but has power, so it may still write to its volumes. */
 export function hang(world: World, name: string): void {
     Object.assign(world.hosts.get(name)!, { upAt: Infinity, readyAt: Infinity, notReadyAt: world.now });
     const others = [...world.hosts.values()].filter((host) => isUp(world, host));
@@ -31,7 +31,7 @@ export function turnOff(world: World, host: SimHost): void {
     host.isOff = true;
 }
 
-/** Starts a boot, after a reboot or with the power. */
+/** Boots a host, after a reboot or a power-on. */
 export function boot(world: World, host: SimHost): void {
     if (host.taintedAt !== undefined) world.violations.push(`${host.host.name} boots with the out-of-service taint`);
     host.isOff = false;

@@ -144,7 +144,7 @@ function startServices(world: World, name: string, services: readonly Service[])
         }
 }
 
-/** restart.sh */
+/** Simulates restart.sh. */
 function restart(world: World, name: string, services: readonly Service[]): void {
     const host = world.hosts.get(name)!;
     const { files, running } = world.releases!.hosts[name]!;
@@ -174,7 +174,7 @@ function restart(world: World, name: string, services: readonly Service[]): void
     if (services.includes("kubelet")) startServices(world, name, ["kubelet", "control-plane"]);
 }
 
-/** running.sh */
+/** Simulates running.sh. */
 function components(world: World, name: string): RunningComponents {
     const host = world.hosts.get(name)!;
     const { running, startedAt, kubelet, fault } = world.releases!.hosts[name]!;
@@ -358,7 +358,7 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
                 if ([...world.pods.values()].some(({ node }) => node === name))
                     broken(`packages installed on ${name} before its drain`);
                 if (isBalancer(world, host)) world.apiDrained.delete(name);
-                // A restarted HAProxy forgets what servers are set to (TRAPS 20).
+                // A restarted HAProxy loses its servers' administrative states (TRAPS 20).
                 for (const server of isBalancer(world, host) ? world.ingress.keys() : [])
                     if (server.startsWith(`${name}/`)) world.ingress.set(server, "ready");
                 own.updates = [];

@@ -24,7 +24,7 @@ export function settle(world: World): void {
     }
 }
 
-/** Deployments of one pod, which are moved by rollouts. */
+/** The simulated port for surging single-replica Deployments with a rollout restart. */
 export function rollouts(world: World, request: Request): ClusterPorts["rollouts"] {
     const orders = new Set<string>();
     return {

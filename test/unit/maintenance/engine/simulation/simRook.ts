@@ -9,9 +9,9 @@ const NAMESPACE = "rook-ceph";
 
 /** How long Rook takes, in milliseconds. */
 export interface RookDelays {
-    /** From a change of Ceph's health until the PDBs follow. */
+    /** The delay from a change in Ceph's health until Rook updates the PDBs. */
     readonly reconcile: number;
-    /** Between two updates of the CephCluster's status. */
+    /** The interval between updates of the CephCluster's status. */
     readonly status: number;
 }
 

@@ -56,7 +56,7 @@ export interface Session {
     abort(plan: RunPlan): ReturnType<typeof abortRun>;
 }
 
-/** Starts a quorate process on the journal that an earlier one left. */
+/** Starts a simulated quorate process, which continues the journal of an earlier one. */
 export async function openSession(
     world: World,
     random: Random,

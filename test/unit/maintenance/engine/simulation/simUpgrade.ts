@@ -26,7 +26,10 @@ import type { World } from "./world";
 /** The default of --ready-timeout. */
 const READY = Duration.parse("5m");
 
-/** Plans the upgrade of a world to its staged release. @param edit changes what the hosts have reported */
+/**
+ * Plans the upgrade of a simulated cluster to its staged release.
+ * @param edit changes the hosts' reported state
+ */
 export async function planIn(world: World, more: Partial<UpgradeOptions> = {}, edit = (facts: UpgradeFacts) => facts) {
     const { inventory, surge } = world;
     const ports = simPorts(world, random(1), () => undefined);
@@ -67,7 +70,7 @@ export async function upgradeOf(world: World, options: Partial<UpgradeOptions> =
     };
 }
 
-/** Nothing was broken, every host is in service, and its processes are those of its files. */
+/** Asserts that no invariant was violated, every host is in service, and every process runs the installed release. */
 export function assertConsistent(world: World): void {
     assertNothingBroken(world);
     assertNothingLeft(world);

@@ -31,7 +31,10 @@ function begins(entry: JournalEntry, phase: string): boolean {
     return entry.kind === "phase" && entry.phase === phase && entry.state === "started";
 }
 
-/** @param meanwhile happens during a five-minute stall at the start of this phase */
+/**
+ * Runs with a five-minute stall at the start of a phase.
+ * @param meanwhile is called during the stall
+ */
 async function runPausing(world: World, action: Action, phase: string, meanwhile: () => void) {
     const onEntry = (entry: JournalEntry) => {
         if (!begins(entry, phase)) return;
@@ -77,7 +80,7 @@ describe("a certificate renewal that stalls after kubelet has got its new certif
 
 for (const { action, phase, isMade } of CHANGES) {
     describe(`a ${action.noun} that stalls for minutes after the last gate`, () => {
-        it("does not proceed if another control plane has failed meanwhile", async () => {
+        it("does not proceed if another control plane has failed during the stall", async () => {
             const world = quietWorld(sampleInventory());
             const before = { ...world.hosts.get("cp1")! };
             const fail = () => (world.hosts.get("cp2")!.upAt = Infinity);

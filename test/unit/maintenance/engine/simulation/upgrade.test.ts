@@ -13,7 +13,10 @@ import { type Fate, Killed } from "./simSession";
 import { assertConsistent, hostsWith, planIn, upgradeOf } from "./simUpgrade";
 import { quietWorld, randomWorld, type World } from "./world";
 
-/** `QUORATE_SIMULATIONS=10000` runs the full number, and kills every scenario at every point. */
+/**
+ * The number of random clusters. `QUORATE_SIMULATIONS=10000` runs the full simulation, and kills every scenario at
+ * every point.
+ */
 const RUNS = Number(process.env.QUORATE_SIMULATIONS ?? 300);
 const FEW = Math.ceil(RUNS / 5);
 /** Scenarios are killed at every n-th point, each with its own offset. */
@@ -98,7 +101,7 @@ const FATES: Record<string, (point: number) => Fate> = {
     "after change": (killedAfterChange) => ({ killedAfterChange }),
 };
 
-/** Runs a test with each kind of kill at every `stride`-th point, until it returns that the run was over before that. */
+/** Runs a test with each kind of kill at every `stride`-th point, until the run finishes before the kill point. */
 async function eachKill(offset: number, stride: number, test: (fate: Fate) => Promise<boolean>): Promise<void> {
     for (const [index, [where, fate]] of Object.entries(FATES).entries())
         for (let point = (offset + index * 11) % stride, isReached = true; isReached; point += stride)
@@ -181,7 +184,7 @@ describe("a simulated upgrade @simulation", function () {
                     return isReached;
                 }));
 
-            it(`of ${title} with ${topology} etcd leaves each host wholly old or new after abort`, () =>
+            it(`of ${title} with ${topology} etcd leaves each host entirely old or new after abort`, () =>
                 eachKill(offset, STRIDE, async (fate) => {
                     const { world, run, abort, drive } = await start();
                     if (!(await isKilled(run(fate)))) return false;

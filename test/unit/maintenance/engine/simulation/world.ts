@@ -22,12 +22,12 @@ export interface SimHost {
     zone?: string;
     trouble: BootTrouble;
     boots: number;
-    /** The host answers from then on. */
+    /** The simulated time from which the host is reachable. */
     upAt: number;
-    /** Its node and pods are ready from then on. */
+    /** The simulated time from which its node and pods are ready. */
     readyAt: number;
     notReadyAt?: number;
-    /** It has no power. A host that hangs has. */
+    /** Whether the host is powered off. False for a host that hangs. */
     isOff?: boolean;
     /** How often a fence agent has turned it off. */
     powerCuts?: number;
@@ -35,26 +35,29 @@ export interface SimHost {
     /** Since when its node has the out-of-service taint. */
     taintedAt?: number;
     kernelLog?: string[];
-    /** A run's ID, `human`, or undefined. */
+    /** Who cordoned the node: a run's ID, or `human`. */
     cordonedBy: string | undefined;
     avoided: boolean;
     /** When its kubelet and API server were stopped, until something starts them. */
     apiStoppedAt: number | undefined;
     /** A renewal has stopped its etcd member, which kubelet starts again. */
     isMemberStopped?: boolean;
-    /** Its kubelet is paused until then. */
+    /** The time until which kubelet is paused. */
     pausedUntil?: number;
-    /** Its kubelet cannot report until then. */
+    /** The time until which kubelet cannot reach the API server. */
     disconnectedUntil?: number;
     /** When its DaemonSet pod was marked unready. That lasts while its kubelet cannot report. */
     markedAt?: number;
-    /** Its certificates end then; those of a load balancer that has none never change. */
+    /** When the host's certificates expire. Constant on a load balancer without certificates. */
     certificatesEnd: number;
-    /** Whether it has a node, a member of etcd, and anything of the cluster on it. */
+    /** Whether the host has a Node object, an etcd member, and any cluster software installed. */
     hasNode: boolean;
     isMember: boolean;
     isInstalled: boolean;
-    /** Its ingress proxy answers from then on; later than its node and pods, and later still after it was ended. */
+    /**
+     * The time from which its ingress controller responds: after its node and pods are ready, and later still after a
+     * restart.
+     */
     ingressReadyAt: number;
 }
 
@@ -62,7 +65,7 @@ export interface SimPod {
     readonly uid: string;
     readonly owner: string;
     readonly storage: boolean;
-    /** `default` when left out. The pinned pods of a namespace hold copies of the same data. */
+    /** Default: `default`. The pinned pods of a namespace hold replicas of the same data. */
     readonly namespace?: string;
     /** Copies in one failure domain may be down together. */
     readonly domain?: string;
@@ -81,7 +84,7 @@ export interface SimBudget {
 
 /** An in-memory cluster. Simulated time advances only during a wait. */
 export interface World {
-    /** Evaluates a gate of the inventory. */
+    /** Evaluates a health gate of the inventory, and returns what blocks it. */
     blockers?: (gate: object, world: World) => readonly object[] | Promise<readonly object[]>;
     readonly inventory: ClusterInventory;
     readonly hosts: Map<string, SimHost>;
@@ -93,22 +96,22 @@ export interface World {
     readonly hasDaemonSet?: boolean;
     /** Makes those pods static pods. */
     readonly areStatic?: boolean;
-    /** Owners that want just one pod. */
+    /** The workloads that have a single replica. */
     readonly singles: ReadonlySet<string>;
-    /** Restarts of them in their order, each with the hosts that were cordoned then. */
+    /** The rollout restarts of those workloads, in order, each with the hosts that were cordoned at the time. */
     readonly restarts: { readonly owner: string; readonly cordoned: readonly string[] }[];
-    /** `balancer/host` to the state of the ingress server. */
+    /** The administrative state of each ingress server, by `balancer/host`. */
     readonly ingress: Map<string, ServerAdminState>;
     /** Hosts whose API server gets no new connections. */
     readonly apiDrained: Set<string>;
     /** How long a pinned pod needs to catch up with the others after it is ready. Only a health check shows that. */
     rebuildMilliseconds?: number;
     rook?: SimRook;
-    /** From the order to reboot until a host responds. */
+    /** The time from the reboot command until the host is reachable. */
     bootMilliseconds?: number;
     /** Makes concurrent waits and requests overlap. Without it, their times add up. */
     pause?: (milliseconds: number) => Promise<void>;
-    /** Only with load balancers that others have configured. */
+    /** Set only for hand-written load balancer configurations. */
     readonly handWritten?: {
         readonly hasSocket: boolean;
         /** By host, when its keepalived was stopped, until something starts it. */
@@ -116,7 +119,7 @@ export interface World {
     };
     /** Whether requests fail without an API server or quorum, and unavoidable downtime is no violation. */
     readonly hasOutages?: boolean;
-    /** Only in a cluster that is upgraded. */
+    /** Set only in upgrade simulations. */
     releases?: SimReleases;
     now: number;
     leader: string;
@@ -125,7 +128,7 @@ export interface World {
     serviceAddressOwner?: string;
     /** Whether a VIP move has left forwarding rules. */
     isForwarding?: boolean;
-    /** Whose scheduler and controller manager lead. */
+    /** The host with the leading scheduler and controller manager. */
     controllers: string;
     lease: LeaseRecord | undefined;
     mirror: string | undefined;
@@ -133,11 +136,11 @@ export interface World {
     faults?: FaultRecord;
     power?: PowerRecord;
     unattended?: UnattendedState;
-    /** Share of requests that fail for no reason. */
+    /** The fraction of requests that fail at random. */
     apiErrors: number;
-    /** Share of evictions that something else than a budget refuses. */
+    /** The fraction of evictions that are denied for a reason other than a PDB. */
     denials: number;
-    /** What a rule of the project forbids and was done. */
+    /** The safety invariants that were violated. */
     readonly violations: string[];
 }
 
@@ -145,7 +148,7 @@ export const POD_REQUESTS: Resources = { cpu: 100, memory: 2 ** 26 };
 export const ALLOCATABLE: Resources = { cpu: 64_000, memory: 2 ** 38 };
 const START = Date.parse("2026-11-21T12:00:00Z");
 
-/** A cluster without workloads, all of it well. */
+/** A healthy cluster without workloads. */
 export function quietWorld(inventory: ClusterInventory): World {
     const members = inventoryMembers(inventory);
     const hosts = inventory.hosts.map((host): [string, SimHost] => [
@@ -191,7 +194,7 @@ export function quietWorld(inventory: ClusterInventory): World {
     };
 }
 
-/** A cluster of random size with random workloads and budgets, all of it well. */
+/** A healthy cluster of random size, with random workloads and PDBs. */
 export function randomWorld(random: Random): World {
     const world = quietWorld(randomInventory(random));
     const { hosts, loadBalancers } = world.inventory;

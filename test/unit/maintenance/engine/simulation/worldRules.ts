@@ -1,7 +1,7 @@
 import { isNode } from "../../../../../model/hosts";
 import type { SimHost, SimPod, World } from "./world";
 
-/** Whether downtime is unavoidable, because there is one host of these roles. */
+/** Whether the cluster has only one host with these roles, so that downtime is unavoidable. */
 export function isOnly({ hasOutages, inventory }: World, ...roles: string[]): boolean {
     return hasOutages === true && inventory.hosts.filter(({ role }) => roles.includes(role)).length === 1;
 }
@@ -11,7 +11,7 @@ export function isUp(world: World, { upAt }: SimHost): boolean {
     return world.now >= upAt;
 }
 
-/** Kubelet comes back by itself after this time, and starts the API server again. */
+/** After this time a timer restarts kubelet, which starts the API server again. */
 export const KUBELET_RETURN_MILLISECONDS = 600_000;
 
 /** Whether its kubelet and API server are stopped. */
@@ -24,24 +24,26 @@ export function isKubeletSilent(world: World, host: SimHost): boolean {
     return isApiStopped(world, host) || world.now < (host.disconnectedUntil ?? 0);
 }
 
-/** Whether its DaemonSet pod is marked unready. A kubelet that reports sets the condition back. */
+/** Whether its DaemonSet pod is marked unready. A connected kubelet resets the condition. */
 export function isMarkedUnready(world: World, host: SimHost): boolean {
     return host.markedAt !== undefined && isKubeletSilent(world, host);
 }
 
-/** Its DaemonSet pod must have left its Service 5 s before it stops. */
+/**
+ * The invariants that stopping a host's DaemonSet pod would violate: the pod must have left its Service 5 s earlier.
+ */
 export function brokenByPodsEnd(world: World, host: SimHost, how: string): string[] {
     if (!world.hasDaemonSet || !isNode(host.host)) return [];
     const hasLeft = isMarkedUnready(world, host) && world.now >= host.markedAt! + 5000;
     return hasLeft ? [] : [`${host.host.name} ${how} while a Service routes to its DaemonSet pod`];
 }
 
-/** Whether its hand-written keepalived is stopped. It returns by itself as late as kubelet. */
+/** Whether a host's hand-written keepalived is stopped. A timer restarts it after the same delay as kubelet. */
 export function isKeepalivedStopped({ handWritten, now }: World, name: string): boolean {
     return now < (handWritten?.stoppedAt.get(name) ?? -Infinity) + KUBELET_RETURN_MILLISECONDS;
 }
 
-/** Whether its node and everything on it is ready, apart from its ingress proxy. */
+/** Whether its node and everything on it is ready, apart from its ingress controller. */
 export function isReady(world: World, host: SimHost): boolean {
     return isUp(world, host) && world.now >= host.readyAt && !isApiStopped(world, host);
 }
@@ -73,12 +75,12 @@ export function healthyPods(world: World, owner: string): number {
         .length;
 }
 
-/** Whether a pod on this node, ready from then on, serves now. */
+/** Whether a pod on this node, with this readiness time, is serving now. */
 export function isServing(world: World, node: string | undefined, readyAt: number): boolean {
     return node !== undefined && world.now >= readyAt && isUp(world, world.hosts.get(node)!);
 }
 
-/** Pinned pods hold copies of the same data. These are down or behind. */
+/** The pinned pods, which hold replicas of the same data, that are down or still catching up. */
 export function degradedCopies(world: World): SimPod[] {
     return [...world.pods.values()].filter(
         ({ pinnedTo, node, readyAt }) =>
@@ -89,7 +91,7 @@ export function degradedCopies(world: World): SimPod[] {
 /** What an eviction would break: no owner may lose a pod while it is already short of one. */
 export function brokenByEviction(world: World, pod: SimPod): string[] {
     const { uid, owner, node, readyAt, pinnedTo, namespace, domain = uid } = pod;
-    // Their PDB decides.
+    // Their PDB decides whether they may be evicted.
     if (pinnedTo && world.budgets.some((budget) => budget.owner === owner)) return [];
     const degraded =
         pinnedTo &&
@@ -167,7 +169,7 @@ function brokenByApiEnd(world: World, going: SimHost, what: string): string[] {
     ];
 }
 
-/** Everything that a reboot of this host would break, as a user or an operator would see it. */
+/** Every safety invariant that a reboot of this host would violate. */
 export function brokenByReboot(world: World, going: SimHost): string[] {
     const { name, ingress } = going.host;
     const others = [...world.hosts.values()].filter((host) => host !== going);

@@ -30,7 +30,7 @@ export function zonedWorld(workers: number): World {
     return world;
 }
 
-/** The workers that a journal has started together, in their order. */
+/** The batches of workers that a journal has started, in order. */
 export function startedBatches(entries: readonly JournalEntry[]): string[][] {
     const batches = [new Set<string>()];
     for (const entry of entries) {

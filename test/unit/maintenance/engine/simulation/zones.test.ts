@@ -31,13 +31,13 @@ async function run(world, plan, entries = [], fate = {}, action = REBOOT) {
 }
 
 describe("a simulated reboot of zones", () => {
-    it("takes hosts with OSDs together if Rook's failure domain is the zone", async () => {
+    it("batches hosts with OSDs if Rook's failure domain is the zone", async () => {
         const world = withRook(zonedWorld(9));
         const { kind, batches } = await run(world, await planWorkers(world, 2));
         assert.deepEqual([kind, batches], ["finished", "w1+w4 w7 w2+w5 w8 w3+w6 w9"]);
     });
 
-    it("takes them alone if that is the host", async () => {
+    it("reboots them one at a time if the failure domain is the host", async () => {
         const world = withRook(zonedWorld(6), (worker) => worker);
         const { kind, batches } = await run(world, await planWorkers(world, 2));
         assert.deepEqual([kind, batches], ["finished", "w1 w4 w2 w5 w3 w6"]);
@@ -68,12 +68,12 @@ describe("a simulated reboot of zones", () => {
         }
     });
 
-    it("splits a batch of a plan that knows no zones", async () => {
+    it("splits a batch from a plan that has no zones", async () => {
         const plan = { steps: [{ role: "worker", hosts: ["w1", "w2", "w4", "w5"] }], skipped: [] };
         assert.equal((await run(zonedWorld(6), plan)).batches, "w1+w4 w2+w5");
     });
 
-    it("passes a deferred host only within its zone", async () => {
+    it("skips ahead of a deferred host only within its zone", async () => {
         const world = zonedWorld(6);
         Object.assign(world, { inventory: { ...world.inventory, healthChecks: [PODS] } });
         const [plan, entries] = [await planWorkers(world, 1), []];

@@ -14,7 +14,7 @@ import { RebootingHost } from "../rebootingHost";
 const REMAINS = { role: "worker", onHost: true, node: true, nodeReady: true, member: false, balances: false } as const;
 const HUGE = { requests: { cpu: ALLOCATABLE.cpu + 1, memory: 0 } };
 
-/** The removal of w1 with this pod, in an otherwise healthy cluster. */
+/** Sets up the removal of w1 with this pod, in an otherwise healthy cluster. */
 function leavingWith(change: Partial<EvictablePod> = {}) {
     const world = quietWorld(sampleInventory());
     const ports = simPorts(world, random(1), () => undefined);
@@ -91,7 +91,7 @@ describe("the pod gate of a host removal", () => {
         assert.equal(seconds(), 0);
     });
 
-    it("lets the only worker go when control planes take its pods", async () => {
+    it("allows the removal of the only worker if control planes can run its pods", async () => {
         const { world, run, seconds } = leavingWith();
         for (const name of ["w2", "w3"]) world.hosts.get(name)!.hasNode = false;
         await run();

@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
 import { addEtcdEndpoint } from "../../../../../maintenance/phases/etcd/replaceMember";
 
-describe("an etcd host that a recovery had removed, and that has a member again", () => {
-    /** @param asked each control plane's etcd endpoints; undefined if it is unreachable */
+describe("an etcd host that rejoins after a recovery had removed it", () => {
+    /**
+     * Adds the host's endpoint back.
+     * @param asked each control plane's etcd endpoints; undefined if it is unreachable
+     */
     const again = async (asked: Readonly<Record<string, readonly string[] | undefined>>) => {
         const said: string[] = [];
         const note = (what: string) => (host: string) => Promise.resolve(void said.push(`${what} ${host}`));

@@ -127,7 +127,7 @@ describe("the gate after a host's drain", () => {
         }
     });
 
-    it("refuses if an operator has uncordoned the node meanwhile, also with policy force", async () => {
+    it("refuses if an operator has uncordoned the node since the drain, also with policy force", async () => {
         for (const policy of ["block", "skip", "force"] as const) {
             const { world, scope } = drained("cp1", policy);
             world.hosts.get("cp1")!.cordonedBy = undefined;
@@ -154,7 +154,7 @@ describe("the gate after a host's drain", () => {
         });
     });
 
-    it("continues with policy force, and says so", async () => {
+    it("continues with policy force, and reports that", async () => {
         const { world, scope, warnings } = drained("w1", "force");
         world.pods.set("late", late("w1"));
         const before = world.now;

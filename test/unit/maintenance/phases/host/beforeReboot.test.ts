@@ -47,7 +47,7 @@ describe("a control plane before its reboot", () => {
         for (const phase of [withdrawApi, stopping, handOverAddress]) assert.ok(phase.deadline?.(scope), phase.name);
     });
 
-    it("continues if some API connections are never idle, and says so", async () => {
+    it("continues if some API connections are never idle, and reports that", async () => {
         const host = new RebootingHost("cp1");
         host.apiConnections = 2;
         await withdrawApi.run(host.scope);

@@ -35,7 +35,7 @@ describe("a load balancer", () => {
         assert.equal(takeAddressBack.shouldRun?.(host.scope), false);
     });
 
-    it("gets the VIP back only if the run's settings ask for that", async () => {
+    it("gets the VIP back only if the run's settings request that", async () => {
         const host = new RebootingHost("lb1");
         await handOverAddress.run(host.scope);
         assert.equal(takeAddressBack.shouldRun?.(host.scope), false);

@@ -136,7 +136,7 @@ describe("rebooting a host", () => {
             assert.deepEqual(await dials({ node: (now) => ({ bootId: now < 22 ? "b-1" : "b-2" }) }), [0, 15, 22]);
         });
 
-        it("dials now and then if kubelet does not start", async () => {
+        it("dials periodically if kubelet does not start", async () => {
             assert.deepEqual(await dials({ node: () => ({ bootId: "b-1" }) }), [0, 15, 30]);
         });
 

@@ -37,7 +37,7 @@ function cluster(...nodes: readonly Proxy[]) {
             return new Map(listed.flatMap(({ node, proxy }) => (proxy.isUnreachable ? [] : [[node, lastSync(proxy)]])));
         },
     };
-    /** @returns how long it took until the host's pod was told to leave */
+    /** Drains a host. @returns the time until its pod's eviction */
     async function drain(name = "w1", phases = [evictStorage, evictRest]) {
         const host = Object.assign(new RebootingHost(name), { clock });
         const start = clock.monotonic();
@@ -66,7 +66,7 @@ describe("a drain and kube-proxy", () => {
             assert.ok(reports.includes("kube-proxy has not synced yet on n2"), reports.join());
         });
 
-    it("does not take a periodic sync for a working watch", async () => {
+    it("does not mistake a periodic sync for a working watch", async () => {
         const { waited } = await cluster({ watchesAt: 70_000, periodicAt: 5000 }).drain();
         assert.ok(waited > 70_000, `${waited}`);
     });

@@ -28,7 +28,7 @@ describe("leaving ingress rotation", () => {
         assert.deepEqual(host.done, ["cp1 maint", "cp1 ready"]);
     });
 
-    it("continues after the deadline, and says how many sessions the reboot will cut", async () => {
+    it("continues after the deadline, and reports how many sessions the reboot will cut", async () => {
         const host = new RebootingHost("cp1");
         host.sessions = [2];
         await withdrawIngress.run(host.scope);
@@ -111,7 +111,7 @@ describe("draining a host", () => {
         });
     });
 
-    it("refuses at once, whatever the policy, when its credentials may not evict", async () => {
+    it("refuses immediately, whatever the policy, when its credentials may not evict", async () => {
         const host = new RebootingHost("w1");
         host.policy = "force";
         host.pod("shop-1");
@@ -182,7 +182,7 @@ describe("draining a host", () => {
         assert.ok(host.done.includes("evict shop-1"), host.done.join());
     });
 
-    it("still waits for replacements of what it evicted before it died", async () => {
+    it("still waits for the replacements of pods that it evicted before it was killed", async () => {
         const host = new RebootingHost("w1");
         host.notes.set(
             "evicted-rest",
@@ -255,7 +255,7 @@ describe("draining a host", () => {
         ]);
     });
 
-    it("evicts all pods of an owner that tolerate the cordon, also when it died after it noted them", async () => {
+    it("evicts all pods of an owner that tolerate the cordon, even if it was killed after it recorded them", async () => {
         const host = new RebootingHost("w1");
         for (const name of ["operator-1", "operator-2"]) {
             host.pod(name, { owner: "Deployment/operator", toleratesCordon: true });
@@ -318,7 +318,7 @@ describe("waiting for a connectivity check", () => {
     });
 });
 
-/** A host with one pod that comes back to it under a new name as often as it is evicted. */
+/** Sets up a host with one pod that returns under a new name each time it is evicted. */
 function returning(name: string, change: Parameters<RebootingHost["pod"]>[1]): RebootingHost {
     const host = new RebootingHost(name);
     let next = 0;

@@ -39,7 +39,7 @@ describe("pods of one owner on a host that is drained", () => {
         assert.deepEqual(evictions(host), ["evict web-1", "evict web-2", "evict web-3"]);
     });
 
-    it("are evicted concurrently with those of other owners", async () => {
+    it("are evicted concurrently with the pods of other owners", async () => {
         const host = new RebootingHost("w1");
         for (const app of ["a", "b", "c"]) host.pod(app, { owner: `Deployment/${app}` });
         const { evictedAt } = replacing([host]);

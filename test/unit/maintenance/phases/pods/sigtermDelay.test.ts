@@ -260,7 +260,7 @@ describe("the SIGTERM of an evicted pod without a preStop sleep", () => {
         "a pause is unsafe": () => Promise.resolve({ kind: "unsafe", reason: "the cause" }),
         "SSH fails": () => Promise.reject(new Error("the cause")),
     })) {
-        it(`comes at once, after one warning, if ${title}`, async () => {
+        it(`comes immediately, after one warning, if ${title}`, async () => {
             const { drain, ports, host } = node({ replicas: 2 });
             ports.kubelets.pause = pause;
             assert.deepEqual(await drain(), [-500, -500]);

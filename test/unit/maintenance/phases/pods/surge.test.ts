@@ -137,7 +137,7 @@ describe("the only pod of a Deployment", () => {
     });
 
     for (const after of [0, 2000, 50_000])
-        it(`is left to the drain at once, with a warning, if an operator reverts the restart after ${after} ms`, async () => {
+        it(`is left to the drain immediately, with a warning, if an operator reverts the restart after ${after} ms`, async () => {
             const { world, ports, scope, warnings, nodes } = setUp();
             const [{ restart }, { pause }] = [ports.rollouts, ports.clock];
             let revertAt = Infinity;

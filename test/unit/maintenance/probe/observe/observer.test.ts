@@ -37,7 +37,7 @@ class HandClock {
 
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-/** A query that returns the current value of `state`. */
+/** Builds a lane query that returns the current value of `state`. */
 function question(state: () => Promise<string>, subjects = ["w1"]): LaneQuery {
     return {
         lane: "node",

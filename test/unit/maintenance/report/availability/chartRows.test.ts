@@ -37,7 +37,7 @@ describe("the states of a host below its phases", () => {
         ]);
     });
 
-    it("merge all load balancers into the worst state, and say where unless it is everywhere", () => {
+    it("merge all load balancers into the worst state, and name the load balancers unless all agree", () => {
         const lanes = [
             ...lane("balancer-server", "lb1/ingress-http/cp1", "up", "maint", "maint", "up"),
             ...lane("balancer-server", "lb2/ingress-http/cp1", "up", "up", "maint", "up"),
@@ -148,7 +148,7 @@ describe("overlapping phases", () => {
 });
 
 describe("the styles of the chart", () => {
-    it("group phases and their undo by purpose, and show the main change by itself", () => {
+    it("group phases and their undo by purpose, and show the main change separately", () => {
         const words = PURPOSES.map((purpose) => purposeOf({ phase: "undo-reboot", purpose }));
         assert.equal(new Set(words).size, PURPOSES.length);
         assert.equal(words[PURPOSES.indexOf("change")], "reboot");
