@@ -2,6 +2,7 @@ import { ConfigError } from "../../model/configError";
 import { groupBy } from "../../model/groupBy";
 import { isNode } from "../../model/hosts";
 import { inService } from "../../model/inventory";
+import { suggestHost } from "../base/suggestHost";
 import { manifestCopies } from "../checks/manifestCopies";
 import { packageInstallation } from "../checks/packages";
 import { remediesFor } from "../distributions/distribution";
@@ -86,8 +87,11 @@ function isBeside(subject: string, [service = ""]: readonly string[] = []): bool
 function scopeOf({ kind, name, namespace }: Focus, cluster: Examination): string[] {
     const refuse = (message: string) => new ConfigError("command line", [{ path: `${kind} ${name}`, message }]);
     if (kind === "node") {
-        if (cluster.inventory.hosts.some((host) => host.name === name)) return [`node ${name}`, `host ${name}`];
-        throw refuse(`is not a host of ${cluster.inventory.clusterName}; \`quorate status\` lists them`);
+        const names = cluster.inventory.hosts.map((host) => host.name);
+        if (names.includes(name)) return [`node ${name}`, `host ${name}`];
+        throw refuse(
+            `is not a host of ${cluster.inventory.clusterName}; ${suggestHost(name, names) ?? "`quorate status` lists them"}`,
+        );
     }
     // The cause of an API outage may be on any host.
     if (cluster.apiError !== "")

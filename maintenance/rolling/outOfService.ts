@@ -2,6 +2,7 @@ import { ConfigError } from "../../model/configError";
 import { type ClusterInventory, hasMember, inService, inventoryHosts } from "../../model/inventory";
 import { inventoryHost } from "../adapters/ssh/inventoryHost";
 import { withoutName } from "../base/withoutName";
+import { suggestHost } from "../base/suggestHost";
 import { deadHostAdvice } from "../checks/hostsReachable";
 import type { ClusterPorts } from "../cluster/clusterPorts";
 import { drainedText, drainOf } from "../cluster/drains";
@@ -40,7 +41,8 @@ export function withoutDeclared(cluster: MaintenanceCluster, { outOfService = []
         const why = workers.includes(name)
             ? "has an etcd member, which counts toward quorum"
             : `is not a worker of ${inventory.clusterName}`;
-        return host === undefined ? why : `${why}; ${deadHostAdvice(host)}`;
+        const next = host === undefined ? suggestHost(name, workers) : deadHostAdvice(host);
+        return next === undefined ? why : `${why}; ${next}`;
     };
     const problems = outOfService
         .filter((name) => !workers.includes(name) || hasMember(inventory, name))

@@ -8,6 +8,7 @@ import type { Io } from "../base/io";
 import { runLocally } from "../base/localCommand";
 import { shortList } from "../base/shortList";
 import { windowOfRun } from "../base/window";
+import { suggestHost } from "../base/suggestHost";
 import { onlyOwner } from "../cluster/address";
 import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import type { RollingContext } from "../phases/hostScope";
@@ -95,20 +96,21 @@ export function lanesOf(cluster: MaintenanceCluster): Execution["lanes"] {
 }
 
 /**
- * @param prefix what precedes a name on the command line
+ * A name may be an argument or the value of `--host`, so the error names no option.
  * @throws ConfigError naming every unknown host
  */
-export function refuseUnknownHosts(wanted: readonly string[], inventory: ClusterInventory, prefix = "--host "): void {
+export function refuseUnknownHosts(wanted: readonly string[], inventory: ClusterInventory): void {
     const { hosts, clusterName, outOfService } = inventory;
     const names = hosts.map(({ name }) => name);
     const skipped = (name: string): string =>
         drainOf(inventory, name)
             ? `is drained; run \`quorate undrain ${name}\` first, or name another host; \`certs renew\` and \`reconcile\` accept it as their only host`
             : "is out of service; return it to service first, or name another host";
-    const unknown = `is no host of ${clusterName}; write one of ${names.join(", ")}`;
+    const unknown = (name: string): string =>
+        `is no host of ${clusterName}; ${suggestHost(name, [...names, ...(outOfService ?? [])]) ?? `write one of ${names.join(", ")}`}`;
     const problems = wanted
         .filter((name) => !names.includes(name))
-        .map((name) => ({ path: prefix + name, message: outOfService?.includes(name) ? skipped(name) : unknown }));
+        .map((name) => ({ path: name, message: outOfService?.includes(name) ? skipped(name) : unknown(name) }));
     if (problems.length > 0) throw new ConfigError("command line", problems);
 }
 

@@ -52,7 +52,7 @@ export function deadHostJob<C extends RollingContext>(
 ): Job<C> {
     refuseDeclaredOut(whole, name);
     const cluster = withoutDeclared(whole, request);
-    refuseUnknownHosts([name], cluster.inventory, "");
+    refuseUnknownHosts([name], cluster.inventory);
     const warn = (line: string) => void io.stderr.write(`quorate: warning: ${line}\n`);
     const settings = { ...drainSettings(request), sigtermDelay: undefined };
     // Only the lock's checks use these ports, and the host would only delay them.

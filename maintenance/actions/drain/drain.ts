@@ -83,7 +83,7 @@ async function areDrained({ ports }: RollingContext, hosts: readonly string[]): 
 
 /** @throws ConfigError for an unknown host */
 export function drainJob(cluster: MaintenanceCluster, host: string, options: HostRequest, io: Io): Job<RollingContext> {
-    refuseUnknownHosts([host], withoutDeclared(cluster, options).inventory, "");
+    refuseUnknownHosts([host], withoutDeclared(cluster, options).inventory);
     const drain = { by: `${operatorName(io.environment)}@${hostname()}`, reason: options.reason };
     const settings = { ...drainSettings(options), drain };
     const request = { ...options, host: [host] };

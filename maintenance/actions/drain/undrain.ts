@@ -57,7 +57,7 @@ export function undrainJob(
     io: Io,
 ): Job<RollingContext> {
     refuseDeclaredOut(cluster, host);
-    refuseUnknownHosts([host], withoutDeclared(cluster, options).inventory, "");
+    refuseUnknownHosts([host], withoutDeclared(cluster, options).inventory);
     const settings = { ...drainSettings(options), sigtermDelay: undefined };
     const request = { ...options, host: [host] };
     const { words } = UNDRAIN_HOST;

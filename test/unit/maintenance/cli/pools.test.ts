@@ -45,7 +45,7 @@ describe("--pool", () => {
         for (const command of [rebootCluster, upgradeCluster, renewCerts] as (typeof rebootCluster)[]) {
             await assert.rejects(planned({ pool: ["gpu", "cpu"] }, command), /--pool cpu: .*one of default, gpu/);
             await assert.rejects(planned({ pool: ["gpu"], host: ["cp1"] }, command), /--pool: selects no host/);
-            await assert.rejects(planned({ pool: ["gpu"], host: ["w2", "w9"] }, command), /--host w9: is no host/);
+            await assert.rejects(planned({ pool: ["gpu"], host: ["w2", "w9"] }, command), /\n {2}w9: is no host/);
         }
     });
 });

@@ -22,9 +22,9 @@ const COMMANDS = {
     reboot: rebootCluster,
     upgrade: upgradeCluster,
     certs: renewCerts,
-    drain: (cluster, options, io, host) => run(drainJob(cluster, host, options, io), sessionOf(options, io)),
-    undrain: (cluster, options, io, host) => run(undrainJob(cluster, host, options, io), sessionOf(options, io)),
-    fence: (cluster, options, io, host) => fenceHost(cluster, host, options, io),
+    drain: async (cluster, options, io, host) => run(drainJob(cluster, host, options, io), sessionOf(options, io)),
+    undrain: async (cluster, options, io, host) => run(undrainJob(cluster, host, options, io), sessionOf(options, io)),
+    fence: async (cluster, options, io, host) => fenceHost(cluster, host, options, io),
     repair: (cluster, options, io, host) =>
         options.unattended ? repairUnattended(cluster, options, io) : repairHost(cluster, host, options, io),
     resume: (cluster, options, io) => continueRun(cluster, "resume", options, io),
