@@ -69,7 +69,8 @@ function folded(findings: readonly ReportedFinding[]): string[] {
     return [...groupBy(findings, ({ check }) => check).values()].flatMap(([first, ...others]) => {
         if (first === undefined) return [];
         const subjects = shortList([...new Set(others.map(({ subject }) => subject))]);
-        return `${first.subject}: ${first.found}${others.length === 0 ? "" : ` (${others.length} more: ${subjects})`}`;
+        const more = others.length === 0 ? "" : ` (and ${count(others.length, "more finding")} on ${subjects})`;
+        return `${first.subject}: ${first.found}${more}`;
     });
 }
 

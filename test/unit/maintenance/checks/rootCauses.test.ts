@@ -122,7 +122,8 @@ describe("status after quorum loss", () => {
         assert.deepEqual([cause?.check, cause?.causedBy], ["etcd-quorum", null]);
         for (const { causedBy } of others) assert.deepEqual(causedBy, { check: "etcd-quorum", subject: "etcd" });
         assert.equal(others.filter(({ check }) => check === "balancer-servers").length, 6);
-        assert.match(text, /^ {2}- cp2: no SSH \(1 more: cp3\)$/m);
+        assert.match(text, /^ {2}- cp2: no SSH \(and 1 more finding on cp3\)$/m);
+        assert.match(text, / \(and 5 more findings on lb1, lb2\)$/m);
         assert.match(text, new RegExp(`is not healthy: 1 problem with ${others.length} related findings \\(`));
     });
 
