@@ -15,6 +15,7 @@ import { gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFa
 import { SETTLE } from "../../phases/gate/gate";
 import type { Scope } from "../../phases/hostScope";
 import { alertGates, AlertWatch } from "./alertWatch";
+import { watchOtherHosts } from "./otherFailures";
 import { type DrillPorts, holdOf, hostsOf, lifetimeOf, MARGIN, type PlacedFault, placeFaults } from "./plan";
 import { expectedResponse } from "./responses";
 import { drillBlockers, type DrillFacts, faultOn } from "./targets";
@@ -189,17 +190,18 @@ async function detect(
     }
 }
 
-/** Holds the faults until a new alert fires, if the operator requires one. */
+/** Holds the faults until a new alert fires, if the operator requires one. @throws Error if another host fails meanwhile */
 async function awaitAlert(trial: Trial, start: number, scope: Scope<DrillContext>): Promise<void> {
     const { alerts } = trial;
     const { ports, settings, progress } = scope;
     const { requireAlert: timeout } = settings;
     if (alerts === undefined || timeout === undefined) return;
+    const checkOtherHosts = watchOtherHosts(trial, scope);
     await untilOrLast({
         deadline: Duration.milliseconds(Math.max(0, start + timeout.milliseconds - ports.clock.now().getTime())),
         interval: ALERT_POLL,
         clock: ports.clock,
-        observe: () => alerts.read(),
+        observe: () => Promise.all([alerts.read(), checkOtherHosts()]),
         satisfied: () => alerts.names.length > 0,
         describe: () => alerts.error || "no new alert is firing yet",
         report: (line) => progress.report(line),

@@ -361,6 +361,65 @@ describe("a drill with an Alertmanager gate", () => {
         assert.ok(held[0] > 595 && held[0] < 615);
     });
 
+    /** Each makes a port report a failure while `isFailing()`. */
+    const FAILURES = {
+        "w2 is unreachable": ({ hosts }, isFailing) => {
+            const { bootId } = hosts;
+            hosts.bootId = (name) => (name === "w2" && isFailing() ? Promise.reject(new Error("lost")) : bootId(name));
+        },
+        "the etcd member of cp2 is unhealthy": ({ etcd }, isFailing) => {
+            const { view } = etcd;
+            etcd.view = async () => {
+                const found = await view();
+                const failed = (each) => (each.host === "cp2" && isFailing() ? { ...each, unhealthy: "lost" } : each);
+                return { ...found, members: found.members.map(failed) };
+            };
+        },
+        "etcd could not be queried": ({ etcd }, isFailing) => {
+            const { view } = etcd;
+            etcd.view = () => (isFailing() ? Promise.reject(new Error("no quorum")) : view());
+        },
+    };
+
+    for (const [reason, fail] of Object.entries(FAILURES)) {
+        const failingFor = (seconds) => {
+            const sim = gated((since) => (since > 300 ? [alert("HighCpu")] : []));
+            const since = () => (sim.world.now - sim.injected.get("cp1")?.at) / 1000;
+            fail(sim.ports, () => since() > 60 && since() < 60 + seconds);
+            return sim;
+        };
+
+        it(`reverts the fault, and injects no other, if ${reason} meanwhile`, async () => {
+            const { drill, results, held, calls } = failingFor(Infinity);
+            assert.equal(await drill(["cpu-pressure"], { requireAlert, repeat: 2 }), 1);
+            assert.deepEqual(calls, ["cpu cp1", "clear cp1"]);
+            assert.ok(held[0] < 90, String(held));
+            assert.equal(results()[0].verdict, "inconclusive");
+            assert.ok(results()[0].reasons[0].includes(reason), results()[0].reasons[0]);
+        });
+
+        it(`holds the fault if ${reason} only for a moment`, async () => {
+            const { drill, results } = failingFor(9);
+            await drill(["cpu-pressure"], { requireAlert });
+            assert.equal(results()[0].verdict, "passed");
+        });
+    }
+
+    it("holds the fault while only its own host is down", async () => {
+        const { drill, results, ports, calls } = gated((since) => (since > 300 ? [alert("HighCpu")] : []));
+        const { bootId } = ports.hosts;
+        const { view } = ports.etcd;
+        const isDown = (host) => calls.at(-1) === `cpu ${host}`;
+        ports.hosts.bootId = (name) => (isDown(name) ? Promise.reject(new Error("lost")) : bootId(name));
+        ports.etcd.view = async () => {
+            const found = await view();
+            const members = found.members.map((each) => (isDown(each.host) ? { ...each, unhealthy: "lost" } : each));
+            return { ...found, members };
+        };
+        await drill(["cpu-pressure"], { requireAlert });
+        assert.equal(results()[0].verdict, "passed");
+    });
+
     it("is inconclusive if Alertmanager fails during the fault", async () => {
         const { drill, results } = gated((since) => (since < 0 ? [] : assert.fail("HTTP 502")));
         await drill(["cpu-pressure"], { requireAlert });

@@ -1,0 +1,50 @@
+import type { ClusterInventory } from "../../../model/inventory";
+import { errorLine } from "../../base/errorLine";
+import { shortList } from "../../base/shortList";
+import type { ClusterPorts } from "../../cluster/clusterPorts";
+import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
+import { hostsOf } from "./plan";
+import type { Trial } from "./verdict";
+
+/** Outlasts an etcd election. */
+const INTERVAL_MILLISECONDS = 10_000;
+
+interface Cluster {
+    readonly inventory: ClusterInventory;
+    readonly ports: Pick<ClusterPorts, "clock" | "etcd" | "hosts">;
+}
+
+/**
+ * Returns a function to poll while a fault is held. It checks the hosts without a fault whenever a check is due, and
+ * throws if two checks in a row find a failure.
+ */
+export function watchOtherHosts(trial: Trial, cluster: Cluster): () => Promise<void> {
+    const { clock } = cluster.ports;
+    let checkedAt = -Infinity;
+    let hasFailed = false;
+    return async () => {
+        if (clock.monotonic() - checkedAt < INTERVAL_MILLISECONDS) return;
+        const found = (await Promise.all([unreachableHosts(trial, cluster), failedMembers(trial, cluster)])).flat();
+        if (hasFailed && found.length > 0)
+            throw new Error(`stopped waiting for an alert, because of a second failure: ${found.join("; ")}`);
+        [checkedAt, hasFailed] = [clock.monotonic(), found.length > 0];
+    };
+}
+
+async function unreachableHosts({ faults }: Trial, { inventory, ports }: Cluster): Promise<string[]> {
+    const others = inventory.hosts.map(({ name }) => name).filter((name) => !hostsOf(faults).includes(name));
+    const { failed } = await queryEach(others, (name) => ports.hosts.bootId(name));
+    const names = others.filter((name) => name in failed);
+    return names.length === 0 ? [] : [`${shortList(names)} ${names.length === 1 ? "is" : "are"} unreachable`];
+}
+
+async function failedMembers({ scenario, faults }: Trial, { ports }: Cluster): Promise<string[]> {
+    if (scenario.losesQuorum) return [];
+    try {
+        return (await ports.etcd.view()).members
+            .filter(({ host, unhealthy }) => unhealthy !== "" && !hostsOf(faults).includes(host))
+            .map(({ host, id }) => `the etcd member of ${host || id} is unhealthy`);
+    } catch (error) {
+        return [`etcd could not be queried (${errorLine(error)})`];
+    }
+}
