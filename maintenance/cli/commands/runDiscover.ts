@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { nameSchema } from "../../../model/fields";
-import { inventoryHosts } from "../../../model/inventory";
+import { type ClusterInventory, inventoryHosts } from "../../../model/inventory";
 import { parseConfig } from "../../../model/parseConfig";
 import { storedUser } from "../../../model/storedValues";
 import { shellQuote } from "../../../steps/shellQuote";
@@ -21,7 +21,7 @@ import { gapsText } from "../../report/gapsText";
 import { userKubeconfig } from "../clusterSource";
 import { openRemote } from "../openRemote";
 import type { DiscoverOptions } from "./discoverCommand";
-import { describeEndpoint } from "../../endpoints/design";
+import { describeEndpoint, electsServiceAddresses } from "../../endpoints/design";
 
 const OPTIONS = z.object({
     "--name": nameSchema.optional(),
@@ -30,6 +30,9 @@ const OPTIONS = z.object({
     "--ssh-user": storedUser.optional(),
     "--ssh-address": z.record(z.string(), givenDestination),
 });
+
+const INGRESS_UNCHECKED =
+    "could not check how requests reach your applications, because the cluster file has no load balancer for them; measure them during a run with --probe-ingress URL";
 
 const repairSteps = (
     file: string,
@@ -70,8 +73,10 @@ export async function runDiscover(
         for (const warning of found.warnings) report(`warning: ${warning}`);
         if (controlPlane.length > 0) return;
         const gaps = await availabilityGaps(remote, found.inventory);
+        const hasIngress = knowsIngress(found.inventory);
         if (gaps.length > 0) io.stderr.write(`\nRequests can fail during maintenance:\n\n${gapsText(gaps)}\n\n`);
-        else report("found no availability gaps");
+        else report(`found no availability gaps${hasIngress ? "" : " for the API"}`);
+        if (!hasIngress) report(INGRESS_UNCHECKED);
         report(
             `${saved ? "" : "save and "}review the file, then run \`quorate status --cluster ${fileWord(options)}\``,
         );
@@ -114,6 +119,11 @@ function throughApi(
             throw error;
         });
     };
+}
+
+/** Whether the inventory has a load balancer of the applications. */
+function knowsIngress(inventory: ClusterInventory): boolean {
+    return inventory.hosts.some(({ ingress }) => ingress) || electsServiceAddresses(inventory);
 }
 
 function summary({ inventory }: Discovery): string {

@@ -75,13 +75,16 @@ describe("quorate discover --save", function () {
         assert.match(await save(), /up to date/);
     });
 
-    for (const [title, expected] of [
-        ["confirms that there are no gaps", () => "no availability gaps"],
+    const INGRESS = "  hookBackends: [{ name: web, purpose: ingress, servers: { w1.example.org: 30080 } }]\n";
+    for (const [title, expected, more = ""] of [
+        ["confirms that there are no gaps", () => "found no availability gaps\nquorate: review", INGRESS],
+        ["says that it has checked only the API", () => "found no availability gaps for the API\n"],
+        ["says why it has not checked applications", () => "could not check how requests reach your applications"],
         ["names the file in the next command", () => `status --cluster ${path()}`],
     ])
         it(title, async () => {
             await save();
-            writeFileSync(path(), text() + OWN_KEYS);
+            writeFileSync(path(), text() + OWN_KEYS + more);
             host().write("/.kube/config", kubeconfig(server.url));
             const { io, printed } = fakeIo({ environment: { HOME: host().at("/") } });
             await runDiscover({ balancer: [], controlPlane: [], save: path(), timeout }, io, async () => cluster);
