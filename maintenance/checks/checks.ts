@@ -45,6 +45,7 @@ import { otherRebooters, toleratedRebooters } from "./disruption/rebooters";
 import { rebootNeeds } from "./disruption/rebootNeeds";
 import { oneStatefulHost } from "./disruption/statefulHosts";
 import { unawaitedPods } from "./disruption/unawaitedPods";
+import { uniqueBalancers } from "./disruption/uniqueBalancers";
 import { unattendedRuns } from "./unattended";
 import { undeclared } from "./undeclared";
 import { versions } from "./versions";
@@ -154,6 +155,7 @@ export const WARNINGS: readonly Check<DisruptionFacts>[] = [
     podCaveats,
     ingressProof,
     unawaitedPods,
+    uniqueBalancers,
     availabilityGaps,
 ];
 

@@ -6,6 +6,7 @@ import type { Fault } from "../../../steps/drill/faultScripts";
 import { profileOf } from "../../../steps/hostProfile";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { otherRebooters } from "../../checks/disruption/rebooters";
+import { uniqueBalancers } from "../../checks/disruption/uniqueBalancers";
 import { HEALTH } from "../../checks/checks";
 import { healthChecks } from "../../checks/healthChecks";
 import { reasons } from "../../checks/evaluate";
@@ -99,7 +100,7 @@ export function candidates(name: TargetName, facts: DrillFacts, seed: number): (
 
 /** Why the cluster could not do without these hosts; with none, why it is unhealthy. */
 export function drillBlockers(facts: DrillFacts, going: readonly string[]): string[] {
-    return reasons([...HEALTH, healthChecks, otherRebooters], { ...facts, going, runId: "" });
+    return reasons([...HEALTH, healthChecks, otherRebooters, uniqueBalancers], { ...facts, going, runId: "" });
 }
 
 /** The fault with this host's units, directories and ports, or why the host cannot have it. */

@@ -216,6 +216,19 @@ describe("quorate drill on an existing cluster", () => {
         assert.deepEqual(calls, []);
     });
 
+    it("refuses to take down a load balancer whose setup no other has", async () => {
+        const inventory = { ...kubeadmInventory(), allowDrills: true };
+        const [lb1, lb2] = inventory.loadBalancers;
+        const apiOnly = (balancer) => ({
+            ...balancer,
+            backends: lb1.backends.filter(({ purpose }) => purpose === "api"),
+        });
+        const { drill, calls } = simDrill({ ...inventory, loadBalancers: [lb1, apiOnly(lb2)] });
+        await assert.rejects(drill(["load-balancer-reset"]), /lb1: no other load balancer has all its backends/);
+        assert.deepEqual(calls, []);
+        assert.equal(await simDrill({ ...inventory, loadBalancers: [apiOnly(lb1), lb2] }).drill(["haproxy-hung"]), 0);
+    });
+
     it("finds a Lease's holder by its hostname, and kills no follower instead", async () => {
         const { drill, calls, ports } = existing();
         const hold = (holder) => (ports.leaders.leases = async () => [{ name: "kube-scheduler", holder }]);
