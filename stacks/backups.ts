@@ -16,10 +16,10 @@ export function backupsArgs(
     clusterName: string,
     stores: Readonly<Record<string, S3Access>> = {},
 ): VeleroBackupsArgs {
-    const { store: name, ...said } = backups;
+    const { store: name, ...settings } = backups;
     const found = stores[name];
     if (found !== undefined)
-        return { ...said, env: found.env, store: { ...found.store, folder: `velero/${clusterName}` } };
+        return { ...settings, env: found.env, store: { ...found.store, folder: `velero/${clusterName}` } };
     const known = Object.keys(stores).join(", ") || "none";
     const message = `${name} is no s3 store of the snapshots of the stack "${cluster}", which has ${known}; write one of them, or add it there and run \`pulumi up --stack ${cluster}\``;
     throw new ConfigError("quorate:workloads", [{ path: "backups.store", message }]);

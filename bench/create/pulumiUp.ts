@@ -29,6 +29,6 @@ export async function pulumiUp(targets: readonly string[] = []): Promise<Measure
     });
     const seconds = watch.elapsed();
     if (status === 0) return { seconds, steps: resourceSteps(lines) };
-    const said = [...engineErrors(lines), stderr.trim()].filter((text) => text !== "").join("\n");
-    throw new LabError(`pulumi up ended with status ${status}:\n${said}`);
+    const output = [...engineErrors(lines), stderr.trim()].filter((text) => text !== "").join("\n");
+    throw new LabError(`pulumi up ended with status ${status}:\n${output}`);
 }

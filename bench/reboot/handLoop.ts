@@ -20,7 +20,7 @@ export interface HandLoop {
     readonly pause: Duration;
 }
 
-interface Turn {
+interface HandBatch {
     readonly host: string;
     readonly pause: Duration;
     readonly ports: HandPorts;
@@ -39,8 +39,8 @@ export async function handLoop({ steps, hosts, pause }: HandLoop, ports: HandPor
     const returns = new Map<string, Promise<void>>();
     try {
         const start = ports.clock.now().getTime();
-        for (const turn of handPlan(steps, hosts)) {
-            for (const step of turn.steps) await STEPS[step]({ host: turn.host, pause, ports, log, returns });
+        for (const batch of handPlan(steps, hosts)) {
+            for (const step of batch.steps) await STEPS[step]({ host: batch.host, pause, ports, log, returns });
         }
         const end = ports.clock.now().getTime();
         await Promise.all(returns.values());
@@ -50,12 +50,12 @@ export async function handLoop({ steps, hosts, pause }: HandLoop, ports: HandPor
     }
 }
 
-const STEPS: Readonly<Record<HandStep, (turn: Turn) => Promise<void>>> = {
-    "withdraw-ingress": (turn) => setIngress(turn, "withdraw-ingress", "maint"),
-    "restore-ingress": (turn) => setIngress(turn, "restore-ingress", "ready"),
-    drain: (turn) => kubectl(turn, "drain", [["drain", turn.host, ...DRAIN]]),
-    uncordon: (turn) => kubectl(turn, "uncordon", [["uncordon", turn.host]]),
-    "await-database": (turn) => kubectl(turn, "await-database", WAIT_FOR_DATABASE),
+const STEPS: Readonly<Record<HandStep, (batch: HandBatch) => Promise<void>>> = {
+    "withdraw-ingress": (batch) => setIngress(batch, "withdraw-ingress", "maint"),
+    "restore-ingress": (batch) => setIngress(batch, "restore-ingress", "ready"),
+    drain: (batch) => kubectl(batch, "drain", [["drain", batch.host, ...DRAIN]]),
+    uncordon: (batch) => kubectl(batch, "uncordon", [["uncordon", batch.host]]),
+    "await-database": (batch) => kubectl(batch, "await-database", WAIT_FOR_DATABASE),
     "fixed-wait": ({ host, ports, log }) =>
         during(log, host, "fixed-wait", () => ports.clock.pause(FIXED_WAIT.milliseconds)),
     pause: ({ host, pause, ports, log }) => during(log, host, "pause", () => ports.clock.pause(pause.milliseconds)),
@@ -67,12 +67,16 @@ const STEPS: Readonly<Record<HandStep, (turn: Turn) => Promise<void>>> = {
     },
 };
 
-function setIngress({ host, ports, log }: Turn, phase: string, state: "maint" | "ready"): Promise<void> {
+function setIngress({ host, ports, log }: HandBatch, phase: string, state: "maint" | "ready"): Promise<void> {
     return during(log, host, phase, () => ports.balancers.setIngress(host, state));
 }
 
 /** Retries a command that hit a stopping API server, as an operator would. This favours the loop. */
-function kubectl({ host, ports, log }: Turn, phase: string, commands: readonly (readonly string[])[]): Promise<void> {
+function kubectl(
+    { host, ports, log }: HandBatch,
+    phase: string,
+    commands: readonly (readonly string[])[],
+): Promise<void> {
     return during(log, host, phase, async () => {
         for (const args of commands) {
             await until({

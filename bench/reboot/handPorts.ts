@@ -13,5 +13,5 @@ export interface HandPorts {
     /** Its pause throws after an interrupt. */
     readonly clock: Clock;
     /** Its pause never throws, so that a rebooting host is always watched until it is back. */
-    readonly patientClock: Clock;
+    readonly uninterruptibleClock: Clock;
 }

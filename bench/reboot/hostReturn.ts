@@ -42,12 +42,12 @@ async function watch(host: string, before: string, ports: HandPorts, log: EventL
 /** The result of polling a host. */
 type Seen = { readonly bootId: string } | { readonly silent: string };
 
-async function newBoot(host: string, before: string, { hosts, patientClock }: HandPorts): Promise<string> {
+async function newBoot(host: string, before: string, { hosts, uninterruptibleClock }: HandPorts): Promise<string> {
     const seen = await until<Seen>({
         what: `${host} to respond with a new boot ID`,
         deadline: DEADLINE,
         interval: INTERVAL,
-        clock: patientClock,
+        clock: uninterruptibleClock,
         observe: () =>
             hosts.bootId(host).then(
                 (bootId) => ({ bootId }),
@@ -59,12 +59,12 @@ async function newBoot(host: string, before: string, { hosts, patientClock }: Ha
     return "bootId" in seen ? seen.bootId : "";
 }
 
-async function nodeReady(host: string, bootId: string, { nodes, patientClock }: HandPorts): Promise<void> {
+async function nodeReady(host: string, bootId: string, { nodes, uninterruptibleClock }: HandPorts): Promise<void> {
     await until({
         what: `node ${host} to be Ready in its present boot`,
         deadline: DEADLINE,
         interval: INTERVAL,
-        clock: patientClock,
+        clock: uninterruptibleClock,
         observe: async () => {
             try {
                 const node = await nodes.node(host);

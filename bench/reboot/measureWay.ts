@@ -149,7 +149,7 @@ async function work({
         detail(`kubectl ${args.join(" ")}`);
         return cluster.kubectl(args, { stop });
     };
-    const ports = { kubectl, balancers, hosts, nodes, clock, patientClock: systemClock };
+    const ports = { kubectl, balancers, hosts, nodes, clock, uninterruptibleClock: systemClock };
     const loop = { steps: stateful ? withDatabase(steps) : steps, hosts: selected ?? handHosts(cluster.inventory) };
     return handLoop({ ...loop, pause }, ports, log);
 }

@@ -34,8 +34,8 @@ describe(`${REBOOTS} reboots of all hosts in a row`, function () {
         return seen;
     }
 
-    for (let turn = 1; turn <= REBOOTS; turn++) {
-        it(`fail no request, as another load generator agrees: ${turn}`, async () => {
+    for (let round = 1; round <= REBOOTS; round++) {
+        it(`fail no request, as another load generator agrees: ${round}`, async () => {
             // With a budget, so that a failure does not shorten the round.
             const options = ["--probe-rate", "100", "--budget-failed", "100000"];
             const reboot = lab.program("npm", "run", "--silent", "lab", "--", "reboot", ...options);

@@ -4,7 +4,7 @@ import { REBOOT } from "../../maintenance/actions/reboot/reboot";
 import { planReboot } from "../../maintenance/actions/reboot/planReboot";
 import type { ClusterPorts } from "../../maintenance/cluster/clusterPorts";
 import { type HostScope, newBatchScope } from "../../maintenance/phases/hostScope";
-import { nodeBack } from "../../maintenance/phases/node/nodeBack";
+import { awaitNode } from "../../maintenance/phases/node/awaitNode";
 import { volumesDetached } from "../../maintenance/phases/pods/volumesDetached";
 import { Duration } from "../../model/duration";
 import type { ClusterInventory } from "../../model/inventory";
@@ -45,7 +45,7 @@ export function works(ports: ClusterPorts, inventory: ClusterInventory): readonl
         look("wait for their replacements", () => ports.pods.unsettled(evicted)),
         look("wait for volumes to detach from", () => volumesDetached.run(scope)),
         look("gate after the drain", () => gate("gate-again", { afterDrain: true }).run(scope)),
-        look("wait for the node's own pods", () => nodeBack.run(scope)),
+        look("wait for the node's own pods", () => awaitNode.run(scope)),
     ];
 }
 
@@ -56,7 +56,7 @@ function drainedHost(ports: ClusterPorts, inventory: ClusterInventory): HostScop
     const limit = Duration.seconds(60);
     return {
         host,
-        together: [host.name],
+        batch: [host.name],
         ...newBatchScope(),
         inventory,
         runId: RUN_ID,

@@ -36,7 +36,7 @@ export async function upgradeWithKubeadm(cluster: LabCluster, log: EventLog, sto
     const { inventory, remote } = cluster;
     const { balancers, hosts, nodes } = cluster.ports;
     const kubectl = (args: readonly string[]): Promise<void> => cluster.kubectl(args, { stop });
-    const ports = { kubectl, balancers, hosts, nodes, clock: abortableClock(stop), patientClock: systemClock };
+    const ports = { kubectl, balancers, hosts, nodes, clock: abortableClock(stop), uninterruptibleClock: systemClock };
     const loop = ({ name }: InventoryHost, ...steps: readonly HandStep[]): Promise<unknown> =>
         handLoop({ steps, hosts: [name], pause: Duration.seconds(0) }, ports, log);
     const run = (host: InventoryHost, what: string, script: string): Promise<string> =>

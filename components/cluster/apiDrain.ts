@@ -3,7 +3,7 @@ import { balancerHosts, type HostConfig, hostsWithRole } from "../../model/clust
 import { configurationHash } from "../../steps/controlPlane/controlPlaneScripts";
 import { apiBackend } from "../../steps/loadBalancer/haproxyConfig";
 import { quorateCommand, reachable } from "../command/quorateCommand";
-import type { TurnArgs } from "./turn";
+import type { UpGuardArgs } from "./upGuard";
 
 /**
  * Runs before a control plane's `member` step, and drains its API server if that step will restart it. It is a separate
@@ -12,7 +12,7 @@ import type { TurnArgs } from "./turn";
  */
 export function apiDrain(
     host: HostConfig,
-    { config, cluster, access, turn }: TurnArgs,
+    { config, cluster, access, turn }: UpGuardArgs,
     options: pulumi.CustomResourceOptions,
 ): pulumi.Resource[] {
     if (balancerHosts(config).length === 0 || hostsWithRole(config, "control-plane").length === 1) return [];

@@ -29,7 +29,7 @@ import { type Replacing, replacement } from "./replacement";
 import { runtimes } from "./runtimes";
 import type { HaClusterArgs } from "./settings/clusterArgs";
 import { Snapshots } from "./snapshots";
-import { turnFor, upGuard } from "./turn";
+import { pendingChangeId, upGuard } from "./upGuard";
 import { WorkerPool } from "./workerPool";
 
 /** The outputs of HaCluster. */
@@ -61,7 +61,9 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
     const childOptions = { parent };
     const foundingId = founding(`${name}-founding`, childOptions);
     const formed = formedCluster(recorded);
-    const turn = canRender(access) ? turnFor(servingSteps(config, first, kubeconfigEdition), recorded?.turn) : "";
+    const turn = canRender(access)
+        ? pendingChangeId(servingSteps(config, first, kubeconfigEdition), recorded?.turn)
+        : "";
     const cluster = { name: config.name, foundingId };
     const locked = upGuard(`${name}-turn`, { config, cluster, access, turn }, childOptions);
     const accepted = (host: string): pulumi.Resource | undefined => hosts.get(host)?.accepted;
@@ -89,7 +91,7 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
         { config, access, first, joining, admitted, departures },
         childOptions,
     );
-    const ready = localBalancers.ofNewcomers(configured);
+    const ready = localBalancers.ofNewHosts(configured);
 
     const controlPlane = new ControlPlane(
         `${name}-control-plane`,

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type HostConfig, hostsWithRole } from "../../model/clusterConfig";
 import {
     renderFinalize,
-    renderFound,
+    renderBootstrap,
     renderIdentity,
     renderInitialise,
     renderMember,
@@ -17,9 +17,9 @@ import type { HostScript } from "../../steps/hostScript";
 import { answer, hostCommand } from "../command/hostCommand";
 import { rendered } from "../command/rendered";
 import { apiDrain } from "./apiDrain";
-import type { TurnArgs } from "./turn";
+import type { UpGuardArgs } from "./upGuard";
 
-export interface ControlPlaneArgs extends TurnArgs {
+export interface ControlPlaneArgs extends UpGuardArgs {
     /**
      * The control plane that holds the cluster's CAs and keys: an existing member, or the first host of a new cluster.
      */
@@ -181,7 +181,7 @@ export class ControlPlane extends pulumi.ComponentResource {
                 );
                 const bootstrapped = hostCommand(
                     `${host.name}-found`,
-                    { host, access, script: () => renderFound(config, host) },
+                    { host, access, script: () => renderBootstrap(config, host) },
                     { parent: this, dependsOn: [identityStep] },
                 );
                 return [host.name, bootstrapped];

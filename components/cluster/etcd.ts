@@ -1,7 +1,7 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { type ClusterConfig, type HostConfig, etcdHosts } from "../../model/clusterConfig";
-import { renderEtcdFound, renderEtcdIdentity, renderEtcdTurn } from "../../steps/etcd/etcdHostScripts";
+import { renderEtcdBootstrap, renderEtcdIdentity, renderEtcdRollingUpdate } from "../../steps/etcd/etcdHostScripts";
 import type { HostScript } from "../../steps/hostScript";
 import { type ClusterAccess, hostCommand } from "../command/hostCommand";
 
@@ -31,7 +31,7 @@ export class Etcd extends pulumi.ComponentResource {
         const bootstrapped = hosts.map((host) => this.bootstrap(host, args));
         // One membership change at a time (TRAPS 1).
         this.members = hosts.reduce<readonly remote.Command[]>((memberSteps, host) => {
-            const script = (): HostScript => renderEtcdTurn(config, host);
+            const script = (): HostScript => renderEtcdRollingUpdate(config, host);
             const dependsOn = [...bootstrapped, ...memberSteps.slice(-1)];
             return [
                 ...memberSteps,
@@ -56,7 +56,7 @@ export class Etcd extends pulumi.ComponentResource {
         );
         return hostCommand(
             `${host.name}-found`,
-            { host, access, script: () => renderEtcdFound(config, host) },
+            { host, access, script: () => renderEtcdBootstrap(config, host) },
             { parent: this, dependsOn: identityStep },
         );
     }

@@ -12,7 +12,7 @@ import { sharedScriptsDigest } from "../../steps/shared/sharedScripts";
 import { type ClusterAccess, hostCommand } from "../command/hostCommand";
 import { reachable } from "../command/quorateCommand";
 import { rendered, secretFor, secretIfAnyIs, secretOutputsIfAnyIs } from "../command/rendered";
-import { untraced } from "../command/untraced";
+import { withoutStackTrace } from "../command/withoutStackTrace";
 
 /** Enough connection attempts to wait about four minutes for a host that is still booting (TRAPS 61). */
 const FIRST_DIAL_ATTEMPTS = 60;
@@ -96,7 +96,7 @@ function accept(name: string, args: HostArgs, options: pulumi.CustomResourceOpti
             return JSON.stringify({ ...request, instanceId: host.instanceId });
         }),
     );
-    return untraced(
+    return withoutStackTrace(
         local.Command,
         name,
         {

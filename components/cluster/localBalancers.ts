@@ -53,7 +53,7 @@ export class LocalBalancers {
      * the step that each node's join must wait for.
      * @param runtimes each node's container runtime step
      */
-    ofNewcomers(runtimes: Steps): Steps {
+    ofNewHosts(runtimes: Steps): Steps {
         const newNodes = this.nodes.filter(({ name }) => this.args.joining.has(name));
         const balancers = newNodes.map((host): [string, pulumi.Resource] => {
             const runtime = runtimes.get(host.name);

@@ -8,7 +8,7 @@ import { answerOf, remoteCommand, remoteInput } from "../../steps/remoteCommand"
 import { compactSteps, inlineSteps } from "../../steps/shared/sharedScripts";
 import { connectionTo } from "./connection";
 import { rendered, secretFor, secretIfAnyIs, secretOutputsIfAnyIs, type SettingInputs } from "./rendered";
-import { untraced } from "./untraced";
+import { withoutStackTrace } from "./withoutStackTrace";
 
 /** What every step on any host of a cluster needs to know. */
 export interface ClusterAccess extends SettingInputs {
@@ -76,7 +76,7 @@ export function hostCommand(
     );
     const attempts = args.dialAttempts ?? DIAL_ATTEMPTS;
     const connection = rendered(access, () => connectionTo(host, access.ssh, access.privateKey, attempts));
-    return untraced(
+    return withoutStackTrace(
         remote.Command,
         name,
         {

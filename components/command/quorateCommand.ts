@@ -4,7 +4,7 @@ import type { HostConfig } from "../../model/clusterConfig";
 import { storedSsh } from "../../model/hosts";
 import type { ClusterAccess } from "./hostCommand";
 import { rendered, secretFor, secretOutputsIfAnyIs } from "./rendered";
-import { untraced } from "./untraced";
+import { withoutStackTrace } from "./withoutStackTrace";
 
 /**
  * Runs `quorate leave`. The package is resolved by name from the Pulumi program's directory, where the plugin runs
@@ -49,7 +49,7 @@ export function quorateCommand(
             }),
         ),
     );
-    return untraced(
+    return withoutStackTrace(
         local.Command,
         name,
         { [on]: LEAVE, stdin: secretFor(access, hosts, stdin), addPreviousOutputInEnv: false, logging: "stderr" },

@@ -14,10 +14,10 @@ export interface Key {
 function keysOf(schema: JsonSchema): Key[] {
     const keys = new Map<string, Key>();
     for (const { properties = {}, required = [] } of schema.oneOf ?? [schema]) {
-        for (const [path, said] of Object.entries(properties)) {
-            const descriptions = new Set([keys.get(path)?.schema.description, said.description]);
+        for (const [path, property] of Object.entries(properties)) {
+            const descriptions = new Set([keys.get(path)?.schema.description, property.description]);
             const description = [...descriptions].filter(Boolean).join(" ");
-            keys.set(path, { path, isRequired: required.includes(path), schema: { ...said, description } });
+            keys.set(path, { path, isRequired: required.includes(path), schema: { ...property, description } });
         }
     }
     return [...keys.values()];

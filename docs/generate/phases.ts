@@ -15,8 +15,8 @@ import { code, head, table } from "./markdown";
 const HOST = { host: { name: "HOST" }, notes: { read: () => undefined } } as unknown as HostScope<Context>;
 
 function rows(sequence: Sequence<Context>): string[][] {
-    return allSteps(sequence).flatMap((together, index) =>
-        together.map(({ name, purpose, title, undo }) => [
+    return allSteps(sequence).flatMap((group, index) =>
+        group.map(({ name, purpose, title, undo }) => [
             String(index + 1),
             code(name),
             title(HOST),

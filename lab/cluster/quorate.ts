@@ -53,7 +53,7 @@ export async function clusterStatus(): Promise<number> {
 export async function awaitHealthy(deadlineMs: number): Promise<Finished> {
     const deadline = Date.now() + deadlineMs;
     for (;;) {
-        const look = await finish(process.execPath, quorateWords("status"));
+        const look = await finish(process.execPath, quorateArguments("status"));
         if (isHealthy(look) || Date.now() >= deadline) return look;
         throwIfStopping();
         await setTimeout(PAUSE_MS);
@@ -77,7 +77,7 @@ export async function upgradeCluster(options: readonly string[]): Promise<number
 
 /** Whether the cluster runs the release that its stack declares. */
 export async function hasNothingToUpgrade(): Promise<boolean> {
-    const { stdout } = await finish(process.execPath, quorateWords("upgrade", "--dry-run", "--reboot", "never"));
+    const { stdout } = await finish(process.execPath, quorateArguments("upgrade", "--dry-run", "--reboot", "never"));
     return stdout.startsWith("Nothing to upgrade");
 }
 
@@ -102,10 +102,10 @@ export function withDefaults(defaults: readonly string[], options: readonly stri
 
 /** Runs the compiled CLI on the lab's cluster, attached to this terminal. */
 async function quorate(command: string, ...options: readonly string[]): Promise<number> {
-    return runInteractive(process.execPath, quorateWords(command, ...options));
+    return runInteractive(process.execPath, quorateArguments(command, ...options));
 }
 
-function quorateWords(command: string, ...options: readonly string[]): string[] {
+function quorateArguments(command: string, ...options: readonly string[]): string[] {
     const source = existsSync(clusterFilePath())
         ? ["--cluster", clusterFilePath(), ...ownAccess()]
         : ["--outputs", outputsPath(), "--identity", privateKeyPath()];

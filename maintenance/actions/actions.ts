@@ -1,6 +1,6 @@
 import { Duration } from "../../model/duration";
 import { StoredFormatError } from "../../model/storedFormat";
-import { lockedCommand, type RestoreClaim } from "../cluster/restore";
+import { lockedCommand, type RestoreLock } from "../cluster/restore";
 import type { Action } from "../engine/action";
 import { isUnfinished } from "../engine/lock/hostLock";
 import type { RollingAction } from "../rolling/rolling";
@@ -78,7 +78,7 @@ export const HOST_ACTIONS: readonly Action<Context>[] = [
  */
 export function interruptedJob(
     cluster: SshCluster,
-    lock: RestoreClaim,
+    lock: RestoreLock,
     { abort, identities }: { readonly abort: boolean; readonly identities: string | undefined },
 ): Job<Context> {
     const command = lockedCommand(lock);

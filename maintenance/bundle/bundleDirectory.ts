@@ -70,8 +70,8 @@ async function refuseUnlessPossible(directory: string): Promise<void> {
 async function download({ url, sha256 }: BundleFile, work: string): Promise<string> {
     const file = join(work, sha256);
     if (existsSync(file) && (await sha256Of(file)) === sha256) return file;
-    const patience = ["--retry", "3", "--connect-timeout", "15", "--speed-limit", "1000", "--speed-time", "60"];
-    await tool(`cannot download ${url}`, "curl", ["-fsSL", ...patience, "--output", file, url]);
+    const retryOptions = ["--retry", "3", "--connect-timeout", "15", "--speed-limit", "1000", "--speed-time", "60"];
+    await tool(`cannot download ${url}`, "curl", ["-fsSL", ...retryOptions, "--output", file, url]);
     const found = await sha256Of(file);
     if (found !== sha256) throw new Error(`${url} has sha256 ${found}, expected ${sha256}; no bundle was created`);
     return file;

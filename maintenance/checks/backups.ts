@@ -2,7 +2,7 @@ import { parseSchedule, type NextDue } from "../../model/cron";
 import type { BackupSchedule } from "../cluster/components";
 import { valueOf } from "../facts/queryResult";
 import type { Observation } from "../facts/clusterFacts";
-import { ageInWords } from "./ageInWords";
+import { formatAge } from "./formatAge";
 import { problem, warning, type Check, type Finding } from "./check";
 
 /** The last backup of each Velero Schedule is complete and not overdue. Passes if Velero is not installed. */
@@ -38,7 +38,7 @@ function overdue({ namespace, name, schedule, createdAt, completedAt }: BackupSc
     const first = next(since);
     const second = first && next(first);
     if (second === undefined || second > now) return [];
-    const age = ageInWords(now.getTime() - since.getTime());
+    const age = formatAge(now.getTime() - since.getTime());
     return [
         problem({
             subject,

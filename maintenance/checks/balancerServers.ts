@@ -44,7 +44,7 @@ export const balancerServers: Check<SharedFacts> = {
  * The servers of the hosts that go down are still `ready`, so the run will not return a server to rotation that an
  * operator has taken out. Checked before anything is changed.
  */
-export const goingServers: Check<SharedFacts> = {
+export const serversGoingDown: Check<SharedFacts> = {
     name: "going-servers",
     title: "nobody else has taken servers of the hosts that go out of a balancer",
 

@@ -20,7 +20,7 @@ export interface Finding {
 /** The hosts that quorate is about to take down, against which a check is evaluated. */
 export interface PlannedDisruption {
     /** The hosts that would be down at the same time; empty for `quorate status`. */
-    readonly going: readonly string[];
+    readonly goingDown: readonly string[];
     /** The run that takes them down; empty for `quorate status`. */
     readonly runId: string;
     /** They are removed from the cluster, with their etcd members. Otherwise they come back. */
@@ -89,6 +89,6 @@ export function joinWithAnd(names: readonly string[]): string {
 }
 
 /** Whether a host stays up, that is, is not among those that go down. */
-export function staysUp({ going }: PlannedDisruption, host: string): boolean {
-    return !going.includes(host);
+export function staysUp({ goingDown }: PlannedDisruption, host: string): boolean {
+    return !goingDown.includes(host);
 }

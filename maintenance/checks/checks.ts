@@ -5,7 +5,7 @@ import { apiEndpoint } from "./apiEndpoint";
 import { apiServers } from "./apiServers";
 import { automaticReboots } from "./automaticReboots";
 import { backups } from "./backups";
-import { balancerServers, goingServers } from "./balancerServers";
+import { balancerServers, serversGoingDown } from "./balancerServers";
 import { certificates, expiredCertificates } from "./certificateDays";
 import type { Check } from "./check";
 import { clusterDns } from "./clusterDns";
@@ -28,18 +28,18 @@ import { hostsReachable } from "./hostsReachable";
 import { kubeletSettings } from "./kubeletSettings";
 import { leases } from "./leases";
 import { manifestCopies } from "./manifestCopies";
-import { goingNodes, nodes } from "./nodesReady";
+import { nodesGoingDown, nodes } from "./nodesReady";
 import { outOfService } from "./outOfService";
 import { deletedLibraries, packageInstallation } from "./packages";
 import { podStartup } from "./podStartup";
 import { snapshots } from "./snapshotAge";
 import { availabilityGaps } from "./disruption/availabilityGaps";
-import { budgetsTogether, capacity } from "./disruption/capacity";
+import { batchFitsBudgets, capacity } from "./disruption/capacity";
 import { drainedPeers } from "./disruption/drainedPeers";
 import { evictionsAfterCordon, evictionsPermitted, podCaveats, podsCanMove } from "./disruption/evictions";
 import { degradedData, knownFaults, waitsCanEnd } from "./disruption/faults";
 import { replacementsAdmitted } from "./disruption/impact";
-import { ingressProof, oneIngress } from "./disruption/ingress";
+import { ingressCheck, oneIngress } from "./disruption/ingress";
 import { oneMember } from "./disruption/oneMember";
 import { otherRebooters, toleratedRebooters } from "./disruption/rebooters";
 import { rebootNeeds } from "./disruption/rebootNeeds";
@@ -130,20 +130,20 @@ export const PODS: readonly Check<DisruptionFacts>[] = [
 export const DISRUPTION: readonly Check<DisruptionFacts>[] = [
     ...GATE,
     rebootNeeds,
-    goingNodes,
-    goingServers,
+    nodesGoingDown,
+    serversGoingDown,
     evictionsPermitted,
     healthChecks,
     ...PODS,
-    budgetsTogether,
+    batchFitsBudgets,
 ];
 
 /** The checks that can forbid taking hosts down in one batch, although they could go one at a time. */
-export const TOGETHER: readonly Check<DisruptionFacts>[] = [
+export const BATCH_CHECKS: readonly Check<DisruptionFacts>[] = [
     oneMember,
     oneIngress,
     oneStatefulHost,
-    budgetsTogether,
+    batchFitsBudgets,
     capacity,
 ];
 
@@ -153,7 +153,7 @@ export const WARNINGS: readonly Check<DisruptionFacts>[] = [
     knownFaults,
     evictionsAfterCordon,
     podCaveats,
-    ingressProof,
+    ingressCheck,
     unawaitedPods,
     uniqueBalancers,
     availabilityGaps,

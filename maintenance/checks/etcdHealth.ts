@@ -4,7 +4,7 @@ import { isHealthyVoter, type EtcdMemberView, type EtcdView } from "../cluster/e
 import { needsEveryMember } from "../cluster/outages";
 import { remediesFor } from "../distributions/distribution";
 import type { MemberFacts } from "../facts/sharedFacts";
-import { hostInWords } from "./etcdMembers";
+import { describeHost } from "./etcdMembers";
 import { readMemberLog, replaceMember } from "./memberWords";
 import { problem, staysUp, type Check, type Finding, type PlannedDisruption } from "./check";
 import { oneMember } from "./disruption/oneMember";
@@ -80,7 +80,7 @@ function unhealthyMembers(
             .filter(({ host, unhealthy }) => unhealthy !== "" && (host !== "" || view.forGood))
             .map((member) =>
                 problem({
-                    subject: hostInWords(member),
+                    subject: describeHost(member),
                     found: `its etcd member fails a linearizable read (${member.unhealthy})`,
                     expected: "a response within 3 s",
                     next: `${readMemberLog(view.inventory)}${ifLost(member, members, remediesFor(view.inventory))}`,
@@ -109,12 +109,12 @@ function leader({ leader: host }: EtcdView): Finding[] {
 }
 
 function quorum(
-    { going, inventory, allowsDowntime }: MemberFacts & PlannedDisruption,
+    { goingDown, inventory, allowsDowntime }: MemberFacts & PlannedDisruption,
     { voters, inService, out, failed, healthy, needed }: Votes,
 ): Finding[] {
     const names = out.map(({ host }) => host).join(" and ");
     if (allowsDowntime && needsEveryMember(inventory) && failed === undefined) return [];
-    const expected = going.length === 0 ? inService : needed;
+    const expected = goingDown.length === 0 ? inService : needed;
     if (healthy >= expected) return [];
     const without = names && `without ${names}, `;
     return [

@@ -63,7 +63,7 @@ function nonVoterFindings({ inventory }: MemberFacts, member: EtcdMemberView): F
     if (!started) {
         return [
             problem({
-                subject: hostInWords(member),
+                subject: describeHost(member),
                 found: "its etcd member was added but has never started",
                 expected: "a started member",
                 next: `${remedies.finishJoin}, or remove it with ${remedies.removeMember(id)}`,
@@ -73,7 +73,7 @@ function nonVoterFindings({ inventory }: MemberFacts, member: EtcdMemberView): F
     if (!learner) return [];
     return [
         problem({
-            subject: hostInWords(member),
+            subject: describeHost(member),
             found: "its etcd member is a learner",
             expected: "a voter",
             next: `wait until it is in sync, then ${remedies.promoteMember(host)}`,
@@ -82,6 +82,6 @@ function nonVoterFindings({ inventory }: MemberFacts, member: EtcdMemberView): F
 }
 
 /** A member's host, for messages. */
-export function hostInWords({ host, id }: EtcdMemberView): string {
+export function describeHost({ host, id }: EtcdMemberView): string {
     return host || `unknown host of member ${id}`;
 }

@@ -24,13 +24,13 @@ export const nodes: Check<SharedFacts> = {
  * The nodes that go down are Ready, even if they are cordoned. Checked before anything is changed, together with {@link
  * nodes}, which reports missing nodes.
  */
-export const goingNodes: Check<DisruptionFacts> = {
+export const nodesGoingDown: Check<DisruptionFacts> = {
     name: "going-nodes",
     title: "the nodes that go are Ready, cordoned or not",
 
     findings(view) {
         const named = nodesByName(view.nodes);
-        return view.going.flatMap((host) =>
+        return view.goingDown.flatMap((host) =>
             (named.get(host) ?? []).flatMap((node) => notReady(node, view.nodes, view.bootIds[host])),
         );
     },
@@ -41,9 +41,9 @@ export const misdirectedNodes: Check<SharedFacts> = {
     name: "misdirected-nodes",
     title: "SSH reaches no other node in place of one that goes",
 
-    findings({ nodes: live, going, bootIds }) {
+    findings({ nodes: live, goingDown, bootIds }) {
         if (typeof live === "string") return [];
-        return going
+        return goingDown
             .filter((host) => bootIds[host] !== undefined && live.some(({ bootId }) => bootId === bootIds[host]))
             .flatMap((host) => nodesByName(live).get(host) ?? [])
             .flatMap((node) => otherBoot(node, live, bootIds[node.name]));

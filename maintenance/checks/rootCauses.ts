@@ -181,17 +181,17 @@ function isApiOutage(finding: NamedFinding, { facts, apiServers }: View): boolea
 }
 
 /** Whether trouble on these hosts accounts for the lost quorum, which unreachable hosts alone do not. */
-function stopsQuorum(troubled: readonly string[], view: View): boolean {
+function stopsQuorum(failing: readonly string[], view: View): boolean {
     const { hosts, mostReachable } = memberHosts(view);
-    return mostReachable && hosts.some((host) => troubled.includes(host));
+    return mostReachable && hosts.some((host) => failing.includes(host));
 }
 
 /**
  * Whether trouble on these hosts accounts for an API outage: they include every reachable control plane, while most
  * etcd hosts are up.
  */
-function stopsApi(finding: NamedFinding, troubled: readonly string[], view: View): boolean {
+function stopsApi(finding: NamedFinding, failing: readonly string[], view: View): boolean {
     const reachable = Object.keys(view.apiServers).filter((host) => !(host in view.unreachable));
-    const isAll = reachable.length > 0 && reachable.every((host) => troubled.includes(host));
+    const isAll = reachable.length > 0 && reachable.every((host) => failing.includes(host));
     return isAll && memberHosts(view).mostReachable && isApiOutage(finding, view);
 }

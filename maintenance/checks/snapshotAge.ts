@@ -1,7 +1,7 @@
 import { inventoryHosts, type ClusterInventory } from "../../model/inventory";
 import type { Observation } from "../facts/clusterFacts";
 import { newestSnapshots } from "../facts/newestSnapshots";
-import { ageInWords } from "./ageInWords";
+import { formatAge } from "./formatAge";
 import { problem, warning, type Check, type Finding } from "./check";
 
 type Policy = NonNullable<ClusterInventory["snapshotPolicy"]>;
@@ -38,7 +38,7 @@ function timerFindings({ facts }: Observation, host: string, { alarmAgeMs }: Pol
         const found =
             lastCheck === undefined
                 ? "its snapshot timer has not run yet"
-                : `its snapshot timer last ran ${ageInWords(age)} ago`;
+                : `its snapshot timer last ran ${formatAge(age)} ago`;
         const next = "check `systemctl status quorate-snapshot.timer` on the host; `quorate reconcile` starts it";
         return [problem({ subject: host, found, expected, next })];
     }
@@ -60,8 +60,8 @@ function overdue(observation: Observation, { alarmAgeMs }: Policy): Finding[] {
         return [
             problem({
                 subject: place,
-                found: takenAt === null ? "it has no snapshot" : `its newest snapshot is ${ageInWords(age)} old`,
-                expected: `a snapshot from the last ${ageInWords(alarmAgeMs)}`,
+                found: takenAt === null ? "it has no snapshot" : `its newest snapshot is ${formatAge(age)} old`,
+                expected: `a snapshot from the last ${formatAge(alarmAgeMs)}`,
                 next: "run `quorate snapshot create`, which reports the cause",
             }),
         ];

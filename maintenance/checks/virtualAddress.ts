@@ -16,9 +16,9 @@ export const virtualAddress: Check<SharedFacts> = {
 
 function owner({ inventory, addressOwners, unreachable }: SharedFacts): Finding[] {
     const vip = vipOf(inventory);
-    const isNobody = addressOwners.length === 0;
+    const hasNoOwner = addressOwners.length === 0;
     // An unreachable host may hold it.
-    const mayBeElsewhere = isNobody && vip?.candidates.some((host) => host in unreachable);
+    const mayBeElsewhere = hasNoOwner && vip?.candidates.some((host) => host in unreachable);
     if (vip === undefined || addressOwners.length === 1 || mayBeElsewhere) return [];
     const drained = (inventory.drained ?? [])
         .filter(({ duties }) => duties.some((duty) => duty === vip.words.candidate))
@@ -26,9 +26,9 @@ function owner({ inventory, addressOwners, unreachable }: SharedFacts): Finding[
     return [
         problem({
             subject: `address ${inventory.endpoint.address}`,
-            found: isNobody ? `no ${vip.words.candidate} owns it` : `${addressOwners.join(" and ")} own it at once`,
+            found: hasNoOwner ? `no ${vip.words.candidate} owns it` : `${addressOwners.join(" and ")} own it at once`,
             expected: "one owner",
-            next: isNobody ? `${drained.join("")}${vip.words.withoutOwner}` : vip.words.withTwoOwners,
+            next: hasNoOwner ? `${drained.join("")}${vip.words.withoutOwner}` : vip.words.withTwoOwners,
         }),
     ];
 }
@@ -38,12 +38,12 @@ function obstacles({
     inventory,
     addressOwners,
     vipObstacles = [],
-    going,
+    goingDown,
     runId,
 }: SharedFacts & PlannedDisruption): Finding[] {
-    if (addressOwners.some((host) => going.includes(host)))
+    if (addressOwners.some((host) => goingDown.includes(host)))
         return vipObstacles.map(({ found, next }) => blocker(found, next));
-    if (runId !== "" || going.length > 0) return [];
+    if (runId !== "" || goingDown.length > 0) return [];
     return vipObstacles.map((each) =>
         warning({ ...each, subject: `address ${inventory.endpoint.address}`, expected: "" }),
     );

@@ -3,18 +3,18 @@ import type { Duration } from "../../model/duration";
 import type { MemberDisk } from "./etcd";
 import type { HostReleases } from "./releases";
 import type { Report } from "./report";
-import type { RestoreClaim } from "./restore";
+import type { RestoreLock } from "./restore";
 import type { SnapshotCheck } from "./snapshots";
 
 /** The result of a verification that sends several consecutive real requests through a host. */
-export interface Proof {
+export interface CheckResult {
     readonly passed: boolean;
     /** The last observation, for the progress display. */
     readonly seen: string;
     /** Each part that has failed, such as a port, with its description. By default the check has only one part. */
     readonly failures?: Readonly<Record<string, string>>;
     /** Why a pass is inconclusive; missing if it is conclusive. */
-    readonly doubt?: string;
+    readonly whyInconclusive?: string;
 }
 
 /** What a host could reach on the pod network. Stored in journals. */
@@ -27,7 +27,7 @@ export interface Reachable {
     readonly dns: boolean;
 }
 
-/** A route that `ingressProof` requests. */
+/** A route that `ingressCheck` requests. */
 export interface IngressRoute {
     readonly hostHeader?: string | undefined;
     /** Starts with a slash. */
@@ -100,18 +100,18 @@ export interface HostReadings {
     /** The `pulumi up` step that is running on the host; empty if there is none. */
     stepUnderWay(host: string): Promise<string>;
     /** The lock of a restore or another change to etcd. @throws StoredFormatError for one that cannot be read */
-    hostLock(host: string): Promise<RestoreClaim | undefined>;
+    hostLock(host: string): Promise<RestoreLock | undefined>;
     /** Why a control plane's API server is not ready, checked on the host itself; empty if it is ready. */
     unreadyApiServer(host: string): Promise<string>;
-    /** Which of the targets of `podNetworkProof` respond now. */
+    /** Which of the targets of `podNetworkCheck` respond now. */
     reachable(host: string): Promise<Reachable>;
     /**
      * Verifies that a known route responds through this host's ingress controller, several times in a row (TRAPS 63).
      */
-    ingressProof(host: string, down?: readonly ServerName[]): Promise<Proof>;
-    /** The servers that `ingressProof` would verify, and that accept no connection. */
+    ingressCheck(host: string, down?: readonly ServerName[]): Promise<CheckResult>;
+    /** The servers that `ingressCheck` would verify, and that accept no connection. */
     closedIngress(): Promise<readonly ServerName[]>;
-    /** Why `ingressProof` would be inconclusive; empty if it would not. */
+    /** Why `ingressCheck` would be inconclusive; empty if it would not. */
     whyIngressInconclusive(): Promise<string>;
 }
 
@@ -143,7 +143,7 @@ export interface HostChanges {
      * @param before only what was reachable then, and still exists, is required
      * @param isTrial before a run: prefers a running pod to a probe pod, and leaves none behind
      */
-    podNetworkProof(host: string, before?: Reachable, isTrial?: boolean): Promise<Proof>;
+    podNetworkCheck(host: string, before?: Reachable, isTrial?: boolean): Promise<CheckResult>;
     /**
      * Stops kubelet, then stops the API server gracefully, with its shutdown delay (TRAPS 66). Both start again at the
      * next boot, or after 10 minutes without one, even if quorate has died.

@@ -46,7 +46,7 @@ export interface NodePreview {
     /** The images of the manifests that change. */
     readonly images: readonly string[];
     readonly changesEtcd: boolean;
-    readonly objections: readonly string[];
+    readonly blockers: readonly string[];
     readonly warnings: readonly string[];
 }
 

@@ -75,7 +75,7 @@ export interface NodeView extends NodeFacts {
     /** The sum of its pods' requests; infinite if the pods were not read. */
     readonly requested: Resources;
     /** How many more pods it can take before its pod limit; 0 if the pods were not read. */
-    readonly podRoom: number;
+    readonly freePodSlots: number;
 }
 
 /**

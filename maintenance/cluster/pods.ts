@@ -140,7 +140,7 @@ export interface PodObstacle {
     readonly pod: string;
     readonly node: string;
     /** True if a drain would time out on it. Otherwise the eviction succeeds, and this is only a warning. */
-    readonly isLasting: boolean;
+    readonly isPermanent: boolean;
     /** The pod can run only on its node, and returns there after the uncordon. */
     readonly isBound?: true;
     /** It has a volume that no other node can reach. */

@@ -38,24 +38,24 @@ export interface Recovery {
      */
     lastEntry(host: string): Promise<LogEntry | undefined>;
     /** Starts a member that an interrupted command has stopped, unless it restarts by itself. Returns immediately. */
-    wake(host: string): Promise<void>;
+    startStopped(host: string): Promise<void>;
     /**
      * Saves the binary that will read the member's data later. The member must be running, or have run before.
      * @param id the recovery's ID
      */
-    keepProgram(host: string, id: string): Promise<void>;
+    saveBinary(host: string, id: string): Promise<void>;
     /**
      * Builds the data directory of a single-member cluster from all of this member's data. The member must be stopped.
      * @throws RemoteError with `mustBeIntact`, if that data has the alarm CORRUPT for this member
      */
     makeData(host: string, id: string, report: Report, how?: { readonly mustBeIntact: boolean }): Promise<void>;
     /** External etcd: the etcd hosts in this control plane's `--etcd-servers`. */
-    askedBy(host: string): Promise<readonly string[]>;
+    etcdServers(host: string): Promise<readonly string[]>;
     /** Sets `--etcd-servers` to these members. The API server restarts if its kubelet is running. */
-    askOnly(host: string, members: readonly string[]): Promise<void>;
+    setEtcdServers(host: string, members: readonly string[]): Promise<void>;
     /**
      * Removes all API servers except those on `hosts` from the API's endpoints.
      * @param host the host whose etcd member makes the change
      */
-    forgetOthers(host: string, hosts: readonly string[]): Promise<void>;
+    removeOtherApiServers(host: string, hosts: readonly string[]): Promise<void>;
 }

@@ -7,11 +7,11 @@ import type { CertificateControl } from "./certificates";
 import type { DrainRecord } from "./drains";
 import type { DriftControl } from "./drift";
 import type { EtcdControl } from "./etcd";
-import type { EtcdUpkeep } from "./etcdUpkeep";
+import type { EtcdMaintenance } from "./etcdMaintenance";
 import type { MembershipChanges, MembershipReadings } from "./membership";
 import type { Recovery } from "./recovery";
 import type { Replacement } from "./replacement";
-import type { RestoreChanges, RestoreClaim, RestoreReadings, RestoreTraces } from "./restore";
+import type { RestoreChanges, RestoreLock, RestoreReadings, StoredRestoreState } from "./restore";
 import type { RunLease } from "./runStore";
 import type { Snapshots } from "./snapshots";
 
@@ -20,7 +20,7 @@ export interface RecoveryPorts {
     readonly clock: Clock;
     readonly etcd: EtcdControl;
     readonly membership: MembershipReadings & MembershipChanges;
-    readonly upkeep: EtcdUpkeep;
+    readonly etcdMaintenance: EtcdMaintenance;
     readonly restore: RestoreReadings & RestoreChanges;
     readonly replacement: Replacement;
     readonly recovery: Recovery;
@@ -53,7 +53,7 @@ export interface MemberStatus {
 
 /** Each control plane and etcd host is in one of the two maps. */
 export interface Survey {
-    readonly traces: ReadonlyMap<string, RestoreTraces>;
+    readonly storedState: ReadonlyMap<string, StoredRestoreState>;
     readonly failures: ReadonlyMap<string, unknown>;
 }
 
@@ -73,8 +73,8 @@ export function serverHosts({ hosts }: Pick<ClusterInventory, "hosts">): string[
 /** The host locks on those hosts that respond. @throws StoredFormatError for one that cannot be read: it is still a lock */
 export async function hostLocks<Host>(
     hosts: readonly Host[],
-    read: (host: Host) => Promise<RestoreClaim | undefined>,
-): Promise<RestoreClaim[]> {
+    read: (host: Host) => Promise<RestoreLock | undefined>,
+): Promise<RestoreLock[]> {
     const unlessUnreadable = (error: unknown): undefined => {
         if (error instanceof StoredFormatError) throw error;
     };

@@ -1,5 +1,5 @@
 /** The progress of an etcd member's replacement, as recorded on its host. */
-export interface ReplacementTraces {
+export interface StoredReplacementState {
     /** The old data has been moved aside, and nothing starts the old member any more. */
     readonly aside: boolean;
     /** A new member may start. */
@@ -9,11 +9,11 @@ export interface ReplacementTraces {
 /** The steps that replace an etcd member on its host. Each can be repeated after an interruption at any point. */
 export interface Replacement {
     /** @param id the replacement's ID */
-    traces(host: string, id: string): Promise<ReplacementTraces>;
+    storedState(host: string, id: string): Promise<StoredReplacementState>;
     /** @throws Error if the disk lacks space for a new member in addition to the old member's data */
-    checkRoom(host: string): Promise<void>;
+    checkDiskSpace(host: string): Promise<void>;
     /** Moves a stopped member's data to `replaced-ID` in its data directory. */
-    layAside(host: string, id: string): Promise<void>;
+    setDataAside(host: string, id: string): Promise<void>;
     /** Starts a new member without data. @param members all members, in the format of `--initial-cluster` */
     begin(host: string, members: string): Promise<void>;
     /** On another installer's host: once the learner has caught up, leaves it to that installer's own configuration. */

@@ -5,7 +5,7 @@ import type { SnapshotManifest, SnapshotPlace } from "./snapshots";
  * The host lock of a restore. Every control plane stores the same lock, because the API and its Lease are down
  * meanwhile.
  */
-export interface RestoreClaim {
+export interface RestoreLock {
     /** The restore's ID, which names its data directories: `restored-ID` and `before-ID`. */
     readonly id: string;
     /** The snapshot's name. For any other change to etcd's data, the whole command, `quorate ...`. */
@@ -17,7 +17,7 @@ export interface RestoreClaim {
 }
 
 /** The command that holds a host lock. */
-export function lockedCommand({ snapshot }: Pick<RestoreClaim, "snapshot">): string {
+export function lockedCommand({ snapshot }: Pick<RestoreLock, "snapshot">): string {
     return snapshot.startsWith("quorate ") ? snapshot : `quorate restore ${snapshot}`;
 }
 
@@ -27,9 +27,9 @@ export function storedCommand(command: string): string {
 }
 
 /** The on-host state of current and past restores on a control plane. */
-export interface RestoreTraces {
+export interface StoredRestoreState {
     /** The host lock of the restore that is in progress. */
-    readonly claim: RestoreClaim | undefined;
+    readonly claim: RestoreLock | undefined;
     /** IDs of the restores whose data directory was built but not activated. */
     readonly made: readonly string[];
     /** IDs of the restores that have kept the previous data directory, the newest last. */
@@ -73,7 +73,7 @@ export interface RestoredState {
 }
 
 export interface RestoreReadings {
-    traces(host: string): Promise<RestoreTraces>;
+    storedState(host: string): Promise<StoredRestoreState>;
     /**
      * Compares etcd with a revision. The control plane queries its own member, or an external one.
      * @throws RemoteError if the member does not respond
@@ -88,11 +88,11 @@ export interface RestoreReadings {
 /** The additional steps for restoring the snapshot of another cluster, which had other keys and other hosts. */
 export interface AdoptionChanges {
     /** Saves this cluster's own objects from etcd, before the other cluster's state replaces them. */
-    keepOwn(host: string, id: string): Promise<void>;
+    saveOwnObjects(host: string, id: string): Promise<void>;
     /** External etcd: gives a stopped API server the staged keys, and keeps it stopped until `start`. */
     installKeys(host: string, id: string): Promise<void>;
-    /** Writes the objects that `keepOwn` saved on that host into the restored state, before an API server reads it. */
-    adoptOwn(host: string, id: string, revision: number): Promise<void>;
+    /** Writes the objects that `saveOwnObjects` saved on that host into the restored state, before an API server reads it. */
+    writeOwnObjects(host: string, id: string, revision: number): Promise<void>;
     /** Re-encrypts the Secrets and reissues the tokens that depend on the other cluster's keys. */
     renewSecrets(host: string, revision: number): Promise<void>;
     /** Waits for the new service account tokens. @returns the Secrets that still have none, as `namespace/name` */
@@ -100,7 +100,7 @@ export interface AdoptionChanges {
     /** Stops the host's API server, but not its etcd member. */
     stopServer(host: string, report: Report): Promise<void>;
     /** Removes the other cluster's keys from a stopped API server. */
-    forgetKeys(host: string): Promise<void>;
+    removeKeys(host: string): Promise<void>;
 }
 
 /** The steps of a restore on one control plane. Each can be repeated after an interruption at any point. */
@@ -109,8 +109,8 @@ export interface RestoreChanges extends AdoptionChanges {
      * Tries to take the host lock, and returns the lock that the host then has.
      * @param instead a lock that may be taken over
      */
-    claim(host: string, claim: RestoreClaim, instead?: RestoreClaim): Promise<RestoreClaim>;
-    release(host: string, claim: RestoreClaim): Promise<void>;
+    claim(host: string, claim: RestoreLock, instead?: RestoreLock): Promise<RestoreLock>;
+    release(host: string, claim: RestoreLock): Promise<void>;
     /** Sets `isDrained`, which lasts until the lock is released. */
     markDrained(host: string, isDrained: boolean): Promise<void>;
     /** Saves the labels and taints of all nodes before the restore `id`. */
@@ -133,7 +133,7 @@ export interface RestoreChanges extends AdoptionChanges {
      * Rolls back `makeData` and `exchangeData`, even if the swap never happened. A member that is then without data is
      * kept from starting.
      */
-    giveDataBack(host: string, id: string): Promise<void>;
+    rollBackData(host: string, id: string): Promise<void>;
     /** Starts the members on their new data, and clears the alarms that came with it. Does not wait for API servers. */
     startEtcd(hosts: readonly string[], report: Report): Promise<void>;
     /** Starts the host's API server and waits until it is ready, which needs etcd's quorum. */

@@ -1,4 +1,4 @@
-import type { RestoreTraces } from "./restore";
+import type { StoredRestoreState } from "./restore";
 
 /** Higher than any cluster's average write rate. */
 const REVISIONS_PER_SECOND = 10_000;
@@ -14,7 +14,7 @@ interface ClusterHistory {
 }
 
 /** The IDs of the restores and recoveries that have left data on a host. */
-export function restoreIdsOf({ made, kept }: Pick<RestoreTraces, "made" | "kept">): string[] {
+export function restoreIdsOf({ made, kept }: Pick<StoredRestoreState, "made" | "kept">): string[] {
     return [...made, ...kept];
 }
 

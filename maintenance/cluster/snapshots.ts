@@ -137,7 +137,7 @@ export interface Snapshots {
     /** The SHA-256 of the encrypted file, as read back from its location. */
     checksum(place: SnapshotPlace, snapshot: SnapshotManifest, report: Report): Promise<string>;
     /** The retention decision for each snapshot of this cluster in a location. */
-    judged(place: SnapshotPlace): Promise<readonly RetentionDecision[]>;
+    retentionDecisions(place: SnapshotPlace): Promise<readonly RetentionDecision[]>;
     /** Removes what the policy does not keep. */
     prune(place: SnapshotPlace): Promise<void>;
     /**

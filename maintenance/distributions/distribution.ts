@@ -39,7 +39,7 @@ export interface Distribution {
         /** Prints a control plane's Kubernetes version while its API server may be down. */
         readonly versionScript: string;
         /** Why no snapshot is restored from or to another cluster. */
-        readonly otherClusterObjections: readonly string[];
+        readonly otherClusterBlockers: readonly string[];
         /** @throws RefusedError if the members' data cannot be replaced safely */
         require(inventory: ClusterInventory): void;
     };

@@ -32,7 +32,7 @@ export const KUBEADM: Distribution = {
     // The certificate may have only the endpoint's name, which may resolve only on the nodes.
     endpointNames: ({ address, name }) => [name ?? address],
     snapshots: { areInstalled: false, require() {}, call: snapshotCall },
-    restore: { versionScript: SHOW_API_VERSION, otherClusterObjections: [ONLY_SAME_CLUSTER], require: requireStacked },
+    restore: { versionScript: SHOW_API_VERSION, otherClusterBlockers: [ONLY_SAME_CLUSTER], require: requireStacked },
 };
 
 function snapshotCall(words: readonly string[], inventory: ClusterInventory, host: InventoryHost): string {

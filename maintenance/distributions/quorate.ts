@@ -23,7 +23,7 @@ export const QUORATE: Distribution = {
         require: requirePolicy,
         call: (words, inventory) => snapshotCall(words, inventory),
     },
-    restore: { versionScript: "kubeadm version -o short", otherClusterObjections: [], require() {} },
+    restore: { versionScript: "kubeadm version -o short", otherClusterBlockers: [], require() {} },
 };
 
 function requirePolicy({ snapshotPolicy, clusterName }: ClusterInventory): void {

@@ -66,7 +66,7 @@ export async function diagnose(
         ...(dns ? [{ subject: dnsSubject(cluster), ...dns, affects: [] }] : []),
         ...pods.filter((pod) => !isSystem(pod)),
         ...uncreatedPods(cluster).filter(
-            ({ subject }) => !focus || (focus.kind === "service" && isBeside(subject, scope)),
+            ({ subject }) => !focus || (focus.kind === "service" && isExternal(subject, scope)),
         ),
         ...services.flat(),
     ];
@@ -78,7 +78,7 @@ export async function diagnose(
     return [...symptoms, ...(cluster.apiError === "" ? [] : [apiDiagnosis(cluster)]), ...latent];
 }
 
-function isBeside(subject: string, [service = ""]: readonly string[] = []): boolean {
+function isExternal(subject: string, [service = ""]: readonly string[] = []): boolean {
     const namespaceOf = (text: string) => text.split(/[ /]/)[1];
     return namespaceOf(subject) === namespaceOf(service);
 }
@@ -139,7 +139,7 @@ async function podDiagnoses(
     const eventsByUid = groupBy(events, ({ involvedObject }) => involvedObject.uid ?? "");
     const ofClaims = events.filter(({ involvedObject }) => involvedObject.kind === "PersistentVolumeClaim");
     const claimEventsByNamespace = groupBy(ofClaims, ({ involvedObject }) => involvedObject.namespace ?? "");
-    const sick = pods.flatMap((pod) => {
+    const unhealthy = pods.flatMap((pod) => {
         const subject = subjectOf("pod", pod);
         if (scope?.includes(subject) === false) return [];
         const shutdown = nodeShutdownCause(pod, cluster);
@@ -157,7 +157,7 @@ async function podDiagnoses(
         host.affects.push(subject);
         return [];
     });
-    const groups = groupBy(sick, ({ subject, cause, group }) => `${cause.rule} ${group ?? subject}`);
+    const groups = groupBy(unhealthy, ({ subject, cause, group }) => `${cause.rule} ${group ?? subject}`);
     const diagnoses = [...groups.values()].map(async ([first, ...others], index) => {
         if (first === undefined) return [];
         const { container, ...cause } = first.cause;

@@ -18,7 +18,7 @@ import type { Examination, HostState } from "./examination";
 import { podNetworkCause } from "./podNetwork";
 
 /** One host that could be examined. */
-interface Patient {
+interface ExaminedHost {
     readonly host: InventoryHost;
     readonly node: V1Node | undefined;
     readonly state: HostState;
@@ -26,7 +26,7 @@ interface Patient {
     lines(key: string): readonly string[];
 }
 
-type Rule = (patient: Patient) => Cause | undefined;
+type Rule = (examined: ExaminedHost) => Cause | undefined;
 
 /** Above it, kubelet evicts pods (`nodefs.available<10%`). */
 const FULL_PERCENT = 90;
@@ -135,9 +135,9 @@ function unresponsive(key: string, unit: string, query: string): Rule {
               };
 }
 
-const runtimeUnresponsive: Rule = (patient) => {
-    const layout = layoutOf(patient.host);
-    return unresponsive("runtime", layout.runtimeUnit, runtimeQuery(layout).join(" "))(patient);
+const runtimeUnresponsive: Rule = (examined) => {
+    const layout = layoutOf(examined.host);
+    return unresponsive("runtime", layout.runtimeUnit, runtimeQuery(layout).join(" "))(examined);
 };
 
 const apiUnreachable: Rule = ({ host, lines, cluster }) => {
@@ -306,8 +306,8 @@ export function hostCause(host: InventoryHost, cluster: Examination): Cause | un
         const next = `check its power, its console and the network to ${dialAddress(host)}${timeoutAdvice(state)}`;
         return { rule: "host-unreachable", cause: "the host is unreachable over SSH", evidence: [state], next };
     }
-    const patient = { host, node, state, cluster, lines: (key: string) => state.lines[key] ?? [] };
-    return RULES.reduce<Cause | undefined>((found, rule) => found ?? rule(patient), undefined);
+    const examined = { host, node, state, cluster, lines: (key: string) => state.lines[key] ?? [] };
+    return RULES.reduce<Cause | undefined>((found, rule) => found ?? rule(examined), undefined);
 }
 
 /** Whether no node that could be examined resolves a name. */

@@ -19,7 +19,7 @@ export type PodCause = Cause & { readonly container?: string };
 type Rule = (podCase: PodCase) => PodCause | undefined;
 
 /** Seconds after which a pod that is still starting, unready or terminating counts as stuck. */
-const PATIENCE = { terminating: 10, unready: 30, starting: 120 };
+const GRACE_SECONDS = { terminating: 10, unready: 30, starting: 120 };
 
 const secondsSince = (time: Date | undefined, now: number) => (now - new Date(time ?? now).getTime()) / 1000;
 const describe = (pod: V1Pod) => kubectl(pod, `describe pod ${pod.metadata?.name}`);
@@ -38,7 +38,7 @@ const terminating: Rule = (podCase) => {
     const { deletionTimestamp, finalizers = [], name } = pod.metadata ?? {};
     // That time is the end of its grace period.
     const late = Math.round(secondsSince(deletionTimestamp, now));
-    if (late < PATIENCE.terminating) return undefined;
+    if (late < GRACE_SECONDS.terminating) return undefined;
     const evidence = [`its grace period ended ${late} s ago`, ...eventsLike(podCase, /^Failed(KillPod|PreStopHook)/)];
     if (finalizers.length === 0 || statuses(pod).some(({ state }) => state?.running)) {
         const next = `on ${pod.spec?.nodeName}, run \`journalctl -u kubelet --grep ${pod.metadata?.uid}\``;
@@ -118,7 +118,7 @@ const unscheduled: Rule = ({ pod, now }) => {
     const condition = pod.status?.conditions?.find(({ type }) => type === "PodScheduled");
     if (condition?.reason === "SchedulingGated") return undefined;
     if (condition === undefined) {
-        if (secondsSince(pod.metadata?.creationTimestamp, now) < PATIENCE.unready) return undefined;
+        if (secondsSince(pod.metadata?.creationTimestamp, now) < GRACE_SECONDS.unready) return undefined;
         const cause = `no scheduler named ${pod.spec?.schedulerName} is running`;
         const next = "check its schedulerName, and run `kubectl -n kube-system get lease kube-scheduler`";
         return { rule: "no-scheduler", cause, evidence: ["it has no PodScheduled condition"], next };
@@ -181,7 +181,9 @@ const notStarted: Rule = (podCase) => {
 function lastCrash({ ready, restartCount, state, lastState }: V1ContainerStatus, now: number) {
     const last = state?.terminated ?? lastState?.terminated;
     if (last === undefined || last.reason === "Unknown" || state?.terminated?.exitCode === 0) return undefined;
-    return !ready || (restartCount >= 2 && secondsSince(last.finishedAt, now) < PATIENCE.unready) ? last : undefined;
+    return !ready || (restartCount >= 2 && secondsSince(last.finishedAt, now) < GRACE_SECONDS.unready)
+        ? last
+        : undefined;
 }
 
 const crashing: Rule = (podCase) => {
@@ -226,7 +228,7 @@ const unready: Rule = (podCase) => {
     if (ready?.status !== "False" || pod.metadata?.deletionTimestamp) return undefined;
     const seconds = Math.round(secondsSince(ready.lastTransitionTime, now));
     const probe = eventsLike(podCase, /^Unhealthy$/, /^(Readiness|Startup)/);
-    if (seconds < (probe.length > 0 ? PATIENCE.unready : PATIENCE.starting)) return undefined;
+    if (seconds < (probe.length > 0 ? GRACE_SECONDS.unready : GRACE_SECONDS.starting)) return undefined;
     const evidence = [
         `not ready for ${seconds} s: ${ready.message}`,
         ...(probe.length > 0 ? probe : eventsLike(podCase, /./)),

@@ -83,9 +83,9 @@ function blockingBudgets(facts: WorkloadFacts): WorkloadFinding[] {
     return byWorkload("blocking-budget", "blocks-drain", found);
 }
 
-function immovablePods(facts: WorkloadFacts, going: readonly string[]): WorkloadFinding[] {
+function immovablePods(facts: WorkloadFacts, goingDown: readonly string[]): WorkloadFinding[] {
     const pods = new Map(facts.pods.map((pod) => [`${pod.namespace}/${pod.name}`, pod]));
-    const found = decisiveObstacles({ ...facts, going, runId: "" }).map(({ pod: key, node, why, next }) => {
+    const found = decisiveObstacles({ ...facts, goingDown, runId: "" }).map(({ pod: key, node, why, next }) => {
         const [namespace = "", name = ""] = key.split("/");
         // A finished pod that a finalizer holds is not among the pods to evict.
         return { pod: pods.get(key) ?? { namespace, name, node, owner: "" }, detail: why, fix: next };
@@ -97,7 +97,7 @@ function immovablePods(facts: WorkloadFacts, going: readonly string[]): Workload
 function lackOfCapacity(facts: WorkloadFacts): WorkloadFinding[] {
     if (facts.namespace !== undefined || facts.nodes.length < 2) return [];
     return facts.nodes.flatMap(({ name }) =>
-        capacity.findings({ ...facts, going: [name], runId: "" }).map(({ found, next }) => ({
+        capacity.findings({ ...facts, goingDown: [name], runId: "" }).map(({ found, next }) => ({
             check: capacity.name,
             effect: "blocks-drain" as const,
             namespace: "",

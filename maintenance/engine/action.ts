@@ -73,13 +73,13 @@ export interface Scheduler<C extends Context = RollingContext> {
 /** How `quorate abort` releases a cluster although a host fails again in a phase in which it has already failed. */
 export interface StuckHosts<C extends Context = RollingContext> {
     /** The scope for repeating that phase, with shorter timeouts. */
-    hurry(scope: HostScope<C>): HostScope<C>;
+    withShortTimeouts(scope: HostScope<C>): HostScope<C>;
     /** Leaves the host as it is, in a state that later runs respect. Returns what the operator has to do. */
     abandon(scope: HostScope<C>, phase: string): Promise<string>;
 }
 
 /** What all hosts of a run share. */
-export type TurnContext<C extends Context = RollingContext> = C & {
+export type HostRunContext<C extends Context = RollingContext> = C & {
     readonly runId: string;
     readonly journal: Journal;
     readonly reporter: RunReporter;
@@ -92,7 +92,7 @@ export type TurnContext<C extends Context = RollingContext> = C & {
 };
 
 /** A run of a plan. If the run is resumed, the journal has its progress. */
-export type PlanRun<C extends Context = RollingContext> = TurnContext<C> & {
+export type PlanRun<C extends Context = RollingContext> = HostRunContext<C> & {
     readonly plan: Plan;
     readonly journal: Journal & Partial<Pick<MirroredJournal, "settle">>;
     /** No host starts outside this window. */
@@ -100,7 +100,7 @@ export type PlanRun<C extends Context = RollingContext> = TurnContext<C> & {
     /** Called when the cluster is ready for the next hosts, and no host is in progress. */
     readonly beforeHosts?: () => Promise<void>;
     /** Why no further host may start: the error budget, or the supervisor of an unattended run. */
-    readonly objection?: () => Promise<Stopped | undefined>;
+    readonly stopReason?: () => Promise<Stopped | undefined>;
 };
 
 /** Why a run has stopped early: a host was rolled back, or the next one was not started. */
@@ -114,8 +114,8 @@ export interface Stopped {
 
 /** The result of a run that has no host in progress. */
 export type RunOutcome =
-    /** `unwell` says why the cluster is unhealthy afterwards; empty if it is healthy. */
-    | { readonly kind: "finished"; readonly skipped: readonly string[]; readonly unwell: string }
+    /** `unhealthy` says why the cluster is unhealthy afterwards; empty if it is healthy. */
+    | { readonly kind: "finished"; readonly skipped: readonly string[]; readonly unhealthy: string }
     /** `left` are the hosts that were not changed. */
     | (Stopped & { readonly left: readonly string[] });
 

@@ -11,7 +11,7 @@ import type { RequestCounts } from "../probe/requestCounts";
 import { type Action, type Guard, type PlanRun, RESUME, type RunOutcome } from "./action";
 import { currentOutages } from "./downtime";
 import { budgetAdvice, stopForBudget } from "./errorBudget";
-import { TurnFailed } from "./hostTurn";
+import { HostRunFailed } from "./hostRun";
 import type { JournalFile } from "./journal/journalFile";
 import { hostsIn, runState } from "./journal/runState";
 import { nodeEventReporter } from "./nodeEvents";
@@ -70,7 +70,7 @@ export function executePlan<C extends Context>(execution: Execution<C>): Promise
         if (outcome.kind === "failed") supervisor?.fail(run.runId, outcome.why);
         const summary = run.action.summary?.(outcome);
         if (outcome.kind === "finished")
-            return { state: "finished", text: summary ?? "", exitCode: outcome.unwell ? EXIT.unhealthy : EXIT.ok };
+            return { state: "finished", text: summary ?? "", exitCode: outcome.unhealthy ? EXIT.unhealthy : EXIT.ok };
         const state = outcome.kind === "refused" ? "refused" : "stopped";
         const error = summary === undefined ? outcome.cause : undefined;
         const text = error ? "" : (summary ?? outcome.why);
@@ -134,13 +134,13 @@ async function execute<C extends Context>(
         prober = await startProber(execution, run);
         prober?.onCounts?.((latest) => display.counts((counts = latest)));
     };
-    const objection = async () => (await stopForBudget(run, prober, session)) ?? supervisor?.objection();
+    const stopReason = async () => (await stopForBudget(run, prober, session)) ?? supervisor?.stopReason();
     try {
         await measure();
         const started = `run ${runId} on ${inventory.clusterName}${folder ? `, in ${folder}` : ""}`;
         reporter.line(started);
         await notifier?.started(runId, started, reporter.warn);
-        ended = await work({ ...run, beforeHosts: measure, objection });
+        ended = await work({ ...run, beforeHosts: measure, stopReason });
         const failure = supervisor && failedChange(run);
         if (failure) supervisor.fail(runId, failure);
         await lock.release();
@@ -148,7 +148,7 @@ async function execute<C extends Context>(
         if (ended.text !== "") reporter.line(ended.text);
         recordEnd(execution, ended.state, ended.error ? "" : ended.text || `the ${action.noun} has finished`, measured);
     } catch (error) {
-        if (error instanceof TurnFailed) supervisor?.fail(runId, errorLine(error));
+        if (error instanceof HostRunFailed) supervisor?.fail(runId, errorLine(error));
         measured = await prober?.stop();
         recordEnd(execution, "stopped", "", measured);
         if (isRolling && !(error instanceof LockLostError)) reporter.line(errorLine(error));
@@ -226,14 +226,14 @@ function withAdvice<C extends Context>(error: unknown, run: PlanRun<C>, next: st
     const isOver = error instanceof LockLostError || journal.entries.at(-1)?.kind === "end";
     if (isOver || action.resumeCommand !== RESUME) return error;
     const unlock = `release the lock with \`quorate unlock --run ${runId}\``;
-    const subjects = error instanceof TurnFailed ? [error.host] : hostsIn(journal.entries, ["away", "back"]);
+    const subjects = error instanceof HostRunFailed ? [error.host] : hostsIn(journal.entries, ["away", "back"]);
     const stuck = subjects.filter((subject) => plannedHosts(plan).includes(subject)).join(", ");
     const advice =
         action.journal === undefined || stuck === ""
             ? `fix the cause, then run ${next}; if a host is permanently lost, ${unlock}`
             : `fix ${stuck}, then run ${next}; if ${stuck} is permanently lost, first ${remediesFor(inventory).removeHost}, or ${unlock} and roll back the rest by hand`;
     const stopped = `the run has stopped and keeps its lock: ${advice}`;
-    if (action.journal === undefined && error instanceof TurnFailed && error.cause instanceof RefusedError)
+    if (action.journal === undefined && error instanceof HostRunFailed && error.cause instanceof RefusedError)
         return new RefusedError(action.noun, error.cause.seen, stopped);
     return new Error(`${errorLine(error)}; ${stopped}`, { cause: error });
 }

@@ -262,16 +262,20 @@ export function hostJob<Settings>(
 const CLEAN_UP = { lockstep: true, away: [], change: undrainApiServers, back: [] } as const;
 
 /** Comes first when the lock is taken over from a defragmentation, whose marker would be released with it. */
-function cleanUpSteps({ replaced, traces }: LockState): Step[] {
+function cleanUpSteps({ replaced, storedState }: LockState): Step[] {
     const isNeeded =
-        replaced.some((lock) => !isUnfinished(lock)) || [...traces.values()].some((each) => each.isDrained);
-    return isNeeded ? [{ sequence: "clean-up", hosts: [...traces.keys()], mode: "finish" }] : [];
+        replaced.some((lock) => !isUnfinished(lock)) || [...storedState.values()].some((each) => each.isDrained);
+    return isNeeded ? [{ sequence: "clean-up", hosts: [...storedState.keys()], mode: "finish" }] : [];
 }
 
 /** Any two majorities share a host, where the second lock fails. */
-function reachableMajority(subject: string, inventory: ClusterInventory, { traces, failures }: LockState): string[] {
+function reachableMajority(
+    subject: string,
+    inventory: ClusterInventory,
+    { storedState, failures }: LockState,
+): string[] {
     const members = inventory.etcd.members.map(({ host }) => host);
-    const reachable = members.filter((host) => traces.has(host));
+    const reachable = members.filter((host) => storedState.has(host));
     if (reachable.length * 2 > members.length) return reachable;
     const next = `nothing was changed; most etcd hosts must be reachable over SSH: ${noQuorumAdvice(remediesFor(inventory))}`;
     throw new RefusedError(subject, [...failures.values()].map(errorLine), next);

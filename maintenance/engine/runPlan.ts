@@ -7,14 +7,14 @@ import { isOpen } from "../base/window";
 import { type Context, newBatchScope } from "../phases/hostScope";
 import { type PlanRun, type RunOutcome, sequenceFor, type Stopped } from "./action";
 import { isInApiOutage } from "./downtime";
-import { HostTurn, TurnFailed, type TurnResult } from "./hostTurn";
+import { HostRun, HostRunFailed, type HostRunResult } from "./hostRun";
 import type { Journal } from "./journal/journal";
 import { hostsIn } from "./journal/runState";
 import { lockstepKey, plannedHosts, type Step, subjectOf } from "./plan";
 
 /**
  * Runs what is left of a plan, step by step.
- * @throws TurnFailed for a host that is stuck: nothing else is touched until the run is resumed or aborted
+ * @throws HostRunFailed for a host that is stuck: nothing else is touched until the run is resumed or aborted
  * @throws LockLostError when nothing more may be changed
  */
 export async function runPlan<C extends Context>(run: PlanRun<C>): Promise<RunOutcome> {
@@ -32,15 +32,15 @@ export async function runPlan<C extends Context>(run: PlanRun<C>): Promise<RunOu
         await cleanUpRun(run, "stopped", outcome.why);
         return outcome;
     }
-    const unwell = (await action.verify?.(run, hostsIn(journal.entries, ["done"]))) ?? "";
-    if (unwell !== "" && run.stop.reason !== undefined) {
+    const unhealthy = (await action.verify?.(run, hostsIn(journal.entries, ["done"]))) ?? "";
+    if (unhealthy !== "" && run.stop.reason !== undefined) {
         // The cluster may only have needed more time, so this is no verdict on it.
-        const why = `${run.stop.reason} ended the wait for a healthy cluster (${unwell})`;
+        const why = `${run.stop.reason} ended the wait for a healthy cluster (${unhealthy})`;
         await cleanUpRun(run, "stopped", why);
         return { kind: "interrupted", why, cause: new InterruptedError(why), left: [] };
     }
     await cleanUpRun(run, "finished");
-    return { kind: "finished", skipped: hostsIn(journal.entries, ["skipped"]), unwell };
+    return { kind: "finished", skipped: hostsIn(journal.entries, ["skipped"]), unhealthy };
 }
 
 /** The hosts that were in progress when a run was aborted. */
@@ -55,7 +55,7 @@ export interface Aborted {
  * Rolls back every host that the journal has in progress, or finishes it if it is past the point of no return. One that is stuck does not
  * hold up the others.
  * @param mayAbandon whether the run ends although a host is still stuck where it was
- * @throws TurnFailed when a host can be neither rolled back nor finished
+ * @throws HostRunFailed when a host can be neither rolled back nor finished
  * @throws LockLostError when nothing more may be changed
  */
 export async function abortRun<C extends Context>(run: PlanRun<C>, mayAbandon = false): Promise<Aborted> {
@@ -64,16 +64,16 @@ export async function abortRun<C extends Context>(run: PlanRun<C>, mayAbandon = 
         await run.action.markPending?.(run, plannedHosts(run.plan), false);
     const finished = hostsIn(run.journal.entries, ["back"]);
     const putBack = hostsIn(run.journal.entries, ["away"]);
-    const turns = (keys: readonly string[], together?: readonly string[]) =>
+    const hostRuns = (keys: readonly string[], batch?: readonly string[]) =>
         keys.flatMap((key) =>
             run.plan.steps
                 .filter((step) => keysOf(run, step).includes(key))
-                .map((step) => ({ key, turn: new HostTurn(run, step, key, together ?? [key]) })),
+                .map((step) => ({ key, hostRun: new HostRun(run, step, key, batch ?? [key]) })),
         );
     const failures: unknown[] = [];
     const abandoned = new Map<string, string>();
-    for (const { key, turn } of [...turns(putBack), ...turns(finished, finished)]) {
-        const why = await turn.abort(mayAbandon).catch((error: unknown) => void failures.push(error));
+    for (const { key, hostRun } of [...hostRuns(putBack), ...hostRuns(finished, finished)]) {
+        const why = await hostRun.abort(mayAbandon).catch((error: unknown) => void failures.push(error));
         if (why !== undefined) abandoned.set(key, why);
         if (findLockLoss(failures)) break;
     }
@@ -112,7 +112,7 @@ async function runSteps<C extends Context>(run: PlanRun<C>): Promise<Stopped | u
 
 async function undoStep<C extends Context>(run: PlanRun<C>, step: Step): Promise<undefined> {
     for (const key of keysOf(run, step)) {
-        await new HostTurn(run, step, key, [key]).putBack().catch((error: unknown) => {
+        await new HostRun(run, step, key, [key]).rollBack().catch((error: unknown) => {
             throw fail(run, [error]);
         });
     }
@@ -126,7 +126,7 @@ async function runStep<C extends Context>(run: PlanRun<C>, step: Step): Promise<
         if (next.length === 0) return "deferred";
         const batch = await nextBatch(run, next);
         const stopped =
-            (isBegun(run, batch) ? undefined : ((await run.objection?.()) ?? reasonToStop(run))) ??
+            (isBegun(run, batch) ? undefined : ((await run.stopReason?.()) ?? reasonToStop(run))) ??
             (await reportResults(run, await runBatch(run, step, batch)));
         if (stopped !== undefined) return stopped;
         await run.action.markPending?.(run, batch, false);
@@ -153,7 +153,7 @@ async function startOver<C extends Context>(run: PlanRun<C>, step: Step): Promis
 
 async function awaitNext<C extends Context>(run: PlanRun<C>, next: readonly string[]): Promise<Stopped | undefined> {
     const { scheduler } = run.action;
-    const stopped = reasonToStop(run) ?? (await run.objection?.()) ?? (await scheduler?.delay(run));
+    const stopped = reasonToStop(run) ?? (await run.stopReason?.()) ?? (await scheduler?.delay(run));
     if (stopped !== undefined) return stopped;
     const why = await scheduler?.awaitCluster(run, next);
     if (!why) await run.beforeHosts?.();
@@ -179,29 +179,29 @@ export function reasonToStop<C extends Context>({ stop, window, ports }: PlanRun
     return { kind: "window-closed", why: `the window ${window.text} is closed` };
 }
 
-type Result = { readonly key: string } & TurnResult;
+type Result = { readonly key: string } & HostRunResult;
 
 /** When one host fails, the others of its batch roll back if they still can. */
 async function runBatch<C extends Context>(run: PlanRun<C>, step: Step, batch: readonly string[]): Promise<Result[]> {
     const shared = newBatchScope();
-    const turns = await Promise.allSettled(
+    const outcomes = await Promise.allSettled(
         batch.map(async (key) => {
             try {
-                return { key, ...(await new HostTurn(run, step, key, batch, shared).run()) };
+                return { key, ...(await new HostRun(run, step, key, batch, shared).run()) };
             } catch (error) {
                 run.stop.ask(`${subjectOf(key)} has failed`);
                 throw error;
             }
         }),
     );
-    const failures = turns.flatMap((turn) => (turn.status === "rejected" ? [turn.reason as unknown] : []));
+    const failures = outcomes.flatMap((outcome) => (outcome.status === "rejected" ? [outcome.reason as unknown] : []));
     if (failures.length > 0) throw fail(run, failures);
-    return turns.flatMap((turn) => (turn.status === "fulfilled" ? [turn.value] : []));
+    return outcomes.flatMap((outcome) => (outcome.status === "fulfilled" ? [outcome.value] : []));
 }
 
 /** The loss of the lock outweighs the failures that it has caused. */
 function fail({ reporter }: { readonly reporter: RunReporter }, failures: readonly unknown[]): unknown {
-    const stuck = failures.filter((failure) => failure instanceof TurnFailed);
+    const stuck = failures.filter((failure) => failure instanceof HostRunFailed);
     for (const { host, message } of stuck) reporter.hostEnded(host, "failed", message);
     const loss = findLockLoss(failures);
     const halfDone = stuck.map(({ host, phase }) => `${host} in phase ${phase}`);
@@ -209,7 +209,7 @@ function fail({ reporter }: { readonly reporter: RunReporter }, failures: readon
 }
 
 function findLockLoss(failures: readonly unknown[]): LockLostError | undefined {
-    const causes = failures.map((failure) => (failure instanceof TurnFailed ? failure.cause : failure));
+    const causes = failures.map((failure) => (failure instanceof HostRunFailed ? failure.cause : failure));
     return causes.find((cause) => cause instanceof LockLostError);
 }
 

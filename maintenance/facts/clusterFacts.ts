@@ -8,7 +8,7 @@ import type { EtcdMember, EtcdStatus, EtcdHealth, EtcdAlarm, MemberDisk } from "
 import type { PackageState, UnitStates, ControlPlaneServices } from "../cluster/hosts";
 import type { LeaseFacts } from "../cluster/leaders";
 import type { NodeFacts } from "../cluster/nodes";
-import type { RestoreClaim } from "../cluster/restore";
+import type { RestoreLock } from "../cluster/restore";
 import type { LeaseRecord } from "../cluster/runStore";
 import type { UnattendedState } from "../cluster/unattended";
 import type { SnapshotCheck } from "../cluster/snapshots";
@@ -55,7 +55,7 @@ export interface ClusterFacts {
      */
     readonly snapshots: ByHost<SnapshotCheck | undefined>;
     /** Of control planes and etcd hosts; a text is the reason why a lock file cannot be parsed. */
-    readonly hostLocks: ByHost<RestoreClaim | string | undefined>;
+    readonly hostLocks: ByHost<RestoreLock | string | undefined>;
     /** The cluster lock's Lease. */
     readonly lease: QueryResult<LeaseRecord | undefined>;
     readonly unattended: QueryResult<UnattendedState>;
@@ -124,7 +124,7 @@ export function ownersOf(facts: ClusterFacts, address: string): string[] {
 }
 
 /** The locked hosts, each with its lock. */
-export function hostLocksOf({ hostLocks }: ClusterFacts): { readonly host: string; readonly claim: RestoreClaim }[] {
+export function hostLocksOf({ hostLocks }: ClusterFacts): { readonly host: string; readonly claim: RestoreLock }[] {
     return Object.entries(hostLocks).flatMap(([host, answer]) =>
         answer.answered && typeof answer.value === "object" ? { host, claim: answer.value } : [],
     );

@@ -2,7 +2,7 @@ import { Duration } from "../../model/duration";
 import type { Clock } from "../base/clock";
 import { errorLine } from "../base/errorLine";
 import { until } from "../base/until";
-import type { MemberHash, UpkeepReadings } from "../cluster/etcdUpkeep";
+import type { MemberHash, EtcdMaintenanceReadings } from "../cluster/etcdMaintenance";
 import type { Report } from "../cluster/report";
 
 /** A compaction reaches all members within a moment, and the next one follows minutes later. */
@@ -31,31 +31,35 @@ export interface Comparison {
  */
 export async function compareData(
     hosts: readonly string[],
-    { upkeep, clock, report }: { readonly upkeep: UpkeepReadings; readonly clock: Clock; readonly report: Report },
+    {
+        etcdMaintenance,
+        clock,
+        report,
+    }: { readonly etcdMaintenance: EtcdMaintenanceReadings; readonly clock: Clock; readonly report: Report },
 ): Promise<Comparison> {
-    const { heard, revision } = await until({
+    const { responses, revision } = await until({
         what: "all members to report the same revisions",
         deadline: DEADLINE,
         clock,
         observe: async () => {
-            const revision = Math.max(...(await Promise.all(hosts.map((host) => revisionOf(host, upkeep)))));
-            const heard = await Promise.all(hosts.map((host) => readHash(host, revision, upkeep)));
-            return { heard, revision };
+            const revision = Math.max(...(await Promise.all(hosts.map((host) => revisionOf(host, etcdMaintenance)))));
+            const responses = await Promise.all(hosts.map((host) => readHash(host, revision, etcdMaintenance)));
+            return { responses, revision };
         },
-        satisfied: (seen) => areComparable(seen.heard),
+        satisfied: (seen) => areComparable(seen.responses),
         describe: () => "a compaction ran meanwhile, or a member is behind",
         report: (line) => report(`retrying: ${line}`),
     });
     return {
         revision,
-        different: divergentHosts(heard),
-        silent: Object.fromEntries(heard.flatMap(({ host, why }) => (why === undefined ? [] : [[host, why]]))),
+        different: divergentHosts(responses),
+        silent: Object.fromEntries(responses.flatMap(({ host, why }) => (why === undefined ? [] : [[host, why]]))),
     };
 }
 
 /** Whether all members that responded have hashed the same range of revisions. */
-function areComparable(heard: readonly HashResult[]): boolean {
-    const hashes = heard.filter(({ why }) => why === undefined).map(({ hash }) => hash);
+function areComparable(responses: readonly HashResult[]): boolean {
+    const hashes = responses.filter(({ why }) => why === undefined).map(({ hash }) => hash);
     const kinds = new Set(hashes.map((hash) => hash && `${hash.revision} ${hash.compactedTo}`));
     return !kinds.has(undefined) && kinds.size <= 1;
 }
@@ -63,23 +67,23 @@ function areComparable(heard: readonly HashResult[]): boolean {
 /**
  * The hosts whose hash differs from the majority's. Members that did not respond count toward the size of a majority.
  */
-function divergentHosts(heard: readonly HashResult[]): readonly string[] {
-    const hashes = heard.flatMap(({ host, hash }) => (hash === undefined ? [] : [{ host, hash: hash.hash }]));
+function divergentHosts(responses: readonly HashResult[]): readonly string[] {
+    const hashes = responses.flatMap(({ host, hash }) => (hash === undefined ? [] : [{ host, hash: hash.hash }]));
     const countOf = (hash: number) => hashes.filter((other) => other.hash === hash).length;
     return hashes
-        .filter(({ hash }) => countOf(hash) < hashes.length && countOf(hash) * 2 <= heard.length)
+        .filter(({ hash }) => countOf(hash) < hashes.length && countOf(hash) * 2 <= responses.length)
         .map(({ host }) => host);
 }
 
 /** 0 for a member that does not respond; the query for its hash then reports the error. */
-function revisionOf(host: string, { database }: UpkeepReadings): Promise<number> {
+function revisionOf(host: string, { database }: EtcdMaintenanceReadings): Promise<number> {
     return database(host).then(
         ({ revision }) => revision,
         () => 0,
     );
 }
 
-async function readHash(host: string, revision: number, { hash }: UpkeepReadings): Promise<HashResult> {
+async function readHash(host: string, revision: number, { hash }: EtcdMaintenanceReadings): Promise<HashResult> {
     try {
         return { host, hash: await hash(host, revision) };
     } catch (error) {

@@ -76,10 +76,10 @@ export async function withKeys(
                 findings.push({ hosts: [host], seen: `${name} (${address}) shows ${shows}`, next });
             try {
                 const hostKey = await inTurn(() => scan(address, port));
-                const judged = knownHostStatus(knownHosts, address, port, hostKey);
-                if (judged === "changed") found("an SSH key that differs from the one in known_hosts", ifChanged(port));
-                if (judged === "revoked") found("an SSH key that known_hosts marks @revoked", IF_REVOKED);
-                return { ...host, hostKey, known: judged === "known" };
+                const status = knownHostStatus(knownHosts, address, port, hostKey);
+                if (status === "changed") found("an SSH key that differs from the one in known_hosts", ifChanged(port));
+                if (status === "revoked") found("an SSH key that known_hosts marks @revoked", IF_REVOKED);
+                return { ...host, hostKey, known: status === "known" };
             } catch (error) {
                 found(`no SSH key at port ${port}: ${(error as Error).message}`, IF_UNREACHABLE);
                 return { ...host, hostKey: "", known: false };

@@ -73,14 +73,14 @@ export async function answersTo(given: Partial<Answers>, ask?: Ask, earlier?: Ro
         const { key, text, otherwise } = question;
         const usual = defaultAnswer(question, soFar, earlier?.answers);
         const asks = earlier === undefined || earlier.wrong.includes(key) ? ask : undefined;
-        const said = (given[key] ?? (await asks?.(`${text(soFar)}${usual && ` [${usual}]`}: `)))?.trim();
-        soFar[key] = said === NONE && otherwise === undefined ? "" : said || usual;
+        const answer = (given[key] ?? (await asks?.(`${text(soFar)}${usual && ` [${usual}]`}: `)))?.trim();
+        soFar[key] = answer === NONE && otherwise === undefined ? "" : answer || usual;
     }
     return soFar;
 }
 
 /** The previous answer, or else the default that follows from the current answers. */
 function defaultAnswer({ key, otherwise }: Question, soFar: SoFar, before: Answers | undefined): string {
-    const wasSaid = before !== undefined && before[key] !== otherwise?.(before);
-    return wasSaid ? before[key] : (otherwise?.(soFar) ?? "");
+    const wasEntered = before !== undefined && before[key] !== otherwise?.(before);
+    return wasEntered ? before[key] : (otherwise?.(soFar) ?? "");
 }

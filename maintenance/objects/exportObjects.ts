@@ -75,7 +75,7 @@ export async function exportObjects(
     const kinds = preferred(resources).filter(({ verbs }) => NEEDED.every((verb) => verbs.includes(verb)));
     const notRead = { ...KINDS_LEFT_OUT, ...(choice.secrets ? {} : SECRETS) };
     const sorter = new ExportWriter(write);
-    const unheard = [...silent];
+    const unreachable = [...silent];
     const namespaces = await listObjects(api, NAMESPACES, {});
     refuseUnknown(choice, namespaces);
     // Autoscalers come first, because they decide whether their targets keep spec.replicas.
@@ -86,7 +86,7 @@ export async function exportObjects(
         if (!isChosen || notRead[name] !== undefined || name === groupResource(NAMESPACES)) continue;
         begin(name);
         const objects = await orUnreadable(name, () => listChosen(api, kind, choice));
-        if ("why" in objects) unheard.push(objects);
+        if ("why" in objects) unreachable.push(objects);
         else for (const object of objects) await sorter.take(kind, object);
     }
     for (const namespace of namespaces) {
@@ -101,7 +101,7 @@ export async function exportObjects(
         leftOut: sorted(sorter.leftOut),
         omitted: sorter.omissions(),
         notRead: Object.fromEntries(Object.entries(notRead).filter(([name]) => served.has(name))),
-        silent: unheard,
+        silent: unreachable,
     };
 }
 

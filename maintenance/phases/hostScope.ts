@@ -85,7 +85,7 @@ export type HostScope<C extends Context = RollingContext> = Scope<C> & { readonl
 export type HostContext<C extends Context = RollingContext> = C & { readonly host: InventoryHost };
 
 /** The scope of a lockstep phase, which has no single host. */
-export type Scope<C extends Context> = C & TurnScope;
+export type Scope<C extends Context> = C & HostRunScope;
 
 /** What an action supplies to the engine. */
 export interface Context {
@@ -121,9 +121,9 @@ export function newBatchScope(): BatchScope {
 }
 
 /** What the engine adds to an action's context for each host or lockstep step. */
-export interface TurnScope extends BatchScope {
+export interface HostRunScope extends BatchScope {
     /** The hosts of the batch, or of the lockstep step. */
-    readonly together: readonly string[];
+    readonly batch: readonly string[];
     readonly runId: string;
     /**
      * For messages: the action's noun (`reboot`), the command that restarts it (`quorate reboot`), and the one that
@@ -141,6 +141,6 @@ export interface TurnScope extends BatchScope {
      * old. If the last gate is older than {@link STILL_TRUE}, those phases are repeated first.
      */
     confirmOut(): Promise<boolean>;
-    /** Records that a gate has passed. @param asked when its successful check started */
-    passedGate(asked: ClockReading): void;
+    /** Records that a gate has passed. @param checkedAt when its successful check started */
+    passedGate(checkedAt: ClockReading): void;
 }

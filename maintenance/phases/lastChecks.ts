@@ -32,14 +32,14 @@ export async function requireOtherApiServer(scope: Scope): Promise<void> {
     // A host removal and a repair have no `outages`, and rules of their own.
     if (scope.outages === undefined || others.length === 0) return;
     const none = `no other API server is ready; check ${others.join(" and ")}`;
-    await refuseLasting(scope, async () => ((await isOtherApiServerReady(scope)) ? "" : none));
+    await refuseIfPersistent(scope, async () => ((await isOtherApiServerReady(scope)) ? "" : none));
 }
 
 /** @throws RefusedError if etcd would lose quorum without this host's member, unless the plan has announced that */
 export async function requireQuorumWithout(scope: Scope): Promise<void> {
     const { host, inventory, ports } = scope;
     if (needsEveryMember(inventory)) return;
-    await refuseLasting(scope, async () => {
+    await refuseIfPersistent(scope, async () => {
         const view = await ports.etcd.view();
         if (lackOfQuorumWithout(view, host.name) === "") return "";
         const failed = view.members.filter((each) => each.host !== host.name && !each.learner && !isHealthyVoter(each));
@@ -52,7 +52,10 @@ function otherControlPlanes({ host, inventory }: Pick<Scope, "host" | "inventory
 }
 
 /** @param observe returns the problem, or an empty string */
-async function refuseLasting({ action, host, ports, progress }: Scope, observe: () => Promise<string>): Promise<void> {
+async function refuseIfPersistent(
+    { action, host, ports, progress }: Scope,
+    observe: () => Promise<string>,
+): Promise<void> {
     const problem = await untilOrLast({
         deadline: DEADLINE,
         clock: ports.clock,

@@ -1,7 +1,7 @@
 import { Duration } from "../../model/duration";
 import type { Failures } from "../base/phase";
 import { DeadlineError } from "../base/until";
-import type { Proof } from "../cluster/hosts";
+import type { CheckResult } from "../cluster/hosts";
 import { awaitNonePending, summary } from "./awaitNonePending";
 import type { HostScope } from "./hostScope";
 
@@ -61,21 +61,22 @@ export async function verify(scope: HostScope, what: string, failures: () => Pro
 }
 
 /** One attempt of a connectivity check. @param name distinguishes its keys from those of other checks */
-export async function proofFailures(name: string, prove: () => Promise<Proof>): Promise<Failures> {
-    const { passed, seen, failures = { "": seen } } = await prove();
+export async function checkFailures(name: string, check: () => Promise<CheckResult>): Promise<Failures> {
+    const { passed, seen, failures = { "": seen } } = await check();
     const keyed = Object.entries(failures).map(([key, text]) => [`${name} ${key}`.trim(), text] as const);
     return passed ? {} : Object.fromEntries(keyed);
 }
 
 /** Waits until a connectivity check passes, and warns if it is inconclusive. @throws DeadlineError */
-export async function awaitProof(
+export async function awaitCheck(
     scope: HostScope,
     name: string,
     what: string,
-    prove: () => Promise<Proof>,
+    check: () => Promise<CheckResult>,
 ): Promise<void> {
-    const doubt = await awaitVerification(scope, name, what, prove);
-    if (doubt !== undefined) scope.progress.warn(`the check for ${what} passed, but is inconclusive: ${doubt}`);
+    const whyInconclusive = await awaitVerification(scope, name, what, check);
+    if (whyInconclusive !== undefined)
+        scope.progress.warn(`the check for ${what} passed, but is inconclusive: ${whyInconclusive}`);
 }
 
 /** Waits until a connectivity check passes. @returns why it is inconclusive, if it is @throws DeadlineError */
@@ -83,9 +84,9 @@ export async function awaitVerification(
     scope: HostScope,
     name: string,
     what: string,
-    prove: () => Promise<Proof>,
+    check: () => Promise<CheckResult>,
 ): Promise<string | undefined> {
-    let last: Proof | undefined;
-    await verify(scope, what, () => proofFailures(name, async () => (last = await prove())));
-    return last?.passed ? last.doubt : undefined;
+    let last: CheckResult | undefined;
+    await verify(scope, what, () => checkFailures(name, async () => (last = await check())));
+    return last?.passed ? last.whyInconclusive : undefined;
 }

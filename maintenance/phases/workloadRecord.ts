@@ -91,7 +91,7 @@ export function parseWorkloads(note = "[]"): readonly WorkloadRecord[] {
  * those on the other hosts of the batch: the PDB decides how many may be down.
  */
 export function workloadOf(scope: HostScope, { namespace, owner }: Workload): WorkloadRecord {
-    const { notes, settings, host, together } = scope;
+    const { notes, settings, host, batch } = scope;
     const key = ownerKey({ namespace, owner });
     const recordOn = (name: string) =>
         parseWorkloads(notes.read(WORKLOADS_NOTE, name)).find((record) => ownerKey(record) === key);
@@ -102,7 +102,7 @@ export function workloadOf(scope: HostScope, { namespace, owner }: Workload): Wo
         bound: [],
     };
     if (own.bound.length === 0 || !own.hasBudget) return own;
-    const others = together.filter((name) => name !== host.name).flatMap((name) => recordOn(name)?.bound ?? []);
+    const others = batch.filter((name) => name !== host.name).flatMap((name) => recordOn(name)?.bound ?? []);
     return { ...own, bound: [...own.bound, ...others] };
 }
 

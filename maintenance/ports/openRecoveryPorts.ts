@@ -3,12 +3,12 @@ import type { ClusterInventory } from "../../model/inventory";
 import { StoredFormatError } from "../../model/storedFormat";
 import { systemClock } from "../base/clock";
 import { lockableHosts, type RecoveryPorts, servingHosts } from "../cluster/recoveryPorts";
-import type { RestoreTraces } from "../cluster/restore";
+import type { StoredRestoreState } from "../cluster/restore";
 import { openEtcdControl } from "../adapters/etcd/etcdControl";
 import { hasCorruptAlarm } from "../adapters/etcd/etcdOutput";
 import { EMPTY_CLUSTER, openClusterEtcd } from "../adapters/etcd/emptyCluster";
 import { openMembership } from "../adapters/etcd/membershipControl";
-import { openEtcdUpkeep } from "../adapters/etcd/upkeepControl";
+import { openEtcdMaintenance } from "../adapters/etcd/maintenanceControl";
 import { unreadyApiServer } from "../adapters/host/apiServerOnHost";
 import { openCertificateControl } from "../adapters/host/certificateControl";
 import { openDriftControl } from "../adapters/host/driftControl";
@@ -46,7 +46,7 @@ export function openRecoveryPorts(
         clock,
         etcd: openEtcdControl(etcd, inventory, clock),
         membership: openMembership(etcd, inventory, clock),
-        upkeep: openEtcdUpkeep(remote, inventory),
+        etcdMaintenance: openEtcdMaintenance(remote, inventory),
         restore: openRestoreControl(remote, { inventory, clock, timeout }),
         replacement: openReplacement(remote, inventory),
         recovery: openRecovery(remote, inventory),
@@ -66,11 +66,11 @@ export function openRecoveryPorts(
         async survey() {
             unreachable.clear();
             const hosts = lockableHosts(inventory);
-            const answers = await Promise.allSettled(hosts.map((host) => ports.restore.traces(host)));
-            const survey = { traces: new Map<string, RestoreTraces>(), failures: new Map<string, unknown>() };
+            const answers = await Promise.allSettled(hosts.map((host) => ports.restore.storedState(host)));
+            const survey = { storedState: new Map<string, StoredRestoreState>(), failures: new Map<string, unknown>() };
             answers.forEach((answer, index) => {
                 const host = hosts[index] ?? "";
-                if (answer.status === "fulfilled") return void survey.traces.set(host, answer.value);
+                if (answer.status === "fulfilled") return void survey.storedState.set(host, answer.value);
                 if (answer.reason instanceof StoredFormatError) throw answer.reason;
                 if (answer.reason instanceof UnreachableError) unreachable.set(host, answer.reason);
                 survey.failures.set(host, answer.reason);

@@ -26,9 +26,9 @@ export function disruptionFindings(
     const health = drainedHosts(plan).length === 0 ? [] : facts.health;
     // The hosts of one step are out of service together, while those of all other steps are in service.
     const perStep = (steps: readonly Step[], checks: readonly Check<DisruptionFacts>[]): Finding[] =>
-        steps.flatMap(({ hosts }) => evaluate(checks, { ...facts, health, going: hosts, allowsDowntime: true }));
+        steps.flatMap(({ hosts }) => evaluate(checks, { ...facts, health, goingDown: hosts, allowsDowntime: true }));
     const overall = (steps: readonly Step[], checks: readonly Check<DisruptionFacts>[]): Finding[] =>
-        evaluate(checks, { ...facts, going: plannedHosts({ steps }) });
+        evaluate(checks, { ...facts, goingDown: plannedHosts({ steps }) });
     const draining = plan.steps.filter(({ role, sequence = role }) => sequence === role);
     const inPlace = plan.steps.filter((step) => !draining.includes(step));
     // With `force`, blocked pods are deleted, pods without capacity wait, and the run may be meant to fix what is unhealthy.

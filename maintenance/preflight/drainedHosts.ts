@@ -20,6 +20,6 @@ export function drainedPeerFindings({
     const servers = inventory.hosts.filter(
         ({ role }) => isClusterWide && (role === "control-plane" || role === "etcd"),
     );
-    const going = [...plannedHosts(plan), ...servers.map(({ name }) => name)];
-    return drainedPeers.findings({ inventory, going, runId: "" });
+    const goingDown = [...plannedHosts(plan), ...servers.map(({ name }) => name)];
+    return drainedPeers.findings({ inventory, goingDown, runId: "" });
 }

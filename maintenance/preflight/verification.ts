@@ -12,7 +12,7 @@ import type { Reachable } from "../cluster/hosts";
 import { allPhases, sequenceFor, type Sequences } from "../engine/action";
 import { queryEach } from "../facts/disruption/gatherDisruptionFacts";
 import type { HostScope } from "../phases/hostScope";
-import { proveNetwork } from "../phases/node/proveNetwork";
+import { verifyNetwork } from "../phases/node/verifyNetwork";
 import type { RunSettings } from "../phases/runSettings";
 import type { PlannedRun } from "./check";
 
@@ -137,7 +137,7 @@ function trialsOf({ inventory, plan }: Run, { sequences, probed }: Required<Veri
         const steps = plan.steps.filter(({ hosts }) => hosts.includes(host.name));
         const phases = [
             ...steps.flatMap((step) => allPhases(sequenceFor(sequences, step))),
-            ...(probed.includes(host.name) ? [proveNetwork] : []),
+            ...(probed.includes(host.name) ? [verifyNetwork] : []),
         ];
         const distinct = new Map(phases.filter(({ trial }) => trial).map((phase) => [phase.name, phase]));
         return [...distinct.values()].map((phase) => ({ host, phase, failures: {} }));

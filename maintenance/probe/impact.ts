@@ -17,7 +17,7 @@ export interface Impact {
     /** Events that a watch should have delivered. */
     readonly watch: ClientImpact;
     /** The lowest share of conclusive requests among the kinds of request. */
-    readonly judgedShare: number;
+    readonly conclusiveShare: number;
 }
 
 /** Milliseconds since 1970. */
@@ -45,7 +45,7 @@ export function impactOf(samples: readonly Sample[], span: Span): Impact {
         api: of("api-read", "api-write"),
         ingress: of("ingress"),
         watch: of("api-watch"),
-        judgedShare: shares.length === 0 ? 0 : Math.min(...shares),
+        conclusiveShare: shares.length === 0 ? 0 : Math.min(...shares),
     };
 }
 

@@ -8,7 +8,7 @@ export function applicationLines(targets: readonly TargetReport[]): string[] {
 }
 
 /** How the WebSocket sessions of these targets closed; undefined if they have none. */
-export function sessionsInWords(targets: readonly TargetReport[]): string | undefined {
+export function formatSessions(targets: readonly TargetReport[]): string | undefined {
     const all = targets.flatMap(({ sessions, failed }) => (sessions ? [{ ...sessions, failed }] : []));
     if (all.length === 0) return undefined;
     const sum = (key: keyof (typeof all)[number]) => all.reduce((total, each) => total + each[key], 0);
@@ -17,7 +17,7 @@ export function sessionsInWords(targets: readonly TargetReport[]): string | unde
 }
 
 /** The methods and protocols, as in `GET, POST over HTTP/1.1 and HTTP/2, WebSocket handshakes`. */
-export function requestsInWords(targets: readonly TargetReport[]): string {
+export function formatRequests(targets: readonly TargetReport[]): string {
     const http = targets.filter(({ protocol }) => protocol !== "WebSocket");
     const methods = new Set(http.map(({ name }) => /\/(?:h2-)?([a-z]+)-/.exec(name)?.[1]?.toUpperCase() ?? "GET"));
     const protocols = new Set(http.map(({ protocol }) => protocol));
@@ -37,6 +37,6 @@ export function protocolFigures(targets: readonly TargetReport[]): string[] {
     return [
         byProtocol.size > 1 && sum(targets, "failed") > 0 ? failed.join(", ") : undefined,
         resent === 0 ? undefined : `${resent} refused HTTP/2 stream${resent === 1 ? "" : "s"} resent`,
-        sessionsInWords(targets),
+        formatSessions(targets),
     ].filter((figure) => figure !== undefined);
 }

@@ -1,10 +1,10 @@
 import type { ProbeReport, TargetReport } from "../probe/reportShape";
 import { statusCodesText } from "./statusCodesText";
-import { applicationLines, sessionsInWords } from "./applicationWords";
+import { applicationLines, formatSessions } from "./applicationWords";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
 import { printable } from "../base/textWidth";
-import { applicationAdvice, isApiOnly, verdictInWords } from "./runVerdict";
+import { applicationAdvice, isApiOnly, formatVerdict } from "./runVerdict";
 import { totals } from "./totals";
 
 /** How many failures are listed. The report's files have all. */
@@ -47,7 +47,7 @@ function targetTable({ targets }: ProbeReport, paint: Paint): string {
         plainTable(COLUMNS, rows, paint, ["target", "protocol", "status codes"]),
         ...(targets.every(({ counted }) => counted) ? [] : [paint.faint(DIRECT)]),
         ...applicationLines(targets).map(printable),
-        ...[sessionsInWords(targets) ?? []].flat(),
+        ...[formatSessions(targets) ?? []].flat(),
     ].join("\n");
 }
 
@@ -118,5 +118,5 @@ function verdict(report: ProbeReport, paint: Paint): string {
     const figure = `${failed} of ${judged} requests failed in ${Math.round((report.end - report.start) / 1000)} s`;
     const words = { "within budget": paint.good, "over budget": paint.bad, invalid: paint.warn };
     const reasons = [...report.invalid, ...report.exceeded].map((reason) => `\n  ${reason}`).join("");
-    return `cluster ${report.cluster}: ${figure}: ${words[report.verdict](verdictInWords(report))}${reasons}`;
+    return `cluster ${report.cluster}: ${figure}: ${words[report.verdict](formatVerdict(report))}${reasons}`;
 }

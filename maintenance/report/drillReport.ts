@@ -68,7 +68,7 @@ const COLUMNS: readonly (readonly [string, (figures: DrillFigures) => string])[]
 
 const cells = ({ figures }: DrillResult) => COLUMNS.map(([, cell]) => (figures === null ? "-" : cell(figures)));
 const nameOf = ({ name, round }: DrillResult) => (round === 1 ? name : `${name} #${round}`);
-const lookOf = ({ verdict }: DrillResult) => (verdict === "passed" ? "good" : verdict === "failed" ? "bad" : "warn");
+const styleOf = ({ verdict }: DrillResult) => (verdict === "passed" ? "good" : verdict === "failed" ? "bad" : "warn");
 
 /** What a drill has observed, apart from its figures. */
 function notesOf({ alerts, overload }: DrillResult): string[] {
@@ -97,7 +97,7 @@ export function drillTable(report: DrillReport, paint: Paint): string {
         nameOf(drill),
         drill.hosts.join(","),
         ...cells(drill),
-        paint[lookOf(drill)](drill.verdict),
+        paint[styleOf(drill)](drill.verdict),
     ]);
     const reasons = report.drills
         .filter(({ verdict }) => verdict !== "not run")
@@ -146,9 +146,9 @@ export function drillHeader(report: DrillReport): Markup {
     const rows = report.drills.map((drill) => {
         const at = drill.figures && Date.parse(drill.figures.injectedAt);
         const when = at === null ? nothing : markup`<button type="button" data-at="${at}">${clockTime(at)}</button>`;
-        const reasons = drill.reasons.map((reason) => markup`<br><span class="${lookOf(drill)}">${reason}</span>`);
+        const reasons = drill.reasons.map((reason) => markup`<br><span class="${styleOf(drill)}">${reason}</span>`);
         const notes = notesOf(drill).map((note) => markup`<br>${note}`);
-        return markup`<tr><td>${when}</td><td style="white-space:normal"><b>${nameOf(drill)}</b><br><span class="faint">${drill.title}</span>${reasons}${notes}</td><td>${drill.hosts.join(", ")}</td>${cells(drill).map((cell) => markup`<td class="n">${cell}</td>`)}<td class="${lookOf(drill)}">${drill.verdict}</td></tr>`;
+        return markup`<tr><td>${when}</td><td style="white-space:normal"><b>${nameOf(drill)}</b><br><span class="faint">${drill.title}</span>${reasons}${notes}</td><td>${drill.hosts.join(", ")}</td>${cells(drill).map((cell) => markup`<td class="n">${cell}</td>`)}<td class="${styleOf(drill)}">${drill.verdict}</td></tr>`;
     });
     const fixes = fixesOf(report);
     return markup`<header><p class="cluster">Failure drills on cluster <b>${report.cluster}</b></p>

@@ -1,8 +1,8 @@
 import { shellQuote } from "../../steps/shellQuote";
 import { printable } from "../base/textWidth";
 import type { ProbeReport, TargetReport } from "../probe/reportShape";
-import { protocolFigures, requestsInWords } from "./applicationWords";
-import { lengthInWords } from "./availability/words";
+import { protocolFigures, formatRequests } from "./applicationWords";
+import { formatLength } from "./availability/words";
 import { totals } from "./totals";
 
 /** The last three lines of a run: the application, the API and the error budget, without a final newline. */
@@ -17,9 +17,9 @@ export function runVerdict(report: ProbeReport): string {
     return [
         isApiOnly(report)
             ? `Application: not measured; ${applicationAdvice(report, "--probe-ingress", "--probe-ingress-host")}`
-            : `Application: ${result(report, application, requestsInWords(application))}`,
+            : `Application: ${result(report, application, formatRequests(application))}`,
         `Kubernetes API: ${api.length === 0 ? "not measured" : result(report, api, "reads, writes, a watch")}`,
-        `Measured ${isApiOnly(report) ? "only the API" : api.length === 0 ? "only the application" : "both"} for ${seconds} s: ${verdictInWords(report)}${why}`,
+        `Measured ${isApiOnly(report) ? "only the API" : api.length === 0 ? "only the application" : "both"} for ${seconds} s: ${formatVerdict(report)}${why}`,
     ]
         .map(printable)
         .join("\n");
@@ -34,7 +34,7 @@ function result({ failures }: ProbeReport, targets: TargetReport[], requests: st
         `${failed} of ${judged} requests failed (${requests})`,
         ...(accepted === 0 ? [] : [`${accepted} of them during the accepted downtime`]),
         ...(phase === undefined ? [] : [`the first ${phase.relation} ${phase.phase} on ${phase.host}`]),
-        ...(outage === 0 ? [] : [`longest outage ${lengthInWords(outage)}`]),
+        ...(outage === 0 ? [] : [`longest outage ${formatLength(outage)}`]),
         ...(notJudged === 0 ? [] : [`${notJudged} more inconclusive`]),
         ...protocolFigures(targets),
     ].join("; ");
@@ -58,7 +58,7 @@ export function applicationAdvice(
 }
 
 /** The verdict in the manual's terms; JSON keeps `invalid`. */
-export function verdictInWords({ verdict, targets }: ProbeReport): string {
+export function formatVerdict({ verdict, targets }: ProbeReport): string {
     if (verdict === "within budget" && targets.some(({ accepted }) => accepted))
         return `${verdict}, apart from the accepted downtime`;
     return verdict === "invalid" ? "inconclusive" : verdict;

@@ -79,7 +79,13 @@ function vipRow({ inventory, facts }: Observation): StatusReport["virtualAddress
 
 /** All findings: problems before warnings, and root causes first. */
 export function statusFindings(observation: Observation): DiagnosedFinding[] {
-    const judged = observedInService(observation);
-    const view = { ...sharedFacts(judged), ...judged, unfiltered: sharedFacts(observation), going: [], runId: "" };
+    const evaluated = observedInService(observation);
+    const view = {
+        ...sharedFacts(evaluated),
+        ...evaluated,
+        unfiltered: sharedFacts(observation),
+        goingDown: [],
+        runId: "",
+    };
     return diagnose(evaluate(STATUS, view), view);
 }

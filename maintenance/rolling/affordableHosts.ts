@@ -17,7 +17,8 @@ export function affordableHosts(
 ): string[] | undefined {
     if (!inventory.outOfService?.length) return undefined;
     const hosts = selected.filter(
-        (host) => !causesOutage(host) && drainedPeers.findings({ inventory, going: [host], runId: "" }).length === 0,
+        (host) =>
+            !causesOutage(host) && drainedPeers.findings({ inventory, goingDown: [host], runId: "" }).length === 0,
     );
     return hosts.length > 0 && hosts.length < selected.length ? hosts : undefined;
 }

@@ -79,12 +79,12 @@ function workloadConditions({ settings, reporter }: PlanRun, record: WorkloadRec
     }
     // A custom resource may never replace its pod, like a workflow. One that pins and guards its pods has to, unless all are gone.
     const isGuarded = isNew && isBound && record.hasBudget;
-    const patience = isNew ? Math.min(deadlines.ready.milliseconds, long.milliseconds) : 0;
+    const timeout = isNew ? Math.min(deadlines.ready.milliseconds, long.milliseconds) : 0;
     const condition: Condition = async ({ pods }, waited) => {
         const { ready, unready } = await pods.replicas(record);
         if (ready >= (record.readyBefore ?? 0)) return [];
         const text = `${ownerLabel(record)} has ${ready} of ${record.readyBefore} pods ready`;
-        if (unready > 0 || (isGuarded && ready > 0) || waited < patience) return pending([text], long);
+        if (unready > 0 || (isGuarded && ready > 0) || waited < timeout) return pending([text], long);
         if (isNew) reporter.warn(`continuing although ${text}, because it creates no other`);
         return [];
     };

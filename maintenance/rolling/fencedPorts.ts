@@ -89,7 +89,7 @@ const READINGS: Record<
         hostLock: true,
         unreadyApiServer: true,
         reachable: true,
-        ingressProof: true,
+        ingressCheck: true,
         closedIngress: true,
         whyIngressInconclusive: true,
     } satisfies Names<HostReadings>,

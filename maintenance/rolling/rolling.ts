@@ -57,8 +57,8 @@ export function rollingAction(
                 return `${outcome.why}; nothing is left half done${hosts && `; ${left}: ${hosts}`}${next}`;
             }
             const skipped = outcome.skipped.length === 0 ? "" : `; skipped: ${outcome.skipped.join(", ")}`;
-            const unhealthy = `; the cluster is not healthy afterwards: ${outcome.unwell}; see \`quorate status\``;
-            return `${finished}${skipped}${outcome.unwell && unhealthy}`;
+            const unhealthy = `; the cluster is not healthy afterwards: ${outcome.unhealthy}; see \`quorate status\``;
+            return `${finished}${skipped}${outcome.unhealthy && unhealthy}`;
         },
         ...action,
     };

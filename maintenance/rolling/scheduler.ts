@@ -15,7 +15,7 @@ import {
 } from "../preflight/gates";
 
 const INTERVAL_MILLISECONDS = 5000;
-const SECONDS_BETWEEN_OBJECTIONS = 60;
+const SECONDS_BETWEEN_STOP_CHECKS = 60;
 
 /** An action that waits for the cluster and the operator's gates between hosts. */
 export interface ScheduledAction extends GatedAction {
@@ -53,7 +53,7 @@ async function awaitDeferred(run: PlanRun, hosts: readonly string[]): Promise<st
 
 /** `--host-delay`: lets a slow fault show before the gates of the next host. */
 async function delay(run: PlanRun): Promise<Stopped | undefined> {
-    const { journal, ports, reporter, objection } = run;
+    const { journal, ports, reporter, stopReason } = run;
     const { hostDelay }: RunSettings = run.settings;
     const last = journal.entries
         .filter((entry) => entry.kind === "host")
@@ -63,7 +63,7 @@ async function delay(run: PlanRun): Promise<Stopped | undefined> {
     const end = ports.clock.monotonic() + hostDelay.milliseconds;
     for (let second = 0; ports.clock.monotonic() < end; second++) {
         const stopped =
-            reasonToStop(run) ?? (second % SECONDS_BETWEEN_OBJECTIONS === 0 ? await objection?.() : undefined);
+            reasonToStop(run) ?? (second % SECONDS_BETWEEN_STOP_CHECKS === 0 ? await stopReason?.() : undefined);
         if (stopped !== undefined) return stopped;
         await ports.clock.pause(1000);
     }

@@ -3,15 +3,15 @@ import { errorLine } from "../base/errorLine";
 import { shortList } from "../base/shortList";
 import { isSingleNode } from "../cluster/outages";
 import type { ServingPod } from "../cluster/pods";
-import { gainsFromLeaving } from "../phases/pods/leaveServices";
+import { benefitsFromWithdrawal } from "../phases/pods/leaveServices";
 import { behindBalancers } from "../phases/traffic/behindBalancers";
 import type { PlannedRun } from "../preflight/check";
 
 /** For the plan: what happens to the DaemonSet and static pods behind Services when their hosts shut down. Changes nothing. */
 export async function servingPodLines(run: PlannedRun): Promise<string[]> {
     const { inventory, ports, restarts } = run;
-    const going = new Set(restarts.filter(({ boots }) => boots || isDrainOnly(run)).map(({ host }) => host));
-    const nodes = inventory.hosts.filter((host) => isNode(host) && going.has(host.name));
+    const goingDown = new Set(restarts.filter(({ boots }) => boots || isDrainOnly(run)).map(({ host }) => host));
+    const nodes = inventory.hosts.filter((host) => isNode(host) && goingDown.has(host.name));
     if (nodes.length === 0 || isSingleNode(inventory)) return [];
     try {
         const found = await ports.pods.serving(nodes.map(({ name }) => name));
@@ -40,7 +40,7 @@ function outcomeOf(run: PlannedRun, pod: ServingPod, refusal: string): string {
     const host = inventory.hosts.find(({ name }) => name === pod.node);
     const fails = "requests fail when the host shuts down";
     if (!pod.isReplaceable) return `${fails}, because the Service does not fail over to another node`;
-    if (host === undefined || !gainsFromLeaving(pod, behindBalancers({ ...run, host })))
+    if (host === undefined || !benefitsFromWithdrawal(pod, behindBalancers({ ...run, host })))
         return "stays ready for its load balancer (a NodePort with externalTrafficPolicy: Local), so requests from inside the cluster can fail";
     if (isDrainOnly(run) && host.role === "worker") return `${fails}, unless you stop its kubelet a minute earlier`;
     if (!settings.sigtermDelay?.milliseconds) return `${fails} (--sigterm-delay)`;

@@ -8,8 +8,8 @@ import type { ClusterPorts } from "../cluster/clusterPorts";
 import type { SharedFacts } from "../facts/sharedFacts";
 import { gatherDisruptionFacts } from "../facts/disruption/gatherDisruptionFacts";
 import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
-import { LOOK_INTERVAL, SETTLE } from "../phases/gate/gate";
-import type { TurnContext } from "../engine/action";
+import { POLL_INTERVAL, SETTLE } from "../phases/gate/gate";
+import type { HostRunContext } from "../engine/action";
 import { vipOf } from "../endpoints/design";
 
 /** How much later than HAProxy's start keepalived's check of it may succeed. */
@@ -25,25 +25,25 @@ const MISSED_ADVERTISEMENTS = 4;
  * enough for one that receives no advertisements to claim the VIP too (TRAPS 30). A signal ends the wait.
  * @returns the remaining problems, which are not thrown because the hosts are already done
  */
-export async function settleAfter(context: TurnContext, hosts: readonly string[]): Promise<string> {
+export async function settleAfter(context: HostRunContext, hosts: readonly string[]): Promise<string> {
     const { inventory, ports, stop, reporter } = context;
     const span = steadySpan(inventory, hosts);
-    let wellSince: number | undefined;
+    let healthySince: number | undefined;
     let last: readonly string[] = [];
-    const isSteady = (objections: readonly string[]) => {
-        if (objections.length > 0) wellSince = undefined;
-        else wellSince ??= ports.clock.monotonic();
-        return wellSince !== undefined && ports.clock.monotonic() - wellSince >= span;
+    const isSteady = (blockers: readonly string[]) => {
+        if (blockers.length > 0) healthySince = undefined;
+        else healthySince ??= ports.clock.monotonic();
+        return healthySince !== undefined && ports.clock.monotonic() - healthySince >= span;
     };
     try {
         await until({
             what: "the cluster to be healthy after the last host",
             deadline: SETTLE.plus(Duration.milliseconds(span)),
-            interval: LOOK_INTERVAL,
+            interval: POLL_INTERVAL,
             clock: ports.clock,
             observe: async () => (last = await currentHealthProblems(inventory, ports, context.settings.baseline)),
-            satisfied: (objections) => stop.reason !== undefined || isSteady(objections),
-            describe: (objections) => objections.join("; "),
+            satisfied: (blockers) => stop.reason !== undefined || isSteady(blockers),
+            describe: (blockers) => blockers.join("; "),
             report: (line) => reporter.line(`after the last host: ${line || "the cluster is healthy"}`),
         });
     } catch (error) {
@@ -76,7 +76,7 @@ export async function settleBefore<Facts extends DisruptionFacts>(
     if (Object.keys(unreachable).length > 0 || healthProblems(first).length === 0) return first;
     await untilOrLast({
         deadline: TRANSIENT_TIMEOUT,
-        interval: LOOK_INTERVAL,
+        interval: POLL_INTERVAL,
         clock: ports.clock,
         observe: () => currentHealthProblems(inventory, ports, first.baseline),
         satisfied: (found) => found.length === 0,
@@ -88,7 +88,7 @@ export async function settleBefore<Facts extends DisruptionFacts>(
 
 /** The problems of a cluster in which no host is about to be disrupted. */
 function healthProblems(facts: SharedFacts): string[] {
-    return reasons(HEALTH, { ...facts, runId: "", going: [] });
+    return reasons(HEALTH, { ...facts, runId: "", goingDown: [] });
 }
 
 /** Like {@link healthProblems}, from fresh facts. A failed query counts as a problem. */

@@ -3,11 +3,11 @@ import { isNode } from "../../model/hosts";
 import { DeadlineError } from "../base/until";
 import { stopsApi } from "../cluster/outages";
 import type { StuckHosts } from "../engine/action";
-import { memberBack } from "../phases/etcd/memberBack";
+import { awaitMember } from "../phases/etcd/awaitMember";
 import type { HostScope } from "../phases/hostScope";
 import { cordon } from "../phases/node/cordon";
 import { uncordon } from "../phases/node/uncordon";
-import { balancerBack } from "../phases/traffic/balancerBack";
+import { awaitBalancer } from "../phases/traffic/awaitBalancer";
 import { TIMED_OUT_NOTE } from "../phases/verify";
 import { recordAbandoned } from "./drainRecord";
 
@@ -16,14 +16,14 @@ const SECOND_WAIT = Duration.seconds(30);
 
 /** An aborted rolling run records a stuck host as drained, so that other runs skip it and `quorate undrain` verifies it. */
 export const STUCK_HOSTS: StuckHosts = {
-    hurry,
+    withShortTimeouts,
     async abandon(scope, phase) {
         const { host, runId, action, ports } = scope;
         if (!(await isOutOfService(scope)))
             return "it is left as it is; `quorate status` shows what remains to be fixed";
         const reason = `the ${action.noun} failed in phase ${phase}`;
         try {
-            await recordAbandoned(hurry(scope), reason);
+            await recordAbandoned(withShortTimeouts(scope), reason);
         } catch (error) {
             if (!(error instanceof DeadlineError)) throw error;
             // If the API responds, it has rejected the record. That must not keep the cluster locked.
@@ -37,7 +37,7 @@ export const STUCK_HOSTS: StuckHosts = {
     },
 };
 
-function hurry(scope: HostScope): HostScope {
+function withShortTimeouts(scope: HostScope): HostScope {
     // The lock cannot be released before the API is back.
     if (scope.outages?.some(stopsApi)) return scope;
     const { deadlines } = scope.settings;
@@ -58,7 +58,7 @@ async function isOutOfService(scope: HostScope): Promise<boolean> {
     const host = scope.host as HostScope["host"] | undefined;
     if (host === undefined) return false;
     if (isNode(host)) return scope.hasFinished(cordon.name) && !scope.hasFinished(uncordon.name);
-    const failures = Promise.all([memberBack, balancerBack].map(async (phase) => phase.trial?.(scope)));
+    const failures = Promise.all([awaitMember, awaitBalancer].map(async (phase) => phase.trial?.(scope)));
     return failures.then(
         (found) => found.some((each) => Object.keys(each ?? {}).length > 0),
         () => true,

@@ -25,7 +25,7 @@ const STARTS = /\bkubeadm\s+(?:join|init(?!\s+phase\s+certs))\b/;
  * The initial etcd members in a text that bootstraps a cluster, in order; otherwise empty. The list of a member that
  * joins an existing cluster is ignored, because it is temporarily even.
  */
-export function foundingMembers({ text }: HostText): readonly string[] {
+export function initialMembers({ text }: HostText): readonly string[] {
     if (EXISTING.test(text)) return [];
     const names = [...text.matchAll(MEMBER)].map(([member]) => member.slice(0, member.indexOf("=")));
     return [...new Set(names)].sort();
@@ -36,9 +36,9 @@ export function foundingMembers({ text }: HostText): readonly string[] {
  * one; undefined if the text configures no API server.
  */
 export function shutdownDelay({ text }: HostText): Duration | undefined {
-    const said = [...text.matchAll(SHUTDOWN_DELAY)].map(([, duration = ""]) => parsed(duration));
-    const known = said.filter((duration) => duration !== undefined);
-    if (said.length > known.length) return undefined;
+    const delays = [...text.matchAll(SHUTDOWN_DELAY)].map(([, duration = ""]) => parsed(duration));
+    const known = delays.filter((duration) => duration !== undefined);
+    if (delays.length > known.length) return undefined;
     if (known.length === 0) return startsApiServer(text) ? Duration.seconds(0) : undefined;
     return known.reduce((shortest, duration) => (shortest.isLongerThan(duration) ? duration : shortest));
 }
@@ -49,8 +49,8 @@ function startsApiServer(text: string): boolean {
 
 /** The shortest node monitor grace period in a text; undefined if it sets none. */
 export function nodeGracePeriod({ text }: HostText): Duration | undefined {
-    const said = [...text.matchAll(GRACE_PERIOD)].map(([, duration = ""]) => parsed(duration));
-    return said
+    const delays = [...text.matchAll(GRACE_PERIOD)].map(([, duration = ""]) => parsed(duration));
+    return delays
         .filter((duration) => duration !== undefined)
         .sort((one, other) => one.milliseconds - other.milliseconds)[0];
 }
@@ -62,8 +62,8 @@ export function nodeGracePeriod({ text }: HostText): Duration | undefined {
 export function connectionTimeout(texts: readonly HostText[], hasUnknownText: boolean): Duration | undefined {
     const longest = ([variable, usual]: readonly [string, number]) => {
         const pattern = new RegExp(`${variable}["']?[=:]\\s*["']?(\\d+)`, "g");
-        const said = texts.flatMap(({ text }) => [...text.matchAll(pattern)].map(([, seconds]) => Number(seconds)));
-        if (said.length > 0) return [Math.max(...said)];
+        const delays = texts.flatMap(({ text }) => [...text.matchAll(pattern)].map(([, seconds]) => Number(seconds)));
+        if (delays.length > 0) return [Math.max(...delays)];
         return hasUnknownText ? [] : [usual];
     };
     const known = CONNECTION_VARIABLES.flatMap(longest);

@@ -52,9 +52,9 @@ function fewestUnder(budget: GraphResource, budgets: readonly GraphResource[], s
 
 function blocked(budget: GraphResource, { workloads, least }: Selected): readonly Finding[] {
     const allowance = allowanceOf(budget);
-    const said = `${nameOf(budget)}: ${allowance.field} ${String(allowance.value)}`;
+    const setting = `${nameOf(budget)}: ${allowance.field} ${String(allowance.value)}`;
     if (allowsNoEviction(allowance)) {
-        return [{ resource: budget, message: `${said} forbids every eviction; write maxUnavailable: 1` }];
+        return [{ resource: budget, message: `${setting} forbids every eviction; write maxUnavailable: 1` }];
     }
     if (least === undefined || least === 0) return [];
     const spare = evictable(allowance, least);
@@ -65,6 +65,6 @@ function blocked(budget: GraphResource, { workloads, least }: Selected): readonl
         least > 1
             ? `write maxUnavailable: 1`
             : "add replicas, or remove the PodDisruptionBudget: one pod must be evictable";
-    const message = `${said} forbids every eviction of ${names}, which ${replicas} at least; ${remedy}`;
+    const message = `${setting} forbids every eviction of ${names}, which ${replicas} at least; ${remedy}`;
     return [{ resource: budget, message }];
 }

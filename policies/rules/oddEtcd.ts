@@ -1,5 +1,5 @@
 import { sendsText, hostTexts } from "../graph/commands";
-import { foundingMembers } from "../graph/controlPlane";
+import { initialMembers } from "../graph/controlPlane";
 import { nameOf } from "../graph/resource";
 import { stackRule } from "./rule";
 
@@ -23,7 +23,7 @@ export const oddEtcd = stackRule({
         const clusters = new Map(
             resources
                 .flatMap(hostTexts)
-                .map((given) => [foundingMembers(given), given.resource] as const)
+                .map((given) => [initialMembers(given), given.resource] as const)
                 .filter(([members]) => members.length > 0)
                 .toReversed()
                 .map(([members, resource]) => [members.join(), { members, resource }]),

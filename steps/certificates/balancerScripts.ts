@@ -59,9 +59,9 @@ export function keepForBalancerScript({ name }: BalancerCertificate, certificate
 }
 
 /** How long to wait until the API is served with the new certificates. */
-const PROOF_SECONDS = 60;
+const VERIFY_SECONDS = 60;
 /** The timeout of the whole installation. */
-export const BALANCER_DEADLINE = Duration.seconds(2 * PROOF_SECONDS);
+export const BALANCER_DEADLINE = Duration.seconds(2 * VERIFY_SECONDS);
 
 /** Installs the prepared certificates for Pound and HAProxy, and rolls back if they do not work. */
 export function installBalancerScript({ address, port }: ClusterInventory["endpoint"]): string {
@@ -70,7 +70,7 @@ export function installBalancerScript({ address, port }: ClusterInventory["endpo
         folder: CERTIFICATE_FOLDER,
         names: BALANCER_CERTIFICATES.map(({ name }) => name),
         endpoint: `${address}:${port}`,
-        seconds: PROOF_SECONDS,
+        seconds: VERIFY_SECONDS,
     };
     return maintenanceScript(
         "install-for-balancer",

@@ -111,9 +111,9 @@ export function keepCertificateScript(certificate: string): string {
 }
 
 /** How long to wait until the API accepts the new certificate, on a busy host. */
-const PROOF_SECONDS = 60;
+const VERIFY_SECONDS = 60;
 /** The timeout of the whole installation. */
-export const INSTALL_DEADLINE = Duration.seconds(2 * PROOF_SECONDS);
+export const INSTALL_DEADLINE = Duration.seconds(2 * VERIFY_SECONDS);
 
 /**
  * Installs kubelet's prepared certificate, and rolls back if it does not work.
@@ -124,7 +124,7 @@ export function installKubeletScript(host: string, layout?: HostLayout): string 
     const settings = {
         ...KUBELET,
         host,
-        seconds: PROOF_SECONDS,
+        seconds: VERIFY_SECONDS,
         keeps_serving_certificate: profileOf({ layout }).keepsServingCertificate,
     };
     return maintenanceScript("install-for-kubelet", settings, HOST_LOCK, RETRY, load("installForKubelet.sh"));

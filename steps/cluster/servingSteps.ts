@@ -11,13 +11,13 @@ import { hasRegistries, renderRegistries } from "../containerRuntime/registries"
 import { renderImages, renderRuntime } from "../containerRuntime/runtimeScript";
 import {
     renderFinalize,
-    renderFound,
+    renderBootstrap,
     renderIdentity,
     renderInitialise,
     renderMember,
     renderPki,
 } from "../controlPlane/controlPlaneScripts";
-import { renderEtcdFound, renderEtcdIdentity, renderEtcdTurn } from "../etcd/etcdHostScripts";
+import { renderEtcdBootstrap, renderEtcdIdentity, renderEtcdRollingUpdate } from "../etcd/etcdHostScripts";
 import { renderEtcdWatchdog } from "../etcd/watchdogScript";
 import { renderPrepare } from "../host/prepareScript";
 import type { HostScript } from "../hostScript";
@@ -38,7 +38,7 @@ export function servingSteps(config: ClusterConfig, first: HostConfig, kubeconfi
         ...balancerHosts(config).flatMap((host) => [renderPrepare(host, config), renderLoadBalancer(host, config)]),
         ...hostsWithRole(config, "control-plane").flatMap((host) => [
             renderPrepare(host, config),
-            renderFound(config, host),
+            renderBootstrap(config, host),
             renderMember(config, host),
         ]),
         renderInstall("control-plane", config),
@@ -81,8 +81,8 @@ function etcdSteps(config: ClusterConfig): readonly HostScript[] {
         ...etcdHosts(config).flatMap((host) => [
             renderPrepare(host, config),
             renderEtcdInstall(config, host),
-            renderEtcdFound(config, host),
-            renderEtcdTurn(config, host),
+            renderEtcdBootstrap(config, host),
+            renderEtcdRollingUpdate(config, host),
         ]),
     ];
 }

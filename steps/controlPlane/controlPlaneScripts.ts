@@ -10,7 +10,7 @@ import { RETRY } from "../maintenanceScript";
 import { APPLY_MANIFESTS, MANIFESTS, VERIFY_LEADERS } from "../manifests/manifestScripts";
 import { proxyEnvironment } from "../proxy";
 import { SETTINGS_DIRECTORY } from "./componentFiles";
-import { renderFoundingConfig, renderInitialiseConfig, renderJoinConfig } from "./kubeadmConfig";
+import { renderBootstrapConfig, renderInitialiseConfig, renderJoinConfig } from "./kubeadmConfig";
 import { settingsFiles } from "./settingsFiles";
 
 /** kubeadm's phases, by whether they change the host or the cluster. */
@@ -74,7 +74,7 @@ export function identityScript(authority: string): string {
 }
 
 /** The step that starts an initial control plane. It runs on all of them concurrently. */
-export function renderFound(config: ClusterConfig, host: HostConfig): HostScript {
+export function renderBootstrap(config: ClusterConfig, host: HostConfig): HostScript {
     const external = isExternal(config);
     return {
         step: "found",
@@ -88,7 +88,7 @@ export function renderFound(config: ClusterConfig, host: HostConfig): HostScript
         },
         files: [
             ...settingsFiles(config, host),
-            { path: `${SETTINGS_DIRECTORY}/founding.yaml`, mode: "0600", content: renderFoundingConfig(config, host) },
+            { path: `${SETTINGS_DIRECTORY}/founding.yaml`, mode: "0600", content: renderBootstrapConfig(config, host) },
             ...(external ? [etcdConfigFile(config, host)] : []),
         ],
         body: [

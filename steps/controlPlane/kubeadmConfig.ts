@@ -165,7 +165,7 @@ function initDocuments(config: ClusterConfig, host: HostConfig, extras: InitExtr
 }
 
 /** The configuration for an initial control plane's first start. etcd bootstraps with all initial members at once. */
-export function renderFoundingConfig(config: ClusterConfig, host: HostConfig): string {
+export function renderBootstrapConfig(config: ClusterConfig, host: HostConfig): string {
     const founding = [
         { name: "initial-cluster", value: INITIAL_CLUSTER },
         { name: "initial-cluster-state", value: "new" },

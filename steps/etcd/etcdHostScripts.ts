@@ -19,7 +19,7 @@ export function renderEtcdIdentity(): HostScript {
 }
 
 /** The step that starts an initial member. It runs on all of them concurrently. */
-export function renderEtcdFound(config: ClusterConfig, host: HostConfig): HostScript {
+export function renderEtcdBootstrap(config: ClusterConfig, host: HostConfig): HostScript {
     const unit = etcdUnitFile(config, host);
     return {
         step: "etcd-found",
@@ -38,7 +38,7 @@ export function renderEtcdFound(config: ClusterConfig, host: HostConfig): HostSc
 }
 
 /** The step that joins a later member, or removes permanently lost ones. It must run on one host at a time. */
-export function renderEtcdTurn(config: ClusterConfig, host: HostConfig): HostScript {
+export function renderEtcdRollingUpdate(config: ClusterConfig, host: HostConfig): HostScript {
     return {
         step: "etcd-turn",
         settings: { name: host.name, address: host.address, beginning: ETCD_BEGINNING, ...membershipSettings(config) },

@@ -72,7 +72,7 @@ ${unicast(self, peers)}@FORMER_PEERS@
  * the VIP for seconds if a reload added its first peer or removed its last.
  */
 function unicast(self: HostConfig, peers: readonly HostConfig[]): string {
-    const told = peers.length === 0 ? [self] : peers;
-    const addresses = told.map(({ address }) => `        ${address}\n`).join("");
+    const unicastPeers = peers.length === 0 ? [self] : peers;
+    const addresses = unicastPeers.map(({ address }) => `        ${address}\n`).join("");
     return `    unicast_src_ip ${self.address}\n    unicast_peer {\n${addresses}    }\n`;
 }

@@ -13,12 +13,12 @@ const load = (name: string) => loadScript(__dirname, name);
  * Fails if the disk has no space for a new member next to the old one's data.
  * @param size the other members' database size; 0 if unknown
  */
-export function checkRoomScript(size: number, host: MemberHost = {}): string {
+export function checkDiskSpaceScript(size: number, host: MemberHost = {}): string {
     return maintenanceScript("check-room", { data: layoutOf(host).etcdDataDirectory, size }, load("room.sh"));
 }
 
 /** Moves the data directory of a stopped member aside. @param run the ID of the replacement's run */
-export function layAsideScript(topology: EtcdTopology, run: string, host?: MemberHost): string {
+export function setDataAsideScript(topology: EtcdTopology, run: string, host?: MemberHost): string {
     const { settings, functions } = memberProcess(topology, host);
     return maintenanceScript("lay-aside", { ...settings, run }, ...functions, HOLD_MEMBER, load("layAside.sh"));
 }

@@ -25,7 +25,7 @@ const workOf = (run: string, host: MemberHost) => ({ work: `${layoutOf(host).etc
 const asName = (address: string) => `IP:${address}`;
 
 /** Prints what is left of a host's etcd member. For another installer's, `data-problem` and `join-problem` come first, each with any reason. */
-export function lookForDataScript(topology: EtcdTopology, host: MemberHost = {}): string {
+export function inspectDataScript(topology: EtcdTopology, host: MemberHost = {}): string {
     const { settings, functions } = memberProcess(topology, host);
     const problems = profileOf(host).hasManagedMember ? [] : [MEMBER_PROBLEMS, load("showProblems.sh")];
     const texts = [hasDataFunction(host), ...problems, load("look.sh")];
@@ -34,7 +34,7 @@ export function lookForDataScript(topology: EtcdTopology, host: MemberHost = {})
 
 /** Prints a line that starts with `data` if the member has data. An operator may have moved its manifest anywhere. */
 export function hasDataScript(topology: EtcdTopology, host: MemberHost): string {
-    if (profileOf(host).hasManagedMember) return lookForDataScript(topology);
+    if (profileOf(host).hasManagedMember) return inspectDataScript(topology);
     const settings = { data: layoutOf(host).etcdDataDirectory };
     return maintenanceScript("has-data", settings, hasDataFunction(host), "! has_data || echo data exists");
 }
@@ -49,13 +49,13 @@ export function showLastEntryScript(topology: EtcdTopology, host?: MemberHost): 
 }
 
 /** Starts a member's unit that a recovery has stopped. Idempotent. */
-export function wakeMemberScript(topology: EtcdTopology, host?: MemberHost): string {
+export function startStoppedMemberScript(topology: EtcdTopology, host?: MemberHost): string {
     const { settings, functions } = memberProcess(topology, host);
     return maintenanceScript("wake-member", settings, ...functions, load("wake.sh"));
 }
 
 /** Keeps the binaries that read the data, and fails if the host lacks one. */
-export function keepProgramScript(topology: EtcdTopology, run: string, host: MemberHost = {}): string {
+export function saveBinaryScript(topology: EtcdTopology, run: string, host: MemberHost = {}): string {
     const { settings, functions } = memberProcess(topology, host);
     const texts = [
         ETCD_BINARY,
@@ -66,7 +66,7 @@ export function keepProgramScript(topology: EtcdTopology, run: string, host: Mem
 }
 
 /** Prints the external etcd client URLs that an API server uses, separated by commas. */
-export const SHOW_ASKED_MEMBERS = maintenanceScript(
+export const SHOW_ETCD_SERVERS = maintenanceScript(
     "asked-members",
     {},
     WRITE_MANIFESTS,
@@ -77,7 +77,7 @@ export const SHOW_ASKED_MEMBERS = maintenanceScript(
  * Limits an API server's etcd endpoints to these, also in later renderings: lost members may boot, and form the
  * previous cluster.
  */
-export function askMembersScript(clientUrls: readonly string[]): string {
+export function setEtcdServersScript(clientUrls: readonly string[]): string {
     const settings = { urls: clientUrls.join(",") };
     return maintenanceScript("ask-members", settings, WRITE_MANIFESTS, 'override_etcd_servers "$urls"');
 }

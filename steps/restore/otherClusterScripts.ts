@@ -51,7 +51,7 @@ const OWN = {
 const GONE = ["/registry/masterleases/", "/registry/leases/", "/registry/volumeattachments/"];
 
 /** Saves this cluster's own objects, while etcd still has them. */
-export function keepOwnScript(topology: EtcdTopology, run: string): string {
+export function saveOwnObjectsScript(topology: EtcdTopology, run: string): string {
     return maintenanceScript("keep-own", { ...storeOf(topology), ...ownOf(run), ...OWN }, CLIENTS, load("keepOwn.sh"));
 }
 
@@ -106,7 +106,7 @@ export function installKeysScript(run: string): string {
 }
 
 /** Writes the saved objects into the restored data. @param revision the snapshot's revision */
-export function adoptOwnScript(topology: EtcdTopology, run: string, revision: number): string {
+export function writeOwnObjectsScript(topology: EtcdTopology, run: string, revision: number): string {
     const settings = { ...storeOf(topology), ...ownOf(run), ...OWN, gone: GONE, revision };
     return maintenanceScript("adopt-own", settings, CLIENTS, load("adoptOwn.sh"));
 }

@@ -72,7 +72,7 @@ export function stopMemberScript(topology: EtcdTopology, host: MemberHost = {}):
 }
 
 /** Tries to take the host lock, and prints the lock that is then in place. @param instead a lock to take over */
-export function claimScript(claim: string, instead: string): string {
+export function acquireLockScript(claim: string, instead: string): string {
     return maintenanceScript("claim-restore", { ...CLAIM, claim, instead }, load("claim.sh"));
 }
 
@@ -121,7 +121,7 @@ export function exchangeDataScript(topology: EtcdTopology, run: string, host?: M
 }
 
 /** Reverts {@link exchangeDataScript}. */
-export function giveDataBackScript(topology: EtcdTopology, run: string, host?: MemberHost): string {
+export function rollBackDataScript(topology: EtcdTopology, run: string, host?: MemberHost): string {
     const { settings, functions } = dataOf(topology, run, host);
     return maintenanceScript("give-data-back", settings, ...functions, load("giveDataBack.sh"));
 }

@@ -42,7 +42,7 @@ const partsOf = (hasMember: boolean) => [
 ];
 
 /** What a cluster's snapshots need besides its configuration. */
-export interface SnapshotSurroundings {
+export interface SnapshotContext {
     /** Included in every snapshot. */
     readonly inventory: ClusterInventory;
     /** Whether any store or webhook has credentials, which another step installs. */
@@ -53,7 +53,7 @@ export interface SnapshotSurroundings {
 export function renderSnapshots(
     config: ClusterConfig,
     host: HostConfig,
-    { inventory, hasCredentials }: SnapshotSurroundings,
+    { inventory, hasCredentials }: SnapshotContext,
 ): HostScript {
     return {
         step: "snapshots",

@@ -26,7 +26,7 @@ export const MANUAL_RESTORE = `restore by hand: download the snapshot with \`quo
 export const SHOW_API_VERSION = maintenanceScript("api-version", {}, load("apiVersion"), "api_version");
 
 /** The timeout in seconds for a member to come up, as after a boot. */
-const PATIENCE = 120;
+const MEMBER_WAIT_SECONDS = 120;
 
 /** The program for one command, which is the first of the words. */
 export function uninstalledProgram(words: readonly string[], inventory: ClusterInventory, host: InventoryHost): string {
@@ -60,7 +60,7 @@ export function uninstalledProgram(words: readonly string[], inventory: ClusterI
         inventory: isCreation ? JSON.stringify(inventory) : "",
         uploads: "/var/lib/quorate/snapshots/uploads",
         manual_restore: MANUAL_RESTORE,
-        patience: PATIENCE,
+        patience: MEMBER_WAIT_SECONDS,
         ...(isRetention && retentionSettings(inventory.snapshotKeep ?? keepSchema.parse({}))),
         stores: [],
         proxy: [],

@@ -5,7 +5,7 @@ import { maintenanceScript } from "../maintenanceScript";
 const load = (name: string) => loadScript(__dirname, name);
 
 /** Prints the on-host state that shows which cluster a host belongs to, one item per line. Read-only. */
-export const SHOW_TRACES = maintenanceScript("traces", {}, load("leftBehind.sh"), load("traces.sh"));
+export const SHOW_STORED_STATE = maintenanceScript("traces", {}, load("leftBehind.sh"), load("traces.sh"));
 
 /**
  * Removes everything that quorate has put on a host, the ownership marker last, and fails if anything is left.

@@ -10,9 +10,9 @@ import { disruptionFindings } from "../../maintenance/preflight/clusterHealth";
  */
 export function checked<P extends Planned>({ findings, ...planned }: P, more: Planned["findings"] = []) {
     const all = [...findings, ...more];
-    const objections = findingLines(all.filter(({ severity }) => severity === "problem"));
-    return objections.length > 0
-        ? ({ kind: "refused", objections } as const)
+    const blockers = findingLines(all.filter(({ severity }) => severity === "problem"));
+    return blockers.length > 0
+        ? ({ kind: "refused", blockers } as const)
         : ({ kind: "plan", ...planned, warnings: findingLines(all) } as const);
 }
 

@@ -3,7 +3,7 @@ import type { ClusterPorts } from "../../maintenance/cluster/clusterPorts";
 import type { EtcdMemberView } from "../../maintenance/cluster/etcd";
 import type { HostProgress } from "../../maintenance/phases/hostScope";
 import type { HostTeardown } from "../../maintenance/adapters/host/hostTeardown";
-import type { ClusterMark, HostTraces } from "../../maintenance/adapters/host/hostTraces";
+import type { ClusterMark, StoredHostState } from "../../maintenance/adapters/host/storedHostState";
 import { HostKeyError, RemoteError, UnreachableError, type RemoteHost } from "../../maintenance/adapters/ssh/remote";
 import type { LeavingHost } from "../../model/leaveRequest";
 import { fakeClock } from "./fakeClock";
@@ -22,7 +22,7 @@ export class LeaveCluster {
     members: Set<string> | undefined = new Set(["cp1", "cp2", "cp3"]);
     readonly installed = new Set(sampleInventory().hosts.map(({ name }) => name));
     /** Overrides a host's on-host state, for hosts that this cluster did not set up. */
-    readonly otherTraces = new Map<string, Partial<HostTraces>>();
+    readonly otherTraces = new Map<string, Partial<StoredHostState>>();
     /** Hosts whose reset leaves data behind. */
     readonly keepsData = new Set<string>();
     readonly unreachable = new Set<string>();
@@ -48,7 +48,7 @@ export class LeaveCluster {
     };
 
     readonly teardown: HostTeardown = {
-        traces: async (host) => this.traces(host),
+        storedState: async (host) => this.storedState(host),
         stopKubelet: async (host) => this.change(host, "stop kubelet of"),
         stopKeepalived: async (host) => this.change(host, "stop keepalived of"),
         reset: async (host, identity) => {
@@ -60,7 +60,7 @@ export class LeaveCluster {
     };
 
     readonly looks: DepartureReadings = {
-        traces: async (host) => this.traces(host),
+        storedState: async (host) => this.storedState(host),
         whyUnready: async (host) => {
             this.dial(host);
             return this.notServing.has(host.name) ? "/readyz says 500" : "";
@@ -102,7 +102,7 @@ export class LeaveCluster {
     /** The cluster's identity, as in removal requests and ownership markers. */
     readonly identity = { name: "sample", foundingId: "0f1e2d3c4b5a6978" };
 
-    private traces(host: RemoteHost): HostTraces {
+    private storedState(host: RemoteHost): StoredHostState {
         this.dial(host);
         const { name } = host;
         const nothing = { caHash: "", servers: [], joinedAs: [], isFormed: false, found: [] };

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { adoptOwnScript, keepOwnScript } from "../../steps/restore/otherClusterScripts";
+import { writeOwnObjectsScript, saveOwnObjectsScript } from "../../steps/restore/otherClusterScripts";
 import { sampleInventory } from "../fakes/sampleCluster";
 import { bashHost } from "../unit/steps/bashHost";
 import { snapshotHost } from "../contract/steps/snapshotHost";
@@ -35,7 +35,7 @@ describe("etcd with the state of another cluster", function () {
             "leases/kube-system/quorate-maintenance": "own",
             "leases/team/operator": "own",
         });
-        maintain(keepOwnScript(sampleInventory(), "0a"));
+        maintain(saveOwnObjectsScript(sampleInventory(), "0a"));
         member().etcdctl("del", "/registry/", "--prefix");
         put({
             "minions/w1": "theirs",
@@ -53,8 +53,8 @@ describe("etcd with the state of another cluster", function () {
         });
         const revision = Number(/"revision":(\d+)/.exec(member().etcdctl("endpoint", "status", "-w", "json"))?.[1]);
         // A rerun without an interruption: the saved objects stay, and are adopted only once.
-        maintain(keepOwnScript(sampleInventory(), "0a"));
-        maintain(adoptOwnScript(sampleInventory(), "0a", revision));
+        maintain(saveOwnObjectsScript(sampleInventory(), "0a"));
+        maintain(writeOwnObjectsScript(sampleInventory(), "0a", revision));
         const adopted = [
             "configmaps/kube-system/kubeadm-config",
             "configmaps/kube-system/settings-of-somebody",
@@ -68,7 +68,7 @@ describe("etcd with the state of another cluster", function () {
         assert.equal(value("configmaps/kube-system/kubeadm-config"), "own");
         assert.equal(value("leases/kube-system/quorate-maintenance"), "own");
         put({ "pods/kube-system/flannel-2": "later" });
-        maintain(adoptOwnScript(sampleInventory(), "0a", revision));
+        maintain(writeOwnObjectsScript(sampleInventory(), "0a", revision));
         assert.deepEqual(keys(), [...adopted, "pods/kube-system/flannel-2"]);
     });
 });

@@ -78,13 +78,13 @@ describe("a cluster that has permanently lost most of its members", function () 
         const claim = { id: "0a", snapshot: "quorate recover", holder: "", since: "2026-01-01T00:00:00.000Z" };
         const { restore: control, recovery } = recovering().recovery;
         await control.claim("cp1", claim);
-        await recovery.keepProgram("cp1", claim.id);
+        await recovery.saveBinary("cp1", claim.id);
         // An election may take these members longer than the recovery waits for a quorum.
         await cluster().lead("cp2");
         cluster().kill("cp1");
         assert.match((await recover()).err, /the recovery is rolled back/);
         assert.equal(get("old"), "kept");
-        assert.deepEqual(await control.traces("cp1"), { claim: undefined, made: [], kept: [] });
+        assert.deepEqual(await control.storedState("cp1"), { claim: undefined, made: [], kept: [] });
         assert.ok(!cluster().host("cp1").exists("/var/lib/etcd/.recovery-0a"), "the work directory is left");
     });
 });

@@ -72,7 +72,7 @@ describe("a cluster that has permanently lost most of its etcd hosts", function 
         assert.deepEqual([key("e1"), key("e3")], ["kept", "kept"]);
         assert.equal(members().list("e1"), "e1 started false\ne3 started false");
         // The old data of e2 could form a second cluster.
-        assert.deepEqual(await recovering().recovery.recovery.askedBy("cp1"), ["e1", "e3"]);
+        assert.deepEqual(await recovering().recovery.recovery.etcdServers("cp1"), ["e1", "e3"]);
         assert.ok(members().host("e1").exists(`/var/lib/etcd/before-${id}/snap/db`), "the previous data is not kept");
         assert.ok(!members().host("e1").exists(`/var/lib/etcd/.recovery-${id}`), "the work directory is left");
     });

@@ -18,7 +18,7 @@ describe("a cluster of which only a learner is left", function () {
         const replacement = openReplacement(cluster().remote, cluster().inventory);
         await cluster().lead("cp1");
         cluster().kill("cp3");
-        await replacement.layAside("cp3", "09");
+        await replacement.setDataAside("cp3", "09");
         await etcd.removeMember("cp3");
         await replacement.begin("cp3", await membership.expect("cp3"));
     }

@@ -45,7 +45,7 @@ describe("an etcd cluster that has an alarm", function () {
     /** Replays cp1's log, as a recovery does when there is another survivor. */
     async function replayIntact(): Promise<void> {
         const { recovery } = ssh().recovery;
-        await recovery.keepProgram("cp1", "0a");
+        await recovery.saveBinary("cp1", "0a");
         cluster().kill("cp1");
         await recovery.makeData("cp1", "0a", () => undefined, { mustBeIntact: true });
     }

@@ -144,7 +144,7 @@ describe("a snapshot of the released version", function () {
         const [own] = await cluster.snapshots.contents();
         assert.ok(own?.snapshots.some(({ label }) => label === onDemand.label));
         assert.deepEqual(
-            (await cluster.snapshots.judged(own.place)).map((each) => each.name),
+            (await cluster.snapshots.retentionDecisions(own.place)).map((each) => each.name),
             [name],
         );
     });
@@ -155,7 +155,7 @@ describe("a snapshot of the released version", function () {
         mkdirSync(host().at(`/var/lib/etcd/${directory}/snap`), { recursive: true });
         writeFileSync(host().at(`/var/lib/etcd/${directory}/snap/db`), releasedBytes(`etcd/${directory}/snap/db.br`));
         const { id } = releasedJson("host/restore");
-        assert.deepEqual((await ports.traces("cp1")).kept, [id]);
+        assert.deepEqual((await ports.storedState("cp1")).kept, [id]);
         const revision = await ports.formerRevision("cp1", id);
         assert.ok(revision > manifest.database.revision);
         const wanted = {

@@ -132,7 +132,7 @@ describe("a snapshot of another installer's cluster", function () {
         const snapshots = await withSnapshotFile(cluster.snapshots, host().at(`/pulled/${name}.json`));
         const source = await inspect({ ...cluster, snapshots }, name);
         await cluster.ports.makeData("cp1", { ...source, id: "0a", token: "restored-0a", fromOther: false }, ignore);
-        assert.deepEqual((await cluster.ports.traces("cp1")).made, ["0a"]);
+        assert.deepEqual((await cluster.ports.storedState("cp1")).made, ["0a"]);
     });
 
     it("is refused until the operator has added a key that was rotated out", async () => {

@@ -62,12 +62,12 @@ export class ClusterLab extends HostsLab {
     }
 
     quorate(...words: readonly string[]): Promise<Finished> {
-        return this.program(...this.quorateWords(words));
+        return this.program(...this.quorateArguments(words));
     }
 
     /** Starts `quorate` in the background. */
     startQuorate(...words: readonly string[]): ChildProcess {
-        return this.startProgram(...this.quorateWords(words));
+        return this.startProgram(...this.quorateArguments(words));
     }
 
     /** Like `program`, but in the background. */
@@ -127,7 +127,7 @@ export class ClusterLab extends HostsLab {
         return path.join(this.state, "outputs.json");
     }
 
-    protected quorateWords(words: readonly string[]): string[] {
+    protected quorateArguments(words: readonly string[]): string[] {
         const outputs = ["--outputs", this.outputs, "--identity", path.join(this.state, "keys/id_ed25519")];
         return ["node", "dist/maintenance/cli/main.js", ...words, ...outputs];
     }

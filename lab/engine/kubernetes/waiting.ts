@@ -57,7 +57,7 @@ export async function untilReady(
     const deadline = Date.now() + seconds * 1000;
     let current = live;
     let seen: Readiness = { ready: false, observation: "not looked at yet" };
-    for (let said = ""; !signal.aborted && Date.now() < deadline; await wait(interval)) {
+    for (let lastReported = ""; !signal.aborted && Date.now() < deadline; await wait(interval)) {
         try {
             current = await api.read(current, signal);
             seen = await check(current, api, signal);
@@ -67,8 +67,8 @@ export async function untilReady(
         }
         if (seen.ready) return current;
         if (seen.failed) throw new NotReadyError(seen.observation, current);
-        if (seen.observation !== said) remark(`waiting: ${seen.observation}`);
-        said = seen.observation;
+        if (seen.observation !== lastReported) remark(`waiting: ${seen.observation}`);
+        lastReported = seen.observation;
     }
     const why = signal.aborted ? String(signal.reason.message) : `timed out after ${seconds} s`;
     throw new NotReadyError(`${why}; last seen: ${seen.observation}`, current);
@@ -83,7 +83,7 @@ export async function untilGone(inputs: KubernetesObject, live: KubernetesObject
     const seconds = timeoutOf(inputs, wanted.timeoutSeconds);
     const deadline = Date.now() + seconds * 1000;
     let current = live;
-    for (let said = false; !signal.aborted && Date.now() < deadline; await wait(interval)) {
+    for (let lastReported = false; !signal.aborted && Date.now() < deadline; await wait(interval)) {
         const found = await api.read(live, signal).catch((error: unknown) => {
             if (error instanceof ApiError && error.status === 404) return undefined;
             if (isFinal(error)) throw error;
@@ -92,8 +92,8 @@ export async function untilGone(inputs: KubernetesObject, live: KubernetesObject
         const uid = live.metadata["uid"];
         if (found === undefined || (uid !== undefined && found.metadata["uid"] !== uid)) return;
         current = found;
-        if (!said) remark("waiting for it to go");
-        said = true;
+        if (!lastReported) remark("waiting for it to go");
+        lastReported = true;
     }
     const finalizers = (current.metadata["finalizers"] as string[] | undefined)?.join(", ") ?? "none";
     const why = signal.aborted ? String(signal.reason.message) : `deletion timed out after ${seconds} s`;

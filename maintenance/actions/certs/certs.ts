@@ -23,43 +23,43 @@ import { moveServiceAddresses } from "../../phases/address/moveServiceAddresses"
 import { releaseAddress } from "../../phases/address/releaseAddress";
 import { startApiServer, stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { prepareCertificates } from "../../phases/certificates/prepareCertificates";
-import { proveCertificates } from "../../phases/certificates/proveCertificates";
+import { verifyCertificates } from "../../phases/certificates/verifyCertificates";
 import { renewBalancer } from "../../phases/certificates/renewBalancer";
 import { renewCertificates } from "../../phases/certificates/renewCertificates";
 import { renewInPlace } from "../../phases/certificates/renewInPlace";
-import { memberBack } from "../../phases/etcd/memberBack";
+import { awaitMember } from "../../phases/etcd/awaitMember";
 import { moveLeaderAway } from "../../phases/etcd/moveLeaderAway";
 import { gate } from "../../phases/gate/gate";
 import type { RollingContext } from "../../phases/hostScope";
 import { cordon } from "../../phases/node/cordon";
-import { nodeBack } from "../../phases/node/nodeBack";
+import { awaitNode } from "../../phases/node/awaitNode";
 import { uncordon } from "../../phases/node/uncordon";
-import { balancerBack } from "../../phases/traffic/balancerBack";
+import { awaitBalancer } from "../../phases/traffic/awaitBalancer";
 import { restoreApi } from "../../phases/traffic/restoreApi";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
 import { type CertsFacts, onlyControlPlane, planCerts } from "./planCerts";
 import { certifiedHosts } from "../../facts/topology";
 
-const before = gate("gate", { curesNode: true });
-const again = gate("gate-again", { curesNode: true });
-const IN_PLACE = { curesNode: true, staysInPlace: true };
+const before = gate("gate", { repairsNode: true });
+const again = gate("gate-again", { repairsNode: true });
+const IN_PLACE = { repairsNode: true, staysInPlace: true };
 
 const worker: Sequence = {
     away: [[before], [prepareCertificates], [again]],
     change: renewCertificates,
-    back: [[nodeBack], [proveCertificates]],
+    back: [[awaitNode], [verifyCertificates]],
 };
 
 const etcd: Sequence = {
     away: [[before], [prepareCertificates], [moveLeaderAway], [again]],
     change: renewCertificates,
-    back: [[memberBack], [proveCertificates]],
+    back: [[awaitMember], [verifyCertificates]],
 };
 
 const loadBalancer: Sequence = {
     away: [[before], [prepareCertificates], [handOverAddress], [again]],
     change: renewBalancer,
-    back: [[balancerBack], [proveCertificates], [releaseAddress]],
+    back: [[awaitBalancer], [verifyCertificates], [releaseAddress]],
 };
 
 /** What a renewal restarts. Another installer's etcd unit and a member on a worker keep their certificates, and keep running. */
@@ -101,7 +101,7 @@ export const CERTS = rollingAction({
                 [again],
             ],
             change: renewCertificates,
-            back: [[startApiServer], [nodeBack], [proveCertificates], [restoreApi], [uncordon], [releaseAddress]],
+            back: [[startApiServer], [awaitNode], [verifyCertificates], [restoreApi], [uncordon], [releaseAddress]],
         },
     },
     words: {
@@ -138,7 +138,7 @@ export const CERTS_IN_PLACE: RollingAction = {
         "control-plane": {
             away: [[gate("gate", IN_PLACE)], [prepareCertificates], [gate("gate-again", IN_PLACE)]],
             change: renewInPlace,
-            back: [[nodeBack], [proveCertificates]],
+            back: [[awaitNode], [verifyCertificates]],
         },
     },
 };

@@ -58,8 +58,8 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned<Run
     const found = steps.flatMap(({ hosts }) => {
         const view = { ...withReady(facts, hosts), runId: options.runId, allowsDowntime: true };
         return [
-            ...evaluate(gate, { ...view, going: hosts.filter((name) => name !== only) }),
-            ...evaluate([waitsCanEnd], { ...view, going: hosts }),
+            ...evaluate(gate, { ...view, goingDown: hosts.filter((name) => name !== only) }),
+            ...evaluate([waitsCanEnd], { ...view, goingDown: hosts }),
         ];
     });
     const problems = [...findingsOf("problem", unread), ...withSeverity("problem", found)];
@@ -77,7 +77,7 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned<Run
             (name) =>
                 `${name} is the only control plane: the API is down for about a minute while its servers restart, and the measurement counts that without --accept-downtime; pods keep running`,
         );
-    const known = reasons([knownFaults], { ...facts, runId: options.runId, going: plannedHosts({ steps }) });
+    const known = reasons([knownFaults], { ...facts, runId: options.runId, goingDown: plannedHosts({ steps }) });
     return {
         plan: { steps, skipped },
         findings: [

@@ -3,7 +3,7 @@ import { RefusedError } from "../../base/refusedError";
 import type { HostSequence, Steps } from "../../engine/action";
 import type { RollingAction } from "../../rolling/rolling";
 import { startApiServer } from "../../phases/apiServer/stopApiServer";
-import { proveCertificates } from "../../phases/certificates/proveCertificates";
+import { verifyCertificates } from "../../phases/certificates/verifyCertificates";
 import type { HostScope } from "../../phases/hostScope";
 import { startMember } from "../../phases/etcd/startMember";
 import { CERTS } from "./certs";
@@ -22,9 +22,9 @@ const requireDrained: Phase<HostScope> = {
 /** The host may have booted, so it leaves service as usual. Nothing returns it, and a failure does not keep the cluster locked. */
 function stayingDrained(role: string, away: Steps, change: Phase<HostScope>): HostSequence {
     return {
-        away: [[requireDrained], ...away.map((together) => together.map(({ undo, ...phase }) => phase))],
+        away: [[requireDrained], ...away.map((group) => group.map(({ undo, ...phase }) => phase))],
         change,
-        back: [...(role === "control-plane" ? [[startMember], [startApiServer]] : []), [proveCertificates]],
+        back: [...(role === "control-plane" ? [[startMember], [startApiServer]] : []), [verifyCertificates]],
         rollback: "always",
     };
 }

@@ -60,8 +60,8 @@ export const RENEW_EXPIRED: Action<RenewalContext> = {
                         name: "prepare-certificates",
                         purpose: "check",
                         title: () => "check the CAs, and sign the kubelets' certificates",
-                        run: ({ together, ports }) =>
-                            onAllHosts(together, (host) => ports.certificates.prepare(host)).catch((error: unknown) => {
+                        run: ({ batch, ports }) =>
+                            onAllHosts(batch, (host) => ports.certificates.prepare(host)).catch((error: unknown) => {
                                 if (error instanceof LockLostError) throw error;
                                 throw new RefusedError(
                                     SUBJECT,
@@ -76,7 +76,7 @@ export const RENEW_EXPIRED: Action<RenewalContext> = {
                 name: "renew-in-place",
                 purpose: "change",
                 title: () => "renew the certificates, and restart etcd, the API servers and the kubelets",
-                run: (scope) => onAllHosts(scope.together, (host) => renewHost(scope, host)),
+                run: (scope) => onAllHosts(scope.batch, (host) => renewHost(scope, host)),
             },
             back: [
                 [
@@ -104,7 +104,7 @@ export const RENEW_EXPIRED: Action<RenewalContext> = {
 
 /** Whether the API cannot be used because certificates of these hosts have expired, or their renewal was interrupted. Empty means all hosts. */
 export async function needsExpiredRenewal(cluster: MaintenanceCluster, hosts: readonly string[]): Promise<boolean> {
-    const locks = [...(await cluster.recovery.survey()).traces.values()].flatMap(({ claim }) => claim ?? []);
+    const locks = [...(await cluster.recovery.survey()).storedState.values()].flatMap(({ claim }) => claim ?? []);
     if (locks.some((lock) => lockedCommand(lock) === RENEW_EXPIRED.command)) return true;
     try {
         await cluster.ports(undefined, () => undefined).lease.read();
@@ -123,7 +123,7 @@ export function expiredCertificatesJob(
 ): Job<RenewalContext> {
     const { inventory } = cluster;
     // No other command could restart a server before this one has run.
-    return hostJob(cluster, { command: RENEW_EXPIRED.command, unblocks: /^/ }, async ({ replaced, traces }) => {
+    return hostJob(cluster, { command: RENEW_EXPIRED.command, unblocks: /^/ }, async ({ replaced, storedState }) => {
         const { expired, found } = await findExpired(cluster, request.host);
         if (!replaced.some((lock) => lockedCommand(lock) === RENEW_EXPIRED.command))
             await refuseWhileServing(cluster, found);
@@ -137,13 +137,15 @@ export function expiredCertificatesJob(
         };
         const { members } = inventory.etcd;
         const remains = await Promise.all(
-            members.filter(({ host }) => traces.has(host)).map(({ host }) => cluster.recovery.recovery.remains(host)),
+            members
+                .filter(({ host }) => storedState.has(host))
+                .map(({ host }) => cluster.recovery.recovery.remains(host)),
         );
         const lacksQuorum = remains.filter((each) => each.data !== undefined).length * 2 <= members.length;
         return {
             action: RENEW_EXPIRED,
             settings: { lacksQuorum },
-            hostLock: lacksQuorum ? { hosts: [...traces.keys()] } : {},
+            hostLock: lacksQuorum ? { hosts: [...storedState.keys()] } : {},
             steps: expired.length === 0 ? [] : [{ sequence: "renew", hosts: expired }],
             window: request.window === undefined ? undefined : parseWindow(request.window),
             text: `Would renew certificates over SSH: no API server responds, and certificates of ${expired.join(", ")} have expired.\nThe API servers, etcd members and kubelets of these hosts restart at the same time; pods keep running.`,

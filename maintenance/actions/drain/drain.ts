@@ -113,7 +113,7 @@ async function planDrain({ inventory, ports, settings }: RollingContext, name: s
     const facts = await (earlier ? gather() : settleBefore(gather, ports, report));
     const surged = settings.surge ? surgingPods(facts, [name]) : [];
     const repeated = earlier && [
-        ...withSeverity("problem", evaluate(GATE, { ...facts, runId, going: [name], allowsDowntime: true })),
+        ...withSeverity("problem", evaluate(GATE, { ...facts, runId, goingDown: [name], allowsDowntime: true })),
         ...findingsOf("warning", [`${name} was already ${drainedText(earlier)}; repeating the drain`]),
     ];
     return {

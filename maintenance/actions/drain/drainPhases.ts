@@ -63,7 +63,7 @@ export function drainSequence([gates = [], ...rest]: Steps): HostSequence {
         ...(undo && { undo: async (scope) => (scope.notes.read(WAS_DRAINED) === "true" ? undefined : undo(scope)) }),
     });
     return {
-        away: [gates, [readRecord], ...rest.map((together) => together.map(unlessDrained))],
+        away: [gates, [readRecord], ...rest.map((group) => group.map(unlessDrained))],
         change: hold,
         back: [],
     };

@@ -4,16 +4,16 @@ import { remediesFor } from "../../distributions/distribution";
 import { vipOf } from "../../endpoints/design";
 import type { HostSequence, Sequences, Steps } from "../../engine/action";
 import { startApiServer } from "../../phases/apiServer/stopApiServer";
-import { memberBack } from "../../phases/etcd/memberBack";
+import { awaitMember } from "../../phases/etcd/awaitMember";
 import { startMember } from "../../phases/etcd/startMember";
 import type { HostScope } from "../../phases/hostScope";
 import { releaseAddress } from "../../phases/address/releaseAddress";
-import { nodeBack } from "../../phases/node/nodeBack";
+import { awaitNode } from "../../phases/node/awaitNode";
 import { nodeReady } from "../../phases/node/nodeReady";
-import { proveNetwork } from "../../phases/node/proveNetwork";
+import { verifyNetwork } from "../../phases/node/verifyNetwork";
 import { uncordon } from "../../phases/node/uncordon";
-import { balancerBack, runsBalancer } from "../../phases/traffic/balancerBack";
-import { proveIngress } from "../../phases/traffic/proveIngress";
+import { awaitBalancer, runsBalancer } from "../../phases/traffic/awaitBalancer";
+import { verifyIngress } from "../../phases/traffic/verifyIngress";
 import { restoreApi } from "../../phases/traffic/restoreApi";
 import { restoreIngress } from "../../phases/traffic/restoreIngress";
 import { withdrawDrained } from "../../phases/traffic/withdrawDrained";
@@ -101,8 +101,8 @@ function sequenceOf(verification: Steps, change: Phase<HostScope>, back: Steps =
     return { away: [[awaitHost], ...verification], change, back, rollback: "before-change" };
 }
 
-const NODE: Steps = [[nodeReady], [nodeBack, proveNetwork, proveIngress]];
-const BALANCER: Steps = [[startBalancer], [balancerBack], [rejoinVip]];
+const NODE: Steps = [[nodeReady], [awaitNode, verifyNetwork, verifyIngress]];
+const BALANCER: Steps = [[startBalancer], [awaitBalancer], [rejoinVip]];
 
 /** What `quorate undrain` does with a host of each role, whether or not it has rebooted. */
 export const UNDRAIN_SEQUENCES: Sequences = {
@@ -111,6 +111,6 @@ export const UNDRAIN_SEQUENCES: Sequences = {
         [restoreIngress, restoreApi],
         [forget],
     ]),
-    etcd: sequenceOf([[startMember], [memberBack], ...BALANCER], forget),
+    etcd: sequenceOf([[startMember], [awaitMember], ...BALANCER], forget),
     "load-balancer": sequenceOf(BALANCER, forget),
 };

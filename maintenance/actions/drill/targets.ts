@@ -42,7 +42,7 @@ const workers = ({ inventory }: DrillFacts) => named(inventoryHosts(inventory, "
 const members = ({ inventory }: DrillFacts) => named(inventoryMembers(inventory));
 const leads = (host: string, { etcd }: DrillFacts) => typeof etcd !== "string" && etcd.leader === host;
 
-/** One failure at a time: the etcd leader and the VIP have drills of their own. */
+/** Ranks hosts that are neither the etcd leader nor the VIP's owner first. Those two failures have their own drills. */
 const byDuties = (host: string, facts: DrillFacts) =>
     Number(leads(host, facts)) + Number(facts.addressOwners.includes(host));
 /** A node without the application's pods would show nothing. */
@@ -53,7 +53,8 @@ function leaseHolder(component: string): Target {
         leases.some((lease) => lease.name === component && holderHost(lease, inventory) === host);
     return {
         title: `the leading ${component}`,
-        // Other installers allow node names that are unrelated to the hostname, and a fault on a follower would show nothing.
+        // With other installers, the Lease's holder may match no host. Offer none then, because a fault on a follower
+        // would test nothing.
         hosts: (facts) =>
             controlPlanes(facts).filter((host) => distributionOf(facts.inventory).pinsHosts || holds(host, facts)),
         rank: (host, facts) => (holds(host, facts) ? 0 : 1),
@@ -98,9 +99,9 @@ export function candidates(name: TargetName, facts: DrillFacts, seed: number): (
         .map((host) => [host]);
 }
 
-/** Why the cluster could not do without these hosts; with none, why it is unhealthy. */
-export function drillBlockers(facts: DrillFacts, going: readonly string[]): string[] {
-    return reasons([...HEALTH, healthChecks, otherRebooters, uniqueBalancers], { ...facts, going, runId: "" });
+/** Why the cluster cannot tolerate losing these hosts. With an empty list, why it is unhealthy now. */
+export function drillBlockers(facts: DrillFacts, goingDown: readonly string[]): string[] {
+    return reasons([...HEALTH, healthChecks, otherRebooters, uniqueBalancers], { ...facts, goingDown, runId: "" });
 }
 
 /** The fault with this host's units, directories and ports, or why the host cannot have it. */

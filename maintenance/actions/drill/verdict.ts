@@ -38,7 +38,7 @@ export interface Trial {
 }
 
 /** Below this share of conclusive requests, the prober was too busy to measure. */
-const MIN_JUDGED = 0.9;
+const MIN_CONCLUSIVE = 0.9;
 
 /** Whether a gap can explain a fault's outage, or a reaction that never came. The other gaps affect only planned maintenance. */
 const CAUSES: Readonly<Record<string, (fault: PlacedFault) => boolean>> = {
@@ -56,7 +56,7 @@ const CAUSES: Readonly<Record<string, (fault: PlacedFault) => boolean>> = {
  * Evaluates a trial by what the prober's clients saw from the injection until the cluster was healthy. Pure.
  * @param nextFault until then, a lost write counts against this trial
  */
-export function judgeTrial(trial: Trial, samples: readonly Sample[], nextFault = Infinity): DrillResult {
+export function evaluateTrial(trial: Trial, samples: readonly Sample[], nextFault = Infinity): DrillResult {
     const { scenario, round, faults, before, injectedAt, clearedAt, healthyAt, skipped, error } = trial;
     const head = { name: scenario.name, title: scenario.title, round, hosts: hostsOf(faults) };
     if (before === undefined || injectedAt === undefined) {
@@ -85,8 +85,9 @@ export function judgeTrial(trial: Trial, samples: readonly Sample[], nextFault =
         ...(alerts && { alerts: alerts.names }),
         ...(overload && { overload: { sent: overload.sent, served: overload.served } }),
     };
-    const doubt = doubtOf(trial, impact);
-    const { reasons, gaps } = doubt === undefined ? overLimits(trial, before, impact) : { reasons: [], gaps: [] };
+    const whyInconclusive = inconclusiveReason(trial, impact);
+    const { reasons, gaps } =
+        whyInconclusive === undefined ? overLimits(trial, before, impact) : { reasons: [], gaps: [] };
     const failures = [
         ...(lostWrites > 0
             ? [`${lostWrites} acknowledged ${lostWrites === 1 ? "write was" : "writes were"} lost`]
@@ -99,7 +100,7 @@ export function judgeTrial(trial: Trial, samples: readonly Sample[], nextFault =
     ];
     if (failures.length > 0)
         return { ...measured, verdict: "failed", reasons: failures, ...(gaps.length > 0 && { gaps }) };
-    const unknown = doubt ?? missingAlert?.error;
+    const unknown = whyInconclusive ?? missingAlert?.error;
     return { ...measured, verdict: unknown ? "inconclusive" : "passed", reasons: unknown ? [unknown] : [] };
 }
 
@@ -108,10 +109,10 @@ function secondsBetween(from = NaN, to = NaN): number | null {
     return Number.isFinite(to - from) ? Math.max(0, Math.round((to - from) / 100) / 10) : null;
 }
 
-function doubtOf({ clearedAt, error }: Trial, { judgedShare }: Impact): string | undefined {
+function inconclusiveReason({ clearedAt, error }: Trial, { conclusiveShare }: Impact): string | undefined {
     if (clearedAt === undefined) return error ?? "the drill was interrupted";
-    if (judgedShare >= MIN_JUDGED) return undefined;
-    return `the prober measured only ${Math.floor(judgedShare * 100)}% of the requests to a target; see the report, and if it lacked CPU time, lower --probe-rate`;
+    if (conclusiveShare >= MIN_CONCLUSIVE) return undefined;
+    return `the prober measured only ${Math.floor(conclusiveShare * 100)}% of the requests to a target; see the report, and if it lacked CPU time, lower --probe-rate`;
 }
 
 /** The limits that were exceeded, and the gaps that can explain that. */

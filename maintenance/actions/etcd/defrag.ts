@@ -10,7 +10,7 @@ import { DeadlineError, until } from "../../base/until";
 import { MEMBERSHIP } from "../../checks/checks";
 import { reasons } from "../../checks/evaluate";
 import { settableBalancers } from "../../cluster/balancers";
-import type { MemberDatabase } from "../../cluster/etcdUpkeep";
+import type { MemberDatabase } from "../../cluster/etcdMaintenance";
 import { needsEveryMember } from "../../cluster/outages";
 import { type Action, RESUME, singlePhase } from "../../engine/action";
 import { withLast } from "../../engine/plan";
@@ -63,7 +63,7 @@ const gateMembers: Phase<MemberScope> = {
                 reasons(MEMBERSHIP, {
                     inventory,
                     etcd: await ports.etcd.view().catch(errorLine),
-                    going: [],
+                    goingDown: [],
                     runId: "",
                 }),
             satisfied: (why) => why.length === 0,
@@ -124,11 +124,11 @@ export const defragment: Phase<MemberScope> = {
     name: "defragment",
     purpose: "change",
     title: ({ host }) => `transfer leadership away from ${host.name}, and defragment its database`,
-    async run({ host: { name: host }, ports: { etcd, upkeep, clock }, settings }) {
+    async run({ host: { name: host }, ports: { etcd, etcdMaintenance, clock }, settings }) {
         const { members } = await etcd.view();
         if (members.filter(({ learner }) => !learner).length > 1) await etcd.moveLeaderAway(host);
-        const before = (await upkeep.database(host)).bytes;
-        await upkeep.defragment(host);
+        const before = (await etcdMaintenance.database(host)).bytes;
+        await etcdMaintenance.defragment(host);
         await until({
             what: `the etcd member of ${host} to respond`,
             deadline: HEALTHY_DEADLINE,
@@ -138,7 +138,7 @@ export const defragment: Phase<MemberScope> = {
             satisfied: (why) => why === "",
             describe: (why) => why ?? "it is not listed",
         });
-        settings.members.push({ host, before, after: (await upkeep.database(host)).bytes });
+        settings.members.push({ host, before, after: (await etcdMaintenance.database(host)).bytes });
     },
 };
 
@@ -168,7 +168,7 @@ export function defragJob(
         refuseDrained(DEFRAG.noun, hosts, await ports.drains());
         const members = await Promise.all(
             hosts.map(async (host) => {
-                const database = await ports.upkeep.database(host);
+                const database = await ports.etcdMaintenance.database(host);
                 return { host, ...database, defragment: force || needsDefrag(database) };
             }),
         );
@@ -231,10 +231,10 @@ export const COMPACT: Action<CompactContext> = {
             name: "compact",
             purpose: "change",
             title: () => "discard old revisions",
-            async run({ settings, ports: { upkeep } }) {
+            async run({ settings, ports: { etcdMaintenance } }) {
                 const { host, revision } = settings.result;
-                if (revision !== null) await upkeep.compact(host, revision);
-                const { bytes, bytesInUse } = await upkeep.database(host);
+                if (revision !== null) await etcdMaintenance.compact(host, revision);
+                const { bytes, bytesInUse } = await etcdMaintenance.database(host);
                 settings.result = { revision, host, bytes, bytesInUse };
             },
         }),
@@ -249,7 +249,7 @@ export function compactJob(cluster: SshCluster, { keep }: { readonly keep: Durat
         const host = members.find((member) => member.host !== "" && member.started && member.unhealthy === "")?.host;
         const why = members.map((member) => `${member.host}: ${member.unhealthy}`);
         if (host === undefined) throw new RefusedError(COMPACT.noun, why, "nothing was changed; see `quorate status`");
-        const revision = (await ports.upkeep.revisionBefore(host, keep.milliseconds)) ?? null;
+        const revision = (await ports.etcdMaintenance.revisionBefore(host, keep.milliseconds)) ?? null;
         const settings = { result: { revision, host, bytes: 0, bytesInUse: 0 } };
         const done =
             revision === null

@@ -193,14 +193,14 @@ export function replaceJob(
     const subject = `replacement of the etcd member of ${host}`;
     return hostJob(cluster, { command: `${REPLACE.command} ${host}` }, async (found) => {
         const { interrupted } = found;
-        if (!found.traces.has(host))
+        if (!found.storedState.has(host))
             throw new RefusedError(
                 subject,
                 [errorLine(found.failures.get(host))],
                 `nothing was changed; bring the host back, or ${remediesFor(inventory).replaceHost(host)}; without quorum, run \`quorate recover\` first`,
             );
         const { aside, begun } = interrupted
-            ? await ports.replacement.traces(host, interrupted.id)
+            ? await ports.replacement.storedState(host, interrupted.id)
             : { aside: false, begun: false };
         const proposal = (id: string, mode: Step["mode"], text: string, done: string) => ({
             action: REPLACE,
@@ -243,7 +243,7 @@ async function requireReplaceable(subject: string, { inventory, recovery }: SshC
     const next = `nothing was changed; restore that file, or if the host was reinstalled, ${remediesFor(inventory).replaceHost(host)}`;
     if (!isMember) throw new RefusedError(subject, [`${host} has no etcd manifest or unit`], next);
     refuseProblems(subject, [[host, dataProblem ?? joinProblem]]);
-    await recovery.replacement.checkRoom(host);
+    await recovery.replacement.checkDiskSpace(host);
 }
 
 /** The new member gets its data from another one. */

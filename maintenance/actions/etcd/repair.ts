@@ -33,20 +33,20 @@ const compactAll: Phase<Scope<RepairContext>> = {
     name: "compact",
     purpose: "change",
     title: () => "discard all old revisions",
-    async run({ together: hosts, inventory, ports: { etcd, upkeep, clock } }) {
+    async run({ batch: hosts, inventory, ports: { etcd, etcdMaintenance, clock } }) {
         const [first = ""] = hosts;
         const view = await etcd.view();
         refuseCorrupt(view, remediesFor(inventory));
         // What is left of CORRUPT belongs to removed members, and etcd refuses to compact while it has that alarm.
-        if (view.alarms.some(({ alarm }) => alarm !== "NOSPACE")) await upkeep.disarm(first);
-        await upkeep.compact(first, (await upkeep.database(first)).revision);
+        if (view.alarms.some(({ alarm }) => alarm !== "NOSPACE")) await etcdMaintenance.disarm(first);
+        await etcdMaintenance.compact(first, (await etcdMaintenance.database(first)).revision);
         for (const host of hosts) {
             const sizes: number[] = [];
             await until({
                 what: `the etcd member of ${host} to finish its compaction`,
                 deadline: Duration.parse("10m"),
                 clock,
-                observe: async () => sizes.push((await upkeep.database(host)).bytesInUse),
+                observe: async () => sizes.push((await etcdMaintenance.database(host)).bytesInUse),
                 satisfied: () => sizes.at(-1) === sizes.at(-2),
                 describe: () => "its database is still shrinking",
             });
@@ -59,11 +59,11 @@ const checkSpace: Phase<HostScope<RepairContext>> = {
     name: "check-space",
     purpose: "proof",
     title: ({ host }) => `check that the database of ${host.name} is below its quota`,
-    async run({ host, ports: { upkeep }, progress }) {
-        const { bytesInUse, quotaBytes } = await upkeep.database(host.name);
+    async run({ host, ports: { etcdMaintenance }, progress }) {
+        const { bytesInUse, quotaBytes } = await etcdMaintenance.database(host.name);
         if (quotaBytes === 0) return progress.warn("its quota could not be read, so it may be full again soon");
         if (bytesInUse < quotaBytes * FULL_SHARE) return;
-        const kinds = (await upkeep.fill(host.name)).map(
+        const kinds = (await etcdMaintenance.fill(host.name)).map(
             ({ prefix, count, bytes }) =>
                 `${count} ${prefix.replace(/^\/registry\//, "")} with about ${mebibytes(bytes)}`,
         );
@@ -82,11 +82,11 @@ const disarm: Phase<Scope<RepairContext>> = {
     name: "disarm",
     purpose: "change",
     title: () => "clear the alarms, and check that each member accepts a write",
-    async run({ together: hosts, inventory, ports: { etcd, upkeep } }) {
+    async run({ batch: hosts, inventory, ports: { etcd, etcdMaintenance } }) {
         // A member may have been found corrupt meanwhile, and disarming would clear that alarm too.
         refuseCorrupt(await etcd.view(), remediesFor(inventory));
-        await upkeep.disarm(hosts[0] ?? "");
-        for (const host of hosts) await upkeep.proveWrite(host);
+        await etcdMaintenance.disarm(hosts[0] ?? "");
+        for (const host of hosts) await etcdMaintenance.verifyWrite(host);
     },
 };
 
@@ -110,7 +110,7 @@ export function repairJob(cluster: SshCluster): Job<RepairContext> {
         const view = await requireQuorum(SUBJECT, { inventory, ports });
         refuseCorrupt(view, remediesFor(inventory));
         const hasAlarm = view.alarms.length > 0;
-        const unhealthy = hasAlarm ? [] : reasons(MEMBERSHIP, { inventory, etcd: view, going: [], runId: "" });
+        const unhealthy = hasAlarm ? [] : reasons(MEMBERSHIP, { inventory, etcd: view, goingDown: [], runId: "" });
         if (unhealthy.length > 0)
             throw new RefusedError(SUBJECT, unhealthy, "etcd has no alarm, and nothing was changed");
         const responding = respondingHosts(view, remediesFor(inventory));

@@ -6,7 +6,7 @@ import { RefusedError } from "../../base/refusedError";
 import { StopRequest } from "../../base/stopRequest";
 import type { AddressChanges } from "../../cluster/address";
 import { drainedText, type DrainRecord, type DrainStore } from "../../cluster/drains";
-import type { RestoreTraces } from "../../cluster/restore";
+import type { StoredRestoreState } from "../../cluster/restore";
 import type { RunLease } from "../../cluster/runStore";
 import { CHANGE_RUN } from "../../cluster/upRun";
 import { ClusterLock } from "../../engine/lock/clusterLock";
@@ -27,7 +27,7 @@ export interface ChangedCluster {
 /** Read-only queries that precede any change. */
 export interface ChangeReadings extends ServingReadings {
     /** Reads the files that restores have left on an etcd host or a control plane. */
-    readonly restores: (host: LeavingHost) => Promise<RestoreTraces>;
+    readonly restores: (host: LeavingHost) => Promise<StoredRestoreState>;
     reach(serving: readonly [LeavingHost, ...LeavingHost[]]): Promise<ChangedCluster>;
 }
 
@@ -59,7 +59,7 @@ export async function admitChange(
     const lock = new ClusterLock({ kind: "up", lease, refuseHostLock: refuse }, holder, { io, stop });
     await lock.hold(async () => {
         refuseDrainedServers(hosts, recorded, await drains.read());
-        const leaving = recorded ? await leavingBalancers(recorded, request, readings.traces) : [];
+        const leaving = recorded ? await leavingBalancers(recorded, request, readings.storedState) : [];
         if (recorded === undefined || leaving.length === 0) return;
         progress.report(`moving the VIP to a load balancer that stays: ${leaving.join(", ")} will be removed`);
         await lock.guard(() => virtualAddress(recorded).retire(leaving, (line) => progress.report(line)));

@@ -3,7 +3,7 @@ import type { LeavingHost } from "../../../model/leaveRequest";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
 import { unreadyApiServer } from "../../adapters/host/apiServerOnHost";
 import { openHostTeardown } from "../../adapters/host/hostTeardown";
-import { parseTraces } from "../../adapters/host/restoreOutput";
+import { parseStoredState } from "../../adapters/host/restoreOutput";
 import { type AccessOverSsh, openAccessOverSsh } from "../../adapters/kubernetes/accessOverSsh";
 import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { readInventoryRecord } from "../../adapters/kubernetes/inventoryRecord";
@@ -11,7 +11,7 @@ import { openDrainStore, openRunLease } from "../../adapters/kubernetes/runRecor
 import { execOk, type Remote, type Tunnels } from "../../adapters/ssh/remote";
 import { systemClock } from "../../base/clock";
 import type { ChangeReadings, ChangedCluster } from "./admitChange";
-import type { Traces } from "./hostState";
+import type { ReadStoredState } from "./hostState";
 import { endpointPorts } from "../../endpoints/endpoint";
 
 const API_TIMEOUT = Duration.seconds(10);
@@ -25,12 +25,12 @@ export class ChangingCluster implements ChangeReadings {
         private readonly warn: (line: string) => void,
     ) {}
 
-    readonly traces: Traces = (host) => openHostTeardown(this.remote).traces(host);
+    readonly storedState: ReadStoredState = (host) => openHostTeardown(this.remote).storedState(host);
 
     readonly whyUnready: ChangeReadings["whyUnready"] = (host) => unreadyApiServer(this.remote, host);
 
     readonly restores: ChangeReadings["restores"] = async (host) =>
-        parseTraces(
+        parseStoredState(
             await execOk(this.remote, host, SHOW_RESTORES, { timeout: API_TIMEOUT, what: "looking for restores" }),
             host.name,
         );

@@ -1,7 +1,7 @@
 import pLimit from "p-limit";
 import type { DestroyRequest, LeavingHost, RequestingCluster } from "../../../model/leaveRequest";
 import type { HostTeardown } from "../../adapters/host/hostTeardown";
-import { type HostTraces, RESET } from "../../adapters/host/hostTraces";
+import { type StoredHostState, RESET } from "../../adapters/host/storedHostState";
 import { HostKeyError, UnreachableError } from "../../adapters/ssh/remote";
 import { systemClock } from "../../base/clock";
 import type { Phase } from "../../base/phase";
@@ -9,7 +9,7 @@ import type { Action } from "../../engine/action";
 import { type Proposal, run } from "../../engine/run";
 import type { Session } from "../../engine/session";
 import type { Context, Scope } from "../../phases/hostScope";
-import { agreedCaHash, ownership, proved, untouched } from "./ownership";
+import { majorityCaHash, ownership, resolveOwnership, untouched } from "./ownership";
 
 /** Limits concurrency, because SSH handshakes are CPU-intensive on the operator's machine. */
 const PARALLEL_HOSTS = 50;
@@ -42,12 +42,12 @@ const checkOwnership: Phase<DestroyScope> = {
         const { hosts, cluster, teardown } = settings;
         for (const name of settings.outOfService)
             progress.warn(`${name}: out of service; skipped; if it comes back, run ${RESET} on it`);
-        const traces = new Map<LeavingHost, HostTraces>();
-        await onEach(scope, hosts, async (host) => void traces.set(host, await teardown.traces(host)));
+        const storedState = new Map<LeavingHost, StoredHostState>();
+        await onEach(scope, hosts, async (host) => void storedState.set(host, await teardown.storedState(host)));
         const controlPlanes = hosts.filter(({ role }) => role === "control-plane");
-        const proof = { caHash: agreedCaHash(controlPlanes.map((host) => traces.get(host))), controlPlanes };
-        for (const [host, found] of traces) {
-            const owner = proved(host, found, ownership(host, found, cluster), proof);
+        const evidence = { caHash: majorityCaHash(controlPlanes.map((host) => storedState.get(host))), controlPlanes };
+        for (const [host, found] of storedState) {
+            const owner = resolveOwnership(host, found, ownership(host, found, cluster), evidence);
             if (owner.kind === "ours") scope.settings.ours.push(host);
             else if ("what" in owner) progress.warn(untouched(host, owner.what));
         }

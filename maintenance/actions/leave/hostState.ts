@@ -1,9 +1,9 @@
 import { isNode } from "../../../model/hosts";
 import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
 import type { HostProgress } from "../../phases/hostScope";
-import { type HostTraces, RESET } from "../../adapters/host/hostTraces";
+import { type StoredHostState, RESET } from "../../adapters/host/storedHostState";
 import { dialAddress, HostKeyError, type RemoteHost, UnreachableError } from "../../adapters/ssh/remote";
-import { ownership, proved, provenCaHash, untouched } from "./ownership";
+import { ownership, resolveOwnership, trustedCaHash, untouched } from "./ownership";
 
 /**
  * `installed`: belongs to this cluster. `clean`: reachable, with nothing installed. `foreign`: belongs to someone else.
@@ -11,7 +11,7 @@ import { ownership, proved, provenCaHash, untouched } from "./ownership";
 export type HostState = "installed" | "clean" | "foreign" | "unreachable";
 
 /** Reads the files that show which cluster a host belongs to. */
-export type Traces = (host: RemoteHost) => Promise<HostTraces>;
+export type ReadStoredState = (host: RemoteHost) => Promise<StoredHostState>;
 
 /**
  * The state of a host that is being removed, with a warning if it will be left unchanged. If its ownership marker is
@@ -20,13 +20,13 @@ export type Traces = (host: RemoteHost) => Promise<HostTraces>;
 export async function hostState(
     { host, gone, outOfService, cluster, controlPlanes }: HostLeaveRequest,
     serving: LeavingHost | undefined,
-    traces: Traces,
+    storedState: ReadStoredState,
     progress: HostProgress,
 ): Promise<HostState> {
     const own =
         gone || outOfService
             ? `${host.name}: ${gone ? "known to be gone" : "out of service"}`
-            : await tracesOrNone(host, traces);
+            : await storedStateOrReason(host, storedState);
     if (typeof own === "string") {
         progress.warn(`${own}; it is removed without drain and reset; if it comes back, run ${RESET} on it`);
         return "unreachable";
@@ -34,17 +34,17 @@ export async function hostState(
     const claim = ownership(host, own, cluster);
     // Ownership cannot be verified now. That is safe: without a control plane, the removal does not continue.
     if (claim.kind === "unproved" && isNode(host) && serving === undefined) return "installed";
-    const caHash = claim.kind === "unproved" && serving !== undefined ? provenCaHash(await traces(serving)) : "";
-    const owner = proved(host, own, claim, { caHash, controlPlanes });
+    const caHash = claim.kind === "unproved" && serving !== undefined ? trustedCaHash(await storedState(serving)) : "";
+    const owner = resolveOwnership(host, own, claim, { caHash, controlPlanes });
     if (owner.kind === "ours") return "installed";
     if (owner.kind === "clean") return "clean";
     progress.warn(untouched(host, owner.what));
     return "foreign";
 }
 
-async function tracesOrNone(host: LeavingHost, traces: Traces): Promise<HostTraces | string> {
+async function storedStateOrReason(host: LeavingHost, storedState: ReadStoredState): Promise<StoredHostState | string> {
     try {
-        return await traces(host);
+        return await storedState(host);
     } catch (error) {
         if (error instanceof UnreachableError) return error.message;
         if (isOtherMachine(error, host))

@@ -3,7 +3,7 @@ import type { ChangeRequest } from "../../../model/leaveRequest";
 import { inventoryBalancers } from "../../../model/inventory";
 import { HostKeyError, type RemoteHost, UnreachableError } from "../../adapters/ssh/remote";
 import { RefusedError } from "../../base/refusedError";
-import type { Traces } from "./hostState";
+import type { ReadStoredState } from "./hostState";
 import { ownership } from "./ownership";
 
 /**
@@ -16,13 +16,13 @@ import { ownership } from "./ownership";
 export async function leavingBalancers(
     recorded: ClusterInventory,
     { cluster, loadBalancers }: Pick<ChangeRequest, "cluster" | "loadBalancers">,
-    traces: Traces,
+    storedState: ReadStoredState,
 ): Promise<readonly string[]> {
     const before = inventoryBalancers(recorded);
-    const going = before.filter(({ name }) => !loadBalancers.includes(name));
-    const serve = await Promise.all(going.map((host) => isOurs(host, cluster, traces)));
-    const leaving = going.filter((_, index) => serve[index]).map(({ name }) => name);
-    if (leaving.length === 0 || going.length < before.length) return leaving;
+    const removed = before.filter(({ name }) => !loadBalancers.includes(name));
+    const serve = await Promise.all(removed.map((host) => isOurs(host, cluster, storedState)));
+    const leaving = removed.filter((_, index) => serve[index]).map(({ name }) => name);
+    if (leaving.length === 0 || removed.length < before.length) return leaving;
     throw new RefusedError(
         "replacement of all load balancers at once",
         [`${leaving.join(" and ")} would keep the VIP until the new ones are there, and these would take it, too`],
@@ -30,9 +30,13 @@ export async function leavingBalancers(
     );
 }
 
-async function isOurs(host: RemoteHost, cluster: ChangeRequest["cluster"], traces: Traces): Promise<boolean> {
+async function isOurs(
+    host: RemoteHost,
+    cluster: ChangeRequest["cluster"],
+    storedState: ReadStoredState,
+): Promise<boolean> {
     try {
-        return ownership(host, await traces(host), cluster).kind === "ours";
+        return ownership(host, await storedState(host), cluster).kind === "ours";
     } catch (error) {
         if (error instanceof UnreachableError || error instanceof HostKeyError) return false;
         throw error;

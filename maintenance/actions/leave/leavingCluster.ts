@@ -30,7 +30,7 @@ export class LeavingCluster implements DepartureReadings {
         private readonly warn: (line: string) => void,
     ) {}
 
-    readonly traces: DepartureReadings["traces"] = (host) => openHostTeardown(this.remote).traces(host);
+    readonly storedState: DepartureReadings["storedState"] = (host) => openHostTeardown(this.remote).storedState(host);
 
     readonly whyUnready: DepartureReadings["whyUnready"] = (host) => unreadyApiServer(this.remote, host);
 

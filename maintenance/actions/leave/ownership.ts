@@ -1,4 +1,4 @@
-import type { HostTraces } from "../../adapters/host/hostTraces";
+import type { StoredHostState } from "../../adapters/host/storedHostState";
 import type { LeavingHost, RequestingCluster } from "../../../model/leaveRequest";
 
 /**
@@ -11,7 +11,7 @@ export type Ownership =
     | { readonly kind: "foreign" | "unproved"; /** What was found, for people. */ readonly what: string };
 
 /** Evidence of ownership other than the marker. */
-export interface Proof {
+export interface OwnershipEvidence {
     /** Hash of the cluster's CA; empty if unknown. */
     readonly caHash: string;
     /** The cluster's control planes, which are the backends of its load balancers. */
@@ -21,10 +21,10 @@ export interface Proof {
 /** @param cluster undefined in requests from versions without ownership markers */
 export function ownership(
     host: Pick<LeavingHost, "name">,
-    traces: HostTraces,
+    storedState: StoredHostState,
     cluster: RequestingCluster | undefined,
 ): Ownership {
-    const { mark, found } = traces;
+    const { mark, found } = storedState;
     if (mark === undefined) {
         if (found.length === 0) return { kind: "clean" };
         const what = `${found.join(", ")} ${found.length === 1 ? "is" : "are"} there`;
@@ -45,28 +45,33 @@ export function ownership(
 const TOO_OLD = "which the stack does not know before a pulumi up that ends";
 
 /** Decides ownership from the CA or the backends, where the marker cannot. */
-export function proved(host: LeavingHost, traces: HostTraces, claim: Ownership, proof: Proof): Ownership {
+export function resolveOwnership(
+    host: LeavingHost,
+    storedState: StoredHostState,
+    claim: Ownership,
+    evidence: OwnershipEvidence,
+): Ownership {
     if (claim.kind !== "unproved") return claim;
     if (host.role === "load-balancer") {
         // An unknown marker may belong to a later cluster whose servers have the same addresses.
-        if (traces.mark !== undefined && proof.caHash === "")
+        if (storedState.mark !== undefined && evidence.caHash === "")
             return { kind: "foreign", what: `${claim.what}, ${TOO_OLD}` };
-        const addresses = proof.controlPlanes.map(({ address }) => address);
-        if (traces.servers.some((server) => addresses.includes(server))) return { kind: "ours" };
+        const addresses = evidence.controlPlanes.map(({ address }) => address);
+        if (storedState.servers.some((server) => addresses.includes(server))) return { kind: "ours" };
         return { kind: "foreign", what: `${claim.what}, and its HAProxy knows no control plane of this cluster` };
     }
-    const isJoined = traces.joinedAs.includes(host.role);
-    if (proof.caHash !== "" && traces.caHash === proof.caHash && isJoined) return { kind: "ours" };
-    return { kind: "foreign", what: `${claim.what}, and ${whyNot(host, traces, proof)}` };
+    const isJoined = storedState.joinedAs.includes(host.role);
+    if (evidence.caHash !== "" && storedState.caHash === evidence.caHash && isJoined) return { kind: "ours" };
+    return { kind: "foreign", what: `${claim.what}, and ${whyNot(host, storedState, evidence)}` };
 }
 
-function whyNot({ role }: LeavingHost, traces: HostTraces, { caHash }: Proof): string {
+function whyNot({ role }: LeavingHost, storedState: StoredHostState, { caHash }: OwnershipEvidence): string {
     if (caHash === "") return "no control plane could tell this cluster's CA";
-    return traces.caHash === caHash ? `quorate has not made it a ${role}` : "its CA is not this cluster's";
+    return storedState.caHash === caHash ? `quorate has not made it a ${role}` : "its CA is not this cluster's";
 }
 
 /** The CA hash of a control plane, for requests without a cluster identity; empty unless quorate set the host up. */
-export function provenCaHash({ joinedAs, caHash }: HostTraces): string {
+export function trustedCaHash({ joinedAs, caHash }: StoredHostState): string {
     return joinedAs.includes("control-plane") ? caHash : "";
 }
 
@@ -75,9 +80,11 @@ export function provenCaHash({ joinedAs, caHash }: HostTraces): string {
  * enough: it may be someone else's, configured by mistake. Hosts with a marker do not count: a later cluster may have
  * taken over all of them.
  */
-export function agreedCaHash(controlPlanes: readonly (HostTraces | undefined)[]): string {
-    const unmarked = controlPlanes.filter((traces) => traces?.mark === undefined);
-    const hashes = unmarked.map((traces) => (traces ? provenCaHash(traces) : "")).filter((hash) => hash !== "");
+export function majorityCaHash(controlPlanes: readonly (StoredHostState | undefined)[]): string {
+    const unmarked = controlPlanes.filter((storedState) => storedState?.mark === undefined);
+    const hashes = unmarked
+        .map((storedState) => (storedState ? trustedCaHash(storedState) : ""))
+        .filter((hash) => hash !== "");
     const count = (hash: string) => hashes.filter((other) => other === hash).length;
     return hashes.find((hash) => count(hash) * 2 > controlPlanes.length) ?? "";
 }

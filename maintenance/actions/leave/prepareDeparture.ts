@@ -9,7 +9,7 @@ import { RefusedError } from "../../base/refusedError";
 import { DeadlineError, until } from "../../base/until";
 import { departureOf, type Remains } from "./departure";
 import { hostState } from "./hostState";
-import { answers, answersOrIsGone, isReadySoon } from "./hostSoon";
+import { isReachable, awaitReachableOrLost, isReadySoon } from "./awaitHost";
 import { API_DEADLINE, clusterIsGone, type ServingReadings, awaitServing, type Waiting } from "./servingControlPlanes";
 
 /** Access to a cluster through its control planes. */
@@ -51,15 +51,20 @@ export async function prepareDeparture(
     if (first !== undefined && request.outOfService) {
         const { ports } = await looks.reach([first, ...others], false);
         if ((await ports.nodes.node(host.name))?.ready) throw stillRunning(host);
-    } else if (first !== undefined && !request.gone && isNode(host) && !(await answers(request, looks.traces))) {
+    } else if (
+        first !== undefined &&
+        !request.gone &&
+        isNode(host) &&
+        !(await isReachable(request, looks.storedState))
+    ) {
         const { ports } = await looks.reach([first, ...others], false);
-        await answersOrIsGone(request, looks.traces, ownNodes(request, ports), watch);
+        await awaitReachableOrLost(request, looks.storedState, ownNodes(request, ports), watch);
     }
-    const state = await hostState(request, first, looks.traces, watch.progress);
+    const state = await hostState(request, first, looks.storedState, watch.progress);
     if (host.role === "load-balancer" && state !== "installed") return undefined;
     if (first === undefined) {
         const isLeft = state === "clean" || state === "foreign";
-        if (isLeft || (await clusterIsGone(request, state, looks.traces))) return undefined;
+        if (isLeft || (await clusterIsGone(request, state, looks.storedState))) return undefined;
         throw noCluster(host, seen);
     }
     const cluster = await looks.reach([first, ...others], state === "installed");

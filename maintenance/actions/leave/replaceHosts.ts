@@ -2,8 +2,8 @@ import type { HostLeaveRequest, LeavingHost, ReplaceRequest } from "../../../mod
 import { dialAddress } from "../../adapters/ssh/remote";
 import { EXIT } from "../../base/exitCodes";
 import { RefusedError } from "../../base/refusedError";
-import { answers } from "./hostSoon";
-import type { Traces } from "./hostState";
+import { isReachable } from "./awaitHost";
+import type { ReadStoredState } from "./hostState";
 import { ownership } from "./ownership";
 
 /** Files that exist only once a machine has joined as a node, an etcd member or a load balancer. */
@@ -18,11 +18,11 @@ const JOINED = ["/etc/kubernetes/kubelet.conf", "/var/lib/etcd/member", "/etc/ha
  */
 export async function replaceHosts(
     request: ReplaceRequest,
-    traces: Traces,
+    storedState: ReadStoredState,
     leave: (departure: HostLeaveRequest) => Promise<number>,
 ): Promise<number> {
-    const departures = await Promise.all(request.replacements.map((each) => departuresFor(each, request, traces)));
-    for (const departure of await inOrder(departures.flat(), traces)) {
+    const departures = await Promise.all(request.replacements.map((each) => departuresFor(each, request, storedState)));
+    for (const departure of await inOrder(departures.flat(), storedState)) {
         const status = await leave(departure);
         if (status !== EXIT.ok) return status;
     }
@@ -32,9 +32,9 @@ export async function replaceHosts(
 async function departuresFor(
     { host, successor }: ReplaceRequest["replacements"][number],
     { cluster, controlPlanes }: ReplaceRequest,
-    traces: Traces,
+    storedState: ReadStoredState,
 ): Promise<HostLeaveRequest[]> {
-    const state = await traces(successor);
+    const state = await storedState(successor);
     if (ownership(successor, state, cluster).kind !== "ours")
         throw new RefusedError(
             `replacement of ${host.name}`,
@@ -55,12 +55,15 @@ function apartFrom(successor: LeavingHost, host: LeavingHost): LeavingHost {
 }
 
 /** A healthy etcd member is not removed while another one is dead, and removing a node needs all recorded load balancers. */
-async function inOrder(departures: readonly HostLeaveRequest[], traces: Traces): Promise<readonly HostLeaveRequest[]> {
+async function inOrder(
+    departures: readonly HostLeaveRequest[],
+    storedState: ReadStoredState,
+): Promise<readonly HostLeaveRequest[]> {
     if (departures.length < 2) return departures;
     const ranked = await Promise.all(
         departures.map(async (departure) => {
             if (departure.host.role === "load-balancer") return { departure, rank: 2 };
-            return { departure, rank: !departure.gone && (await answers(departure, traces)) ? 1 : 0 };
+            return { departure, rank: !departure.gone && (await isReachable(departure, storedState)) ? 1 : 0 };
         }),
     );
     return ranked.sort((a, b) => a.rank - b.rank).map(({ departure }) => departure);

@@ -6,7 +6,7 @@ import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
 import { DeadlineError, until } from "../../base/until";
 import { ownership, untouched } from "./ownership";
-import type { HostState, Traces } from "./hostState";
+import type { HostState, ReadStoredState } from "./hostState";
 
 /** The control planes through which a host can be removed, and why the others cannot be used. */
 export interface Serving {
@@ -22,7 +22,7 @@ export interface Serving {
 type Request = Pick<HostLeaveRequest, "cluster" | "controlPlanes"> & { readonly host?: LeavingHost };
 
 export interface ServingReadings {
-    readonly traces: Traces;
+    readonly storedState: ReadStoredState;
     /** Why a control plane's API server is not ready; empty when it is. */
     readonly whyUnready: (host: LeavingHost) => Promise<string>;
 }
@@ -70,7 +70,7 @@ export async function awaitServing(
  */
 async function servingControlPlanes(
     { host: leaving, cluster, controlPlanes }: Request,
-    { traces, whyUnready }: ServingReadings,
+    { storedState, whyUnready }: ServingReadings,
 ): Promise<Serving> {
     const asked = controlPlanes.filter(({ name }) => name !== leaving?.name);
     const readings = await Promise.all(
@@ -78,7 +78,7 @@ async function servingControlPlanes(
             let isNew = false;
             let mayServe = false;
             try {
-                const found = await traces(host);
+                const found = await storedState(host);
                 const owner = ownership(host, found, cluster);
                 isNew = owner.kind === "foreign" || !found.isFormed;
                 if (owner.kind === "foreign") return { host, isNew, mayServe, why: untouched(host, owner.what) };
@@ -107,12 +107,12 @@ async function servingControlPlanes(
 export async function clusterIsGone(
     { host, cluster, controlPlanes }: HostLeaveRequest,
     state: HostState,
-    traces: Traces,
+    storedState: ReadStoredState,
 ): Promise<boolean> {
     const others = controlPlanes.filter(({ name }) => name !== host.name);
     const answers = await Promise.allSettled(
         others.map(async (candidate) => {
-            const found = await traces(candidate);
+            const found = await storedState(candidate);
             const { kind } = ownership(candidate, found, cluster);
             return kind === "clean" || (kind === "foreign" && found.mark !== undefined && state !== "installed");
         }),

@@ -43,8 +43,8 @@ export function planReboot(asked: DisruptionFacts, options: PlanOptions): Planne
     const facts = surge ? withoutSurging(asked) : asked;
     const { wanted, skipped } = selected(facts, options);
     const steps = ordered(wanted, facts, options);
-    const going = steps.flatMap(({ hosts }) => hosts);
-    const surged = surge ? surgingPods(asked, going) : [];
+    const goingDown = steps.flatMap(({ hosts }) => hosts);
+    const surged = surge ? surgingPods(asked, goingDown) : [];
     // A run that starts without confirmation does not show its skipped hosts.
     const own = skipped.flatMap(({ host, why }) =>
         why === ownMachineAdvice(host) ? [`${host} is skipped: ${why}`] : [],
@@ -64,7 +64,7 @@ function selected(facts: DisruptionFacts, { selection, policy, runId }: PlanOpti
         if (onlyRequired && !mayNeedReboot(facts, name)) return "needs no reboot";
         if (isOwnMachine(facts.bootIds[name])) return ownMachineAdvice(name);
         if (policy !== "skip") return undefined;
-        const findings = evaluate(PODS, { ...facts, runId, going: [name] });
+        const findings = evaluate(PODS, { ...facts, runId, goingDown: [name] });
         return findings.length === 0 ? undefined : findings.map(({ found }) => found).join("; ");
     };
     const sorted = meant.map((host) => ({ host, why: reasonToSkip(host) }));

@@ -17,15 +17,15 @@ import { settleBefore } from "../../rolling/settle";
 import { BEFORE_SHUTDOWN } from "../../rolling/beforeShutdown";
 import { gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
 import { takeAddressBack } from "../../phases/address/takeAddressBack";
-import { memberBack } from "../../phases/etcd/memberBack";
+import { awaitMember } from "../../phases/etcd/awaitMember";
 import { rebootHost } from "../../phases/host/rebootHost";
 import type { RollingContext } from "../../phases/hostScope";
-import { nodeBack } from "../../phases/node/nodeBack";
+import { awaitNode } from "../../phases/node/awaitNode";
 import { nodeReady } from "../../phases/node/nodeReady";
-import { proveNetwork } from "../../phases/node/proveNetwork";
+import { verifyNetwork } from "../../phases/node/verifyNetwork";
 import { uncordon } from "../../phases/node/uncordon";
-import { balancerBack } from "../../phases/traffic/balancerBack";
-import { proveIngress } from "../../phases/traffic/proveIngress";
+import { awaitBalancer } from "../../phases/traffic/awaitBalancer";
+import { verifyIngress } from "../../phases/traffic/verifyIngress";
 import { restoreApi } from "../../phases/traffic/restoreApi";
 import { restoreIngress } from "../../phases/traffic/restoreIngress";
 import { planReboot } from "./planReboot";
@@ -41,14 +41,14 @@ export const REBOOT_SEQUENCES = {
     worker: {
         away: BEFORE_SHUTDOWN.worker,
         change: rebootHost,
-        back: [[nodeReady], [nodeBack, proveNetwork, proveIngress], [uncordon], [restoreIngress]],
+        back: [[nodeReady], [awaitNode, verifyNetwork, verifyIngress], [uncordon], [restoreIngress]],
     },
     "control-plane": {
         away: BEFORE_SHUTDOWN["control-plane"],
         change: rebootHost,
         back: [
             [nodeReady],
-            [nodeBack, balancerBack, proveNetwork, proveIngress],
+            [awaitNode, awaitBalancer, verifyNetwork, verifyIngress],
             [uncordon],
             [restoreIngress, restoreApi],
             [takeAddressBack],
@@ -57,12 +57,12 @@ export const REBOOT_SEQUENCES = {
     etcd: {
         away: BEFORE_SHUTDOWN.etcd,
         change: rebootHost,
-        back: [[memberBack]],
+        back: [[awaitMember]],
     },
     "load-balancer": {
         away: BEFORE_SHUTDOWN["load-balancer"],
         change: rebootHost,
-        back: [[balancerBack], [takeAddressBack]],
+        back: [[awaitBalancer], [takeAddressBack]],
     },
 } as const satisfies Sequences;
 
@@ -135,9 +135,9 @@ export function rebootJob(
             const facts = await settleBefore(gather, ports, report);
             const selection = { hosts, roles, onlyRequired, skipped };
             const planned = planReboot(facts, { selection, maxParallelWorkers, policy, surge: withSurge, runId });
-            const going = plannedHosts(planned.plan);
-            const restarts = going.map((host) => ({ host, boots: true }));
-            const probed = wanted.drained.filter((name) => going.includes(name));
+            const goingDown = plannedHosts(planned.plan);
+            const restarts = goingDown.map((host) => ({ host, boots: true }));
+            const probed = wanted.drained.filter((name) => goingDown.includes(name));
             return {
                 ...planned,
                 findings: [...findings, ...planned.findings],

@@ -153,8 +153,8 @@ export const VERIFY_POWER = rollingAction({
     },
     summary(outcome) {
         if (outcome.kind !== "finished") return REBOOT.summary?.(outcome) ?? "";
-        if (outcome.unwell !== "")
-            return `${outcome.unwell}; fix this, then run \`quorate reboot --verify-power\` again`;
+        if (outcome.unhealthy !== "")
+            return `${outcome.unhealthy}; fix this, then run \`quorate reboot --verify-power\` again`;
         const skipped = outcome.skipped.length === 0 ? "" : `; skipped: ${outcome.skipped.join(", ")}`;
         return `the power settings of all hosts of the plan are verified${skipped}`;
     },

@@ -34,7 +34,7 @@ export async function problemsOf(
             ...view,
             servers: view.servers.map((server) => excuseUnlabelled(server, pending)),
         }));
-        return evaluate(HEALTH, { ...facts, balancers: views, runId: "", going: [] }).map((finding) => {
+        return evaluate(HEALTH, { ...facts, balancers: views, runId: "", goingDown: [] }).map((finding) => {
             const { check, subject, host = subject } = finding;
             const named = check === virtualAddress.name ? balancers : [host, subject];
             return {

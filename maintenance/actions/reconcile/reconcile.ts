@@ -84,6 +84,6 @@ export function reconcileJob(
 /** The control planes that an interrupted run has left out of API rotation. */
 async function withdrawnHosts({ inventory, recovery }: SshCluster): Promise<string[]> {
     const names = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
-    const { answers } = await queryEach(names, (name) => recovery.restore.traces(name));
+    const { answers } = await queryEach(names, (name) => recovery.restore.storedState(name));
     return names.filter((name) => answers[name]?.isDrained);
 }

@@ -5,7 +5,7 @@ import type { StopRequest } from "../../base/stopRequest";
 import { untilOrLast } from "../../base/until";
 import { CLUSTER_STEPS, type Drift } from "../../cluster/drift";
 import { servingHosts } from "../../cluster/recoveryPorts";
-import { lockedCommand, type RestoreClaim } from "../../cluster/restore";
+import { lockedCommand, type RestoreLock } from "../../cluster/restore";
 import type { Action } from "../../engine/action";
 import { subjectOf } from "../../engine/plan";
 import { hostJob, type Job } from "../../engine/run";
@@ -38,14 +38,14 @@ async function awaitApi({ inventory, recovery }: SshCluster, deadline: Duration,
     });
 }
 
-function isOwn(lock: RestoreClaim | undefined): boolean {
+function isOwn(lock: RestoreLock | undefined): boolean {
     return lock !== undefined && lockedCommand(lock).startsWith(COMMAND);
 }
 
 /** Whether the API is down, or a repair without it was interrupted. */
 export async function needsRepairWithoutApi(cluster: SshCluster): Promise<boolean> {
-    const { traces } = await cluster.recovery.survey();
-    return [...traces.values()].some(({ claim }) => isOwn(claim)) || !(await awaitApi(cluster, OUTAGE));
+    const { storedState } = await cluster.recovery.survey();
+    return [...storedState.values()].some(({ claim }) => isOwn(claim)) || !(await awaitApi(cluster, OUTAGE));
 }
 
 /** `quorate reconcile` over SSH alone. It has no health gate, which would need the API. */
@@ -80,9 +80,9 @@ export const RECONCILE_WITHOUT_API: Action<Context> = {
             const hosts = outcome.left.map(subjectOf).join(", ");
             return `${outcome.why}${hosts && `; not repaired: ${hosts}`}`;
         }
-        return outcome.unwell === ""
+        return outcome.unhealthy === ""
             ? `the API responds; run \`${COMMAND}\` again for any drift that is left`
-            : `the planned drift is repaired, but ${outcome.unwell}; see \`quorate status\``;
+            : `the planned drift is repaired, but ${outcome.unhealthy}; see \`quorate status\``;
     },
 };
 

@@ -38,7 +38,7 @@ const limitEndpoints: RecoverPhase = {
     title: () => "remove the lost members from the endpoints of external etcd's API servers",
     shouldRun: (scope) => editedServers(scope).length > 0,
     run: (scope) =>
-        onAllHosts(editedServers(scope), (host) => scope.ports.recovery.askOnly(host, scope.settings.endpoints)),
+        onAllHosts(editedServers(scope), (host) => scope.ports.recovery.setEtcdServers(host, scope.settings.endpoints)),
 };
 
 function editedServers({ inventory, settings }: Pick<RecoverContext, "inventory" | "settings">): readonly string[] {
@@ -50,7 +50,7 @@ const keepBinary: RecoverPhase = {
     purpose: "check",
     title: () => "copy the etcd binary on the survivor",
     shouldRun: ({ settings }) => settings.stopping.length > 0,
-    run: ({ settings: { members, id }, ports }) => onAllHosts(members, (host) => ports.recovery.keepProgram(host, id)),
+    run: ({ settings: { members, id }, ports }) => onAllHosts(members, (host) => ports.recovery.saveBinary(host, id)),
 };
 
 const drainLost: RecoverPhase = {
@@ -94,14 +94,14 @@ const forgetLost: RecoverPhase = {
     purpose: "traffic",
     title: () => "remove the other API servers from the kubernetes Service",
     run: ({ settings: { members, servers }, ports }) =>
-        onAllHosts(members, (host) => ports.recovery.forgetOthers(host, [host, ...servers])),
+        onAllHosts(members, (host) => ports.recovery.removeOtherApiServers(host, [host, ...servers])),
 };
 
 const startMembers: RecoverPhase = {
     name: "start-members",
     purpose: "control-plane",
     title: () => "start the members that an interrupted command has stopped",
-    run: ({ together, ports }) => onAllHosts(together, (host) => ports.recovery.wake(host)),
+    run: ({ batch, ports }) => onAllHosts(batch, (host) => ports.recovery.startStopped(host)),
 };
 
 const rollBack: RecoverPhase = {
@@ -109,9 +109,9 @@ const rollBack: RecoverPhase = {
     purpose: "control-plane",
     title: () => "discard what the interrupted recovery has prepared, and restart the old cluster",
     async run(scope) {
-        const { together, inventory, settings, ports, progress } = scope;
-        await onAllHosts(together, async (host) => {
-            await ports.restore.giveDataBack(host, settings.id);
+        const { batch, inventory, settings, ports, progress } = scope;
+        await onAllHosts(batch, async (host) => {
+            await ports.restore.rollBackData(host, settings.id);
             if (!(await restartMember(scope, host)) || !hasApiServer(inventory, host)) return;
             await ports.balancers.setApi(host, "ready").catch((error: unknown) => {
                 progress.warn(`${host} may stay out of rotation (${errorLine(error)}); see \`quorate status\``);

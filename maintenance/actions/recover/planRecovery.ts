@@ -2,7 +2,7 @@ import { RefusedError } from "../../base/refusedError";
 import type { LogEntry, MemberData, MemberRemains } from "../../cluster/recovery";
 
 /** What is left of etcd on a host with a member. */
-export interface Remnant extends Pick<MemberRemains, "dataProblem" | "joinProblem"> {
+export interface SurvivingData extends Pick<MemberRemains, "dataProblem" | "joinProblem"> {
     readonly host: string;
     /** Whether the host is unreachable, or was reinstalled. */
     readonly isGone: boolean;
@@ -32,15 +32,15 @@ export interface RecoveryPlan {
 /**
  * Chooses the member with the newest log entry, as a Raft election does: it has every committed entry that the others
  * have. A corrupt member comes last. Pure.
- * @param remnants what is left of each declared member
+ * @param members what is left of each declared member
  * @param readLog advice on finding out why a member is not running: `read ...`
  * @throws RefusedError if the operator should wait, or no data is left
  */
-export function planRecovery(remnants: readonly Remnant[], readLog: string): RecoveryPlan {
-    const alive = remnants.flatMap(({ host, data, last, isLearner = false, isCorrupt = false }) =>
+export function planRecovery(members: readonly SurvivingData[], readLog: string): RecoveryPlan {
+    const alive = members.flatMap(({ host, data, last, isLearner = false, isCorrupt = false }) =>
         data === undefined || isLearner ? [] : [{ host, data, last, isCorrupt }],
     );
-    const quorum = Math.floor(remnants.length / 2) + 1;
+    const quorum = Math.floor(members.length / 2) + 1;
     if (alive.length >= quorum)
         throw refusal(
             `${namesOf(alive)} are reachable and have their data, which is enough for quorum`,
@@ -53,7 +53,7 @@ export function planRecovery(remnants: readonly Remnant[], readLog: string): Rec
             "run again when it does, which may take ten minutes after an interruption, or name these hosts with --gone",
         );
     const [best] = alive.toSorted((a, b) => Number(a.isCorrupt) - Number(b.isCorrupt) || newness(b.last, a.last));
-    const learners = remnants.filter(({ data, isLearner = false }) => data !== undefined && isLearner);
+    const learners = members.filter(({ data, isLearner = false }) => data !== undefined && isLearner);
     if (best === undefined && learners.length > 0)
         throw refusal(
             `only ${namesOf(learners)} has etcd data, and that member is a learner, which cannot be elected`,
@@ -65,22 +65,22 @@ export function planRecovery(remnants: readonly Remnant[], readLog: string): Rec
             "restore a snapshot with `quorate restore`, after reinstalling any lost hosts",
         );
     // Space for the copy that is replayed, a copy for each stand-in member, and the result.
-    const wanted = best.data.size * (2 + Math.floor(remnants.length / 2));
+    const wanted = best.data.size * (2 + Math.floor(members.length / 2));
     if (best.data.free < wanted)
         throw refusal(
             `${best.host} has ${mebi(best.data.free)} free on the disk of its etcd data`,
             `free up ${mebi(wanted)}`,
         );
     return {
-        ...planAround(best.host, remnants),
+        ...planAround(best.host, members),
         ...(best.isCorrupt && { isCorrupt: true as const }),
         ...(alive.some((other) => other !== best && !other.isCorrupt) && { hasAlternative: true as const }),
     };
 }
 
 /** The plan for the other members, once this survivor is chosen. */
-export function planAround(survivor: string, remnants: readonly Pick<Remnant, "host" | "isGone">[]): RecoveryPlan {
-    const rest = remnants.filter(({ host }) => host !== survivor);
+export function planAround(survivor: string, members: readonly Pick<SurvivingData, "host" | "isGone">[]): RecoveryPlan {
+    const rest = members.filter(({ host }) => host !== survivor);
     return {
         survivor,
         others: rest.filter(({ isGone }) => !isGone).map(({ host }) => host),
@@ -98,8 +98,8 @@ function newness(a: LogEntry | undefined, b: LogEntry | undefined): number {
     return a.term - b.term || a.index - b.index;
 }
 
-function namesOf(remnants: readonly Pick<Remnant, "host">[]): string {
-    return remnants.map(({ host }) => host).join(", ");
+function namesOf(members: readonly Pick<SurvivingData, "host">[]): string {
+    return members.map(({ host }) => host).join(", ");
 }
 
 function mebi(bytes: number): string {

@@ -17,7 +17,7 @@ import type { SshCluster } from "../../engine/session";
 import { alarmAdvice, refuseExpired, refuseProblems, requireMember } from "../../phases/etcd/preflight";
 import { hasNewData } from "../../phases/etcd/swapData";
 import { RECOVER, type RecoverContext } from "./phases";
-import { planAround, planRecovery, type RecoveryPlan, type Remnant } from "./planRecovery";
+import { planAround, planRecovery, type RecoveryPlan, type SurvivingData } from "./planRecovery";
 
 const SUBJECT = "recovery of etcd";
 
@@ -34,31 +34,31 @@ export function recoverJob(
     let mayBeStopped = inventoryMembers(inventory).some((host) => memberUnit(inventory, host) !== undefined);
     // A replacement cannot continue without quorum.
     return hostJob(cluster, { command, takesOver: /^quorate (recover|etcd replace)/ }, async (found) => {
-        const { interrupted, traces } = found;
+        const { interrupted, storedState } = found;
         await refuseExpired(SUBJECT, { inventory, ports });
-        const remnants = await readRemnants(cluster, found, gone);
-        const living = remnants.filter(({ isGone }) => !isGone).map(({ host }) => host);
-        const all = remnants.map(({ host }) => host);
-        const servers = [...traces.keys()].filter((host) => !all.includes(host));
+        const members = await readSurvivingData(cluster, found, gone);
+        const surviving = members.filter(({ isGone }) => !isGone).map(({ host }) => host);
+        const all = members.map(({ host }) => host);
+        const servers = [...storedState.keys()].filter((host) => !all.includes(host));
         const own = interrupted && lockedCommand(interrupted).startsWith(RECOVER.command) ? interrupted : undefined;
-        const ids = [...traces.values()].flatMap(restoreIdsOf);
+        const ids = [...storedState.values()].flatMap(restoreIdsOf);
         const id = own?.id ?? restoreId(ports.clock.now(), { ids, revision: 0 });
         // Once a member's data is being swapped, that member is the survivor: the others may have less by now, or have joined it.
-        const [swapping, swapTraces] = [...traces].find(([, { kept }]) => kept.includes(id)) ?? [];
-        const settings = { id, servers, members: living, stopping: [], endpoints: all, gone: [] };
-        const base = { action: RECOVER, settings, hostLock: { hosts: [...living, ...servers], id } };
+        const [swapping, swapStates] = [...storedState].find(([, { kept }]) => kept.includes(id)) ?? [];
+        const settings = { id, servers, members: surviving, stopping: [], endpoints: all, gone: [] };
+        const base = { action: RECOVER, settings, hostLock: { hosts: [...surviving, ...servers], id } };
 
         // A stopped member reports nothing, and lost hosts that have come back may need it for quorum.
         if (interrupted !== undefined && swapping === undefined && mayBeStopped) {
             const hostLock = { ...base.hostLock, id: interrupted.id, command: lockedCommand(interrupted) };
-            const steps = [{ sequence: "after an interruption", hosts: living, mode: "finish" as const }];
-            const text = `An interrupted command may have stopped etcd on ${living.join(", ")}. Would start it there, then roll back if it has quorum again, or else recover from the member with the newest log.`;
+            const steps = [{ sequence: "after an interruption", hosts: surviving, mode: "finish" as const }];
+            const text = `An interrupted command may have stopped etcd on ${surviving.join(", ")}. Would start it there, then roll back if it has quorum again, or else recover from the member with the newest log.`;
             return { ...base, hostLock, steps, text, replan: () => void (mayBeStopped = false) };
         }
-        const isSwapped = swapTraces !== undefined && hasNewData(swapTraces, id);
+        const isSwapped = swapStates !== undefined && hasNewData(swapStates, id);
         if (!isSwapped && (await hasQuorum(all, ports))) {
             if (own === undefined) throw await refusalWithQuorum(ports);
-            const steps = [{ sequence: "quorum is back", hosts: living, mode: "finish" as const }];
+            const steps = [{ sequence: "quorum is back", hosts: surviving, mode: "finish" as const }];
             const text = "etcd has quorum again. Would roll back the interrupted recovery.";
             return {
                 ...base,
@@ -73,7 +73,7 @@ export function recoverJob(
                 ["the old etcd cluster has no quorum"],
                 `bring its hosts back first, or finish with \`${RESUME}\``,
             );
-        const plan = swapping === undefined ? await planNew(cluster, remnants) : planAround(swapping, remnants);
+        const plan = swapping === undefined ? await planNew(cluster, members) : planAround(swapping, members);
         const { survivor, others } = plan;
         const endpoints = [survivor, ...others];
         return {
@@ -98,15 +98,15 @@ export function recoverJob(
 }
 
 /** Chooses the survivor. @throws RefusedError, also if a later step could not handle a member's configuration */
-async function planNew({ inventory, recovery }: SshCluster, remnants: readonly Remnant[]): Promise<RecoveryPlan> {
+async function planNew({ inventory, recovery }: SshCluster, members: readonly SurvivingData[]): Promise<RecoveryPlan> {
     // The replay listens on the members' addresses.
     const named = inventory.etcd.members.filter(({ peerUrl }) => !isIPv4(new URL(peerUrl).hostname));
     refuseProblems(SUBJECT, [
-        ...remnants.map(({ host, dataProblem }) => [host, dataProblem] as const),
+        ...members.map(({ host, dataProblem }) => [host, dataProblem] as const),
         ...named.map(({ host, peerUrl }) => [host, `its peer URL ${peerUrl} has no IPv4 address`] as const),
     ]);
-    const plan = planRecovery(await withLogs(remnants, recovery), readMemberLog(inventory));
-    const others = remnants.filter(({ host }) => plan.others.includes(host));
+    const plan = planRecovery(await withLogs(members, recovery), readMemberLog(inventory));
+    const others = members.filter(({ host }) => plan.others.includes(host));
     refuseProblems(
         SUBJECT,
         others.map(({ host, joinProblem }) => [host, joinProblem]),
@@ -148,11 +148,11 @@ function recoveryTexts(
 }
 
 /** What each member's host still has. @throws RemoteError for a host whose commands fail, unless it is named as gone */
-async function readRemnants(
+async function readSurvivingData(
     { inventory, recovery: ports }: SshCluster,
     { failures }: Survey,
     gone: readonly string[],
-): Promise<Remnant[]> {
+): Promise<SurvivingData[]> {
     // A host with another key or identity was reinstalled.
     const signsOfLoss = [UnreachableError, HostKeyError, OtherMachineError];
     for (const [host, error] of failures)
@@ -168,17 +168,17 @@ async function readRemnants(
 }
 
 /** Adds which members are learners or corrupt and, where there is a choice, the last entries of their logs. */
-function withLogs(remnants: readonly Remnant[], ports: RecoveryPorts): Promise<Remnant[]> {
-    const hasChoice = remnants.filter(({ data }) => data !== undefined).length > 1;
+function withLogs(members: readonly SurvivingData[], ports: RecoveryPorts): Promise<SurvivingData[]> {
+    const hasChoice = members.filter(({ data }) => data !== undefined).length > 1;
     return Promise.all(
-        remnants.map(async (remnant) => {
-            if (remnant.data === undefined) return remnant;
-            const status = await ports.memberStatus(remnant.host).catch(() => undefined);
+        members.map(async (member) => {
+            if (member.data === undefined) return member;
+            const status = await ports.memberStatus(member.host).catch(() => undefined);
             return {
-                ...remnant,
+                ...member,
                 isLearner: status?.learner === true,
                 isCorrupt: status?.isCorrupt === true,
-                last: hasChoice ? await ports.recovery.lastEntry(remnant.host) : undefined,
+                last: hasChoice ? await ports.recovery.lastEntry(member.host) : undefined,
             };
         }),
     );

@@ -54,9 +54,9 @@ export async function inspectSnapshot(
     // Its errors say what is wrong with the file or the key.
     const refuse = (...why: readonly string[]) => new RefusedError(`restore of ${name}`, why, "no member was touched");
     const isOther = snapshot.founding !== (inventory.foundingId ?? "");
-    const { otherClusterObjections } = distributionOf(inventory).restore;
-    if (isOther && otherClusterObjections.length > 0) throw refuse(...otherClusterObjections);
-    if (!isResumed && isOther !== (options.fromCluster !== undefined)) throw refuse(whoseItIs(snapshot, isOther));
+    const { otherClusterBlockers } = distributionOf(inventory).restore;
+    if (isOther && otherClusterBlockers.length > 0) throw refuse(...otherClusterBlockers);
+    if (!isResumed && isOther !== (options.fromCluster !== undefined)) throw refuse(describeOrigin(snapshot, isOther));
     const running = await runningVersion(inventory, ports);
     const taken = parses(() => Version.parse(snapshot.kubernetes)) ? Version.parse(snapshot.kubernetes).bare : running;
     const damaged: string[] = [];
@@ -75,7 +75,7 @@ export async function inspectSnapshot(
             const wrong = [
                 ...snapshotProblems(opened, snapshot),
                 ...(theirs ? otherClusterProblems(theirs, inventory) : []),
-                ...(theirs ? distributionOf(theirs).restore.otherClusterObjections : []),
+                ...(theirs ? distributionOf(theirs).restore.otherClusterBlockers : []),
                 ...snapshotVersionProblems(taken, running),
             ];
             if (wrong.length > 0) throw refuse(...wrong);
@@ -118,7 +118,7 @@ function clusterOf(name: string): string | undefined {
 }
 
 /** Why `--from-cluster` is missing, or wrong. */
-function whoseItIs({ cluster }: SnapshotManifest, isOther: boolean): string {
+function describeOrigin({ cluster }: SnapshotManifest, isOther: boolean): string {
     return isOther
         ? `it is of an earlier cluster named ${cluster}, with other keys and hosts; to restore its state here, add --from-cluster ${cluster}`
         : "it is a snapshot of this cluster; leave --from-cluster out";
@@ -139,9 +139,9 @@ async function open(
     report: Report,
 ): Promise<{ readonly opened: OpenedSnapshot; readonly today: NewerObjects | undefined }> {
     const hasStores = (inventory.snapshotPolicy?.stores ?? []).length > 0;
-    const isBeside = inventory.etcd.topology === "external";
+    const isExternal = inventory.etcd.topology === "external";
     // With external etcd, any control plane can query the members.
-    for (const host of hasStores && !isBeside ? hosts : [place.host]) {
+    for (const host of hasStores && !isExternal ? hosts : [place.host]) {
         const today = await ports.newerThan(host, snapshot.database.revision).catch(() => undefined);
         if (today === undefined) continue;
         const where = { ...place, host };

@@ -52,7 +52,7 @@ const stageData: Phase<RestoreScope> = {
             const staged = { ...source, id, token: `restored-${id}` };
             // First, so that everything is staged once all members have their data.
             if (source.fromOther) {
-                await onAllHosts(controlPlanes(scope.settings), (host) => restore.keepOwn(host, id));
+                await onAllHosts(controlPlanes(scope.settings), (host) => restore.saveOwnObjects(host, id));
                 await onAllHosts(servers, (host) => restore.stageKeys(host, staged, reportFor(scope, host)));
             }
             await onAllHosts(members, (host) => restore.makeData(host, staged, reportFor(scope, host)));
@@ -64,7 +64,7 @@ const stageData: Phase<RestoreScope> = {
         }
     },
     undo: ({ settings, ports, progress }) =>
-        onAllHosts(settings.members, (host) => ports.restore.giveDataBack(host, settings.id)).catch((error: unknown) =>
+        onAllHosts(settings.members, (host) => ports.restore.rollBackData(host, settings.id)).catch((error: unknown) =>
             progress.warn(`staged data is left behind: ${errorLine(error)}`),
         ),
 };
@@ -97,7 +97,7 @@ const installKeys: Phase<RestoreScope> = {
     shouldRun: ({ settings }) =>
         settings.adoptOn !== undefined && settings.servers.length > 0 && settings.stopping.length > 0,
     run: ({ settings: { id, servers }, ports }) => onAllHosts(servers, (host) => ports.restore.installKeys(host, id)),
-    undo: ({ settings, ports }) => onAllHosts(settings.servers, (host) => ports.restore.forgetKeys(host)),
+    undo: ({ settings, ports }) => onAllHosts(settings.servers, (host) => ports.restore.removeKeys(host)),
 };
 
 /** Kubelets and controllers must never see the other cluster's data without this one's nodes and add-ons. */
@@ -109,7 +109,7 @@ const adoptObjects: Phase<RestoreScope> = {
     async run(scope) {
         const { adoptOn = "", id } = scope.settings;
         await startEtcd.run(scope);
-        await scope.ports.restore.adoptOwn(adoptOn, id, revisionBefore(id));
+        await scope.ports.restore.writeOwnObjects(adoptOn, id, revisionBefore(id));
     },
 };
 
@@ -174,7 +174,7 @@ const dropOtherKeys: Phase<RestoreScope> = {
         await restore.renewSecrets(adoptOn, revisionBefore(id));
         for (const host of controlPlanes(scope.settings)) {
             await restore.stopServer(host, reportFor(scope, host));
-            await restore.forgetKeys(host);
+            await restore.removeKeys(host);
             await restore.start(host, reportFor(scope, host));
         }
         await waitForTokens(scope, adoptOn);

@@ -7,7 +7,7 @@ import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
 import type { EtcdReadings, EtcdView } from "../../cluster/etcd";
 import { lockableHosts, servingHosts } from "../../cluster/recoveryPorts";
-import { lockedCommand, type RestoreClaim, type RestoreTraces } from "../../cluster/restore";
+import { lockedCommand, type RestoreLock, type StoredRestoreState } from "../../cluster/restore";
 import { restoreId, restoreIdsOf } from "../../cluster/restoreRevision";
 import { distributionOf, remediesFor } from "../../distributions/distribution";
 import type { LockState } from "../../engine/lock/hostLock";
@@ -75,7 +75,7 @@ function restorePlanner(cluster: SshCluster, name: string, { identities, fromClu
         const resumed =
             found.interrupted && lockedCommand(found.interrupted) === command ? found.interrupted : undefined;
         if (resumed === undefined) await refuseUnknownMembers(subject, ports.etcd, remediesFor(inventory));
-        const ids = (host: string) => restoreIdsOf(tracesOf(found, host));
+        const ids = (host: string) => restoreIdsOf(storedStateOf(found, host));
         const isStaged = resumed !== undefined && members.every((host) => ids(host).includes(resumed.id));
         if (identities === undefined && !isStaged) throw missingKey(resumed !== undefined);
         if (identities !== undefined) {
@@ -96,7 +96,7 @@ function restorePlanner(cluster: SshCluster, name: string, { identities, fromClu
         const id =
             resumed?.id ??
             restoreId(ports.clock.now(), { ids: members.flatMap(ids), revision: inspected?.revision ?? 0 });
-        const behind = members.filter((host) => !hasNewData(tracesOf(found, host), id));
+        const behind = members.filter((host) => !hasNewData(storedStateOf(found, host), id));
         const settings: RestoreSettings = {
             ...{ id, members, servers, isResumed: resumed !== undefined, uids: inspected?.uids ?? {} },
             // If most members have the new data, the restored cluster may have served, and they keep running.
@@ -149,12 +149,12 @@ function resultOf(
 async function planRollback(
     cluster: SshCluster,
     found: LockState,
-    lock: RestoreClaim,
+    lock: RestoreLock,
 ): Promise<HostProposal<RestoreSettings>> {
     const { inventory, recovery: ports } = cluster;
     const { members, servers } = hostsOf(inventory);
     const { id } = lock;
-    const restored = members.filter((host) => hasNewData(tracesOf(found, host), id));
+    const restored = members.filter((host) => hasNewData(storedStateOf(found, host), id));
     if (
         lockedCommand(lock) !== UNDO &&
         restored.length > members.length / 2 &&
@@ -191,19 +191,19 @@ async function planRollback(
  */
 async function snapshotOfFormer(
     cluster: SshCluster,
-    { traces }: LockState,
+    { storedState }: LockState,
     identities: string | undefined,
 ): Promise<string> {
     const subject = "rollback of a finished restore";
     if (identities === undefined) throw missingKey(false);
     const { restore } = cluster.recovery;
-    const id = [...traces.values()]
+    const id = [...storedState.values()]
         .flatMap(({ kept }) => kept)
         .toSorted()
         .at(-1);
     if (id === undefined)
         throw new RefusedError(subject, ["no host keeps data from before a restore"], "nothing was changed");
-    const hosts = [...traces].flatMap(([host, { kept }]) => (kept.includes(id) ? [host] : []));
+    const hosts = [...storedState].flatMap(([host, { kept }]) => (kept.includes(id) ? [host] : []));
     const revisions = await Promise.all(hosts.map((host) => restore.formerRevision(host, id)));
     const host = hosts[revisions.indexOf(Math.max(...revisions, 1))];
     if (host === undefined)
@@ -217,12 +217,12 @@ function hostsOf(inventory: ClusterInventory): Pick<SwapSettings, "members" | "s
 }
 
 /** A control plane that has saved this cluster's own objects, if the restore is of another cluster's snapshot. */
-function adopter({ traces }: LockState, id: string): string | undefined {
-    return [...traces].find(([, { adopting }]) => adopting === id)?.[0];
+function adopter({ storedState }: LockState, id: string): string | undefined {
+    return [...storedState].find(([, { adopting }]) => adopting === id)?.[0];
 }
 
-function tracesOf({ traces }: LockState, host: string): RestoreTraces {
-    return traces.get(host) ?? { claim: undefined, made: [], kept: [] };
+function storedStateOf({ storedState }: LockState, host: string): StoredRestoreState {
+    return storedState.get(host) ?? { claim: undefined, made: [], kept: [] };
 }
 
 /** A skipped member would keep the old data, and conflict with the restored cluster. */

@@ -6,9 +6,9 @@ import type { Phase } from "../../base/phase";
 import { RollbackError } from "../../base/rollbackError";
 import { DeadlineError, until } from "../../base/until";
 import { remediesFor } from "../../distributions/distribution";
-import { awaitProof } from "../../phases/verify";
+import { awaitCheck } from "../../phases/verify";
 import type { HostScope, Scope as AnyScope } from "../../phases/hostScope";
-import { NETWORK_CHECK, networkProof, proveNetwork } from "../../phases/node/proveNetwork";
+import { NETWORK_CHECK, networkCheck, verifyNetwork } from "../../phases/node/verifyNetwork";
 import { targetRelease, type UpgradeContext } from "./settings";
 
 type Scope = AnyScope<UpgradeContext>;
@@ -95,14 +95,14 @@ export function rollOut(addon: Addon): Phase<Scope> {
 
 function awaitCanary(scope: HostScope<UpgradeContext>, addon: Addon, image: string): Promise<void> {
     const { host, ports } = scope;
-    return awaitProof(
+    return awaitCheck(
         scope,
         NETWORK_CHECK,
         `${image} to work on ${host.name}, before any other node gets it`,
         async () => {
             const lacking = await ports.addons.canary(host.name, addon, image);
             return lacking === ""
-                ? networkProof(scope)
+                ? networkCheck(scope)
                 : { passed: false, seen: lacking, failures: { canary: lacking } };
         },
     );
@@ -130,5 +130,5 @@ async function setImage(scope: HostScope<UpgradeContext>, addon: Addon, image: s
         });
         seen.add(String(status));
     }
-    await proveNetwork.run(scope);
+    await verifyNetwork.run(scope);
 }

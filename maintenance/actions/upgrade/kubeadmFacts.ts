@@ -32,7 +32,7 @@ export interface KubeadmQuery {
     readonly inventory: ClusterInventory;
     /** Without a leading `v`. */
     readonly version: string;
-    readonly wishes: UpgradeChoices;
+    readonly choices: UpgradeChoices;
     readonly ports: ClusterPorts;
     readonly report: Report;
 }
@@ -43,16 +43,16 @@ export interface KubeadmQuery {
  * @throws RefusedError for a version that the cluster cannot get
  */
 export async function gatherKubeadmFacts(query: KubeadmQuery): Promise<UpgradeFacts> {
-    const { inventory, version, wishes, ports } = query;
+    const { inventory, version, choices, ports } = query;
     const names = inventoryNodes(inventory).map(({ name }) => name);
     const nodes = [...(await onEveryHost(names, (name) => versionsOf(inventoryHost(inventory, name), ports))).values()];
-    refuseIfAny(targetProblems(nodes, version, wishes.selected));
+    refuseIfAny(targetProblems(nodes, version, choices.selected));
     // A control plane that has the version may still need another etcd, or have to update kubeadm's objects.
     const involved = nodes
         .filter(({ host, oldest, newest }) =>
             host.role === "control-plane"
                 ? !isOlder(version, newest)
-                : oldest !== version && wishes.selected.includes(host.name),
+                : oldest !== version && choices.selected.includes(host.name),
         )
         .map(({ host }) => host.name);
     try {
@@ -74,7 +74,7 @@ async function versionsOf(host: InventoryHost, ports: ClusterPorts): Promise<Nod
 }
 
 async function inspect(query: KubeadmQuery, nodes: readonly NodeVersions[], involved: string[]): Promise<UpgradeFacts> {
-    const { inventory, version, wishes, ports, report } = query;
+    const { inventory, version, choices, ports, report } = query;
     const offers = await onEveryHost(involved, (name) => ports.kubernetesPackages.resolve(name, `v${version}`, report));
     const controlPlane = involved.find((name) => inventoryHost(inventory, name).role === "control-plane");
     const tags = controlPlane === undefined ? {} : await ports.kubeadm.imageTags(controlPlane, version);
@@ -84,7 +84,7 @@ async function inspect(query: KubeadmQuery, nodes: readonly NodeVersions[], invo
     const previews = await onEveryHost(involved, (name) =>
         checkedPreview(query, name, { kubernetes: version, etcdTag }),
     );
-    const packages = await gatherPackageFacts(inventory, wishes, ports, report);
+    const packages = await gatherPackageFacts(inventory, choices, ports, report);
     const hosts = inventory.hosts.map((host) => {
         const [node, preview] = [nodes.find((each) => each.host === host), previews.get(host.name)];
         const facts = packages.hosts.find((each) => each.host === host) ?? { host, updates: [], needsReboot: false };
@@ -93,7 +93,7 @@ async function inspect(query: KubeadmQuery, nodes: readonly NodeVersions[], invo
     const cluster = await ports.kubeadm.cluster();
     const { images, warnings, ...addons } = await inspectAddons(cluster, tags, controlPlane ?? "", ports);
     const perHost = (lines: (name: string) => readonly string[] | undefined): string[] =>
-        withHosts(wishes.selected.flatMap((host) => (lines(host) ?? []).map((line) => ({ host, line }))));
+        withHosts(choices.selected.flatMap((host) => (lines(host) ?? []).map((line) => ({ host, line }))));
     warnings.push(...perHost((name) => offers.get(name)?.warnings), ...perHost((name) => previews.get(name)?.warnings));
     warnings.push(...etcdWarnings(wantedEtcd, etcdTag), ...runtimeWarnings(await ports.nodes.list()));
     return {
@@ -104,7 +104,7 @@ async function inspect(query: KubeadmQuery, nodes: readonly NodeVersions[], invo
             ...packages.findings,
             ...findingsOf("problem", [
                 ...etcdTargetProblems(nodes, to.etcd),
-                ...perHost((name) => previews.get(name)?.objections),
+                ...perHost((name) => previews.get(name)?.blockers),
                 ...(await apiObstacles(hosts, to, ports).catch((error: unknown) => [errorLine(error)])),
             ]),
         ],
@@ -114,19 +114,19 @@ async function inspect(query: KubeadmQuery, nodes: readonly NodeVersions[], invo
 
 /** A selected node's preview, with what the new binaries say about its settings. They are in the images, so it pulls those. */
 async function checkedPreview(
-    { wishes, ports, report }: KubeadmQuery,
+    { choices, ports, report }: KubeadmQuery,
     node: string,
     target: KubeadmTarget,
 ): Promise<NodePreview> {
     const preview = await ports.kubeadm.preview(node, target);
     // The next files are not known before a conflict is resolved.
-    if (!wishes.selected.includes(node) || preview.objections.length > 0) return preview;
+    if (!choices.selected.includes(node) || preview.blockers.length > 0) return preview;
     try {
         if (preview.images.length > 0) await ports.kubeadm.pull(node, preview.images, report);
         const { problems, warnings } = await ports.kubeadm.checkSettings(node, target);
-        return { ...preview, objections: problems, warnings: [...preview.warnings, ...warnings] };
+        return { ...preview, blockers: problems, warnings: [...preview.warnings, ...warnings] };
     } catch (error) {
-        return { ...preview, objections: [errorLine(error)] };
+        return { ...preview, blockers: [errorLine(error)] };
     }
 }
 

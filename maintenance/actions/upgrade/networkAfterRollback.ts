@@ -2,15 +2,15 @@ import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
 import type { HostScope } from "../../phases/hostScope";
 import { cordon } from "../../phases/node/cordon";
-import { proveNetwork } from "../../phases/node/proveNetwork";
+import { verifyNetwork } from "../../phases/node/verifyNetwork";
 
 const FAILED = "network-failed";
 
 /** The network check, which notes its failure for {@link uncordonOnlyWithNetwork}. */
-export const verifyNetwork: Phase<HostScope> = {
-    ...proveNetwork,
+export const verifyNetworkAndRecord: Phase<HostScope> = {
+    ...verifyNetwork,
     run: (scope) =>
-        proveNetwork.run(scope).catch(async (error: unknown) => {
+        verifyNetwork.run(scope).catch(async (error: unknown) => {
             if (error instanceof DeadlineError) await scope.notes.write(FAILED, "true");
             throw error;
         }),
@@ -22,7 +22,7 @@ export function uncordonOnlyWithNetwork(phase: Phase<HostScope>): Phase<HostScop
     return {
         ...phase,
         async undo(scope) {
-            if (scope.notes.read(FAILED) !== undefined) await proveNetwork.run(scope);
+            if (scope.notes.read(FAILED) !== undefined) await verifyNetwork.run(scope);
             await phase.undo?.(scope);
         },
     };

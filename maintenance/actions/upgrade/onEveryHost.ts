@@ -16,9 +16,9 @@ export function withHosts(lines: readonly { readonly host: string; readonly line
 }
 
 /** For the time before the first host's upgrade. @throws RefusedError */
-export function refuseIfAny(objections: readonly string[]): void {
-    if (objections.length > 0)
-        throw new RefusedError("upgrade", objections, "no host has left service; fix this and run again");
+export function refuseIfAny(blockers: readonly string[]): void {
+    if (blockers.length > 0)
+        throw new RefusedError("upgrade", blockers, "no host has left service; fix this and run again");
 }
 
 /** Returns each host's result, in their order. @throws RefusedError with every failure, and each one only once; LockLostError */

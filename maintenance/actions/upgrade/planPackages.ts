@@ -2,21 +2,21 @@ import { surgingPods, withoutSurging } from "../../checks/disruption/singlePods"
 import { plannedHosts } from "../../engine/plan";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import { packageFindings, packagesToInstall } from "./packageRules";
-import { drainedBy, ordered, type PlannedUpgrade, type Turn, type UpgradeOptions } from "./planUpgrade";
+import { drainedBy, ordered, type PlannedUpgrade, type HostUpgrade, type UpgradeOptions } from "./planUpgrade";
 import type { HostWork } from "./settings";
 import type { PackageFacts, UpgradeChoices } from "./upgradeFacts";
 
 /** The hosts that have updates or need a reboot. Each is taken out of service completely. Pure. */
-export function packageTurns({ hosts }: PackageFacts, wishes: UpgradeChoices): Turn[] {
+export function packageUpgrades({ hosts }: PackageFacts, choices: UpgradeChoices): HostUpgrade[] {
     return hosts.flatMap((facts) => {
         const { host, needsReboot } = facts;
-        const updates = packagesToInstall(facts, wishes);
+        const updates = packagesToInstall(facts, choices);
         if (updates.length === 0 && !needsReboot) return [];
         const work: HostWork = {
             // kubelet and the control plane are stopped before it is known whether the host reboots.
             restarts: host.role === "control-plane" ? ["kubelet", "control-plane"] : [],
-            ...(updates.length > 0 && { packages: wishes.packages }),
-            reboot: needsReboot ? "always" : (facts.reboot ?? wishes.reboot),
+            ...(updates.length > 0 && { packages: choices.packages }),
+            reboot: needsReboot ? "always" : (facts.reboot ?? choices.reboot),
             isIrreversible: false,
         };
         return [{ ...facts, updates, sequence: host.role, work }];
@@ -25,10 +25,10 @@ export function packageTurns({ hosts }: PackageFacts, wishes: UpgradeChoices): T
 
 /** Plans an upgrade that has no release, in the order of any other. Pure. */
 export function planPackages(health: DisruptionFacts, facts: PackageFacts, options: UpgradeOptions): PlannedUpgrade {
-    const judged = options.surge ? withoutSurging(health) : health;
-    const turns = packageTurns(facts, options);
-    const steps = ordered(turns, false, judged, options);
-    const inOrder = plannedHosts({ steps }).flatMap((name) => turns.filter(({ host }) => host.name === name));
+    const evaluated = options.surge ? withoutSurging(health) : health;
+    const upgrades = packageUpgrades(facts, options);
+    const steps = ordered(upgrades, false, evaluated, options);
+    const inOrder = plannedHosts({ steps }).flatMap((name) => upgrades.filter(({ host }) => host.name === name));
     const hosts = inOrder.map(({ host, updates, packageState, work }) => ({
         host: host.name,
         changes: [],
@@ -37,7 +37,7 @@ export function planPackages(health: DisruptionFacts, facts: PackageFacts, optio
         staleServices: packageState?.staleServices ?? [],
         reboot: work.reboot,
     }));
-    const surged = options.surge ? surgingPods(health, drainedBy(turns)) : [];
+    const surged = options.surge ? surgingPods(health, drainedBy(upgrades)) : [];
     return {
         plan: { steps, hosts, cluster: [], manifestDiff: [], surged },
         upgrade: { hosts: Object.fromEntries(inOrder.map(({ host, work }) => [host.name, work])) },

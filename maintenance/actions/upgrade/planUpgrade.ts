@@ -77,18 +77,22 @@ const RESTARTED_BY: Readonly<Record<Service, readonly ReleaseKey[]>> = {
 const DRAINED_FOR: readonly ReleaseKey[] = ["containerd", "runc", "cniPlugins", "pause", "kubeletSettings"];
 
 /** One host's part of an upgrade: its work, and the sequence of phases that does it. */
-export interface Turn extends HostFacts {
+export interface HostUpgrade extends HostFacts {
     /** A sequence that is named after a role takes the host out of service completely. */
     readonly sequence: InventoryHost["role"] | "control-plane-in-place" | "in-place";
     readonly work: HostWork;
 }
 
 /** The selected hosts that have anything to do, each with the least disruptive sequence that does it. Pure. */
-export function turnsOf(inventory: ClusterInventory, { to, hosts }: UpgradeFacts, wishes: UpgradeChoices): Turn[] {
+export function hostUpgradesOf(
+    inventory: ClusterInventory,
+    { to, hosts }: UpgradeFacts,
+    choices: UpgradeChoices,
+): HostUpgrade[] {
     const members = inventoryMembers(inventory);
     return hosts.flatMap((facts) => {
         const { host, from = to, needsReboot } = facts;
-        const updates = packagesToInstall(facts, wishes);
+        const updates = packagesToInstall(facts, choices);
         const changed = changedKeys(from, to);
         const kubeletFields = [...(facts.releases?.stagedKubeletFields ?? [])];
         const isOutOfService =
@@ -98,7 +102,7 @@ export function turnsOf(inventory: ClusterInventory, { to, hosts }: UpgradeFacts
             (isNode(host) &&
                 (minorDistance(from.kubernetes, to.kubernetes) !== 0 ||
                     changed.some((key) => DRAINED_FOR.includes(key))));
-        if (!wishes.selected.includes(host.name) || !(isOutOfService || changed.length > 0)) return [];
+        if (!choices.selected.includes(host.name) || !(isOutOfService || changed.length > 0)) return [];
         const isServer = host.role === "control-plane";
         const has = {
             containerd: isNode(host),
@@ -122,8 +126,8 @@ export function turnsOf(inventory: ClusterInventory, { to, hosts }: UpgradeFacts
             ...(changed.length > 0 && { from }),
             restarts,
             ...(kubeletFields.length > 0 && { kubeletFields }),
-            ...(updates.length > 0 && { packages: wishes.packages }),
-            reboot: needsReboot ? "always" : isOutOfService ? (facts.reboot ?? wishes.reboot) : "never",
+            ...(updates.length > 0 && { packages: choices.packages }),
+            reboot: needsReboot ? "always" : isOutOfService ? (facts.reboot ?? choices.reboot) : "never",
             isIrreversible: false,
         };
         return [{ ...facts, updates, sequence: isOutOfService ? host.role : inPlace, work }];
@@ -131,8 +135,8 @@ export function turnsOf(inventory: ClusterInventory, { to, hosts }: UpgradeFacts
 }
 
 /** The names of the nodes that the upgrade of these hosts drains. */
-export function drainedBy(turns: readonly Turn[]): string[] {
-    return turns.filter(({ host, sequence }) => isNode(host) && sequence === host.role).map(({ host }) => host.name);
+export function drainedBy(upgrades: readonly HostUpgrade[]): string[] {
+    return upgrades.filter(({ host, sequence }) => isNode(host) && sequence === host.role).map(({ host }) => host.name);
 }
 
 /**
@@ -142,35 +146,35 @@ export function drainedBy(turns: readonly Turn[]): string[] {
 export function planUpgrade(health: DisruptionFacts, facts: UpgradeFacts, options: UpgradeOptions): PlannedUpgrade {
     const { inventory } = health;
     const { to } = facts;
-    const judged = options.surge ? withoutSurging(health) : health;
-    const turns = turnsOf(inventory, facts, options);
+    const evaluated = options.surge ? withoutSurging(health) : health;
+    const upgrades = hostUpgradesOf(inventory, facts, options);
     const cluster = clusterChanges(inventory, facts, options.selected);
-    const needsSnapshot = turns.some(
+    const needsSnapshot = upgrades.some(
         ({ host, from = to }) => host.role !== "worker" && (from.kubernetes !== to.kubernetes || from.etcd !== to.etcd),
     );
-    const upgraded = turns.filter(({ work }) => work.from).map(({ host }) => host.name);
+    const upgraded = upgrades.filter(({ work }) => work.from).map(({ host }) => host.name);
     const kubeadm = kubeadmWork(facts, upgraded, cluster.length > 0);
     const steps = withStaging(kubeadm, [
         ...(needsSnapshot && options.snapshot ? [{ sequence: "snapshot", hosts: [] }] : []),
-        ...ordered(turns, cluster.length > 0, judged, { ...options, to }),
+        ...ordered(upgrades, cluster.length > 0, evaluated, { ...options, to }),
     ]);
     const problems = [
         ...versionProblems(inventory, facts, options.selected),
         ...facts.hosts
             .filter(({ host }) => cluster.length > 0 || options.selected.includes(host.name))
             .flatMap((host) => stagingProblems(host, to)),
-        ...(needsSnapshot && options.snapshot ? snapshotObjections(inventory) : []),
+        ...(needsSnapshot && options.snapshot ? snapshotBlockers(inventory) : []),
     ];
-    const inOrder = plannedHosts({ steps }).flatMap((name) => turns.filter(({ host }) => host.name === name));
+    const inOrder = plannedHosts({ steps }).flatMap((name) => upgrades.filter(({ host }) => host.name === name));
     const last = lastOfEtcdMinor(inventory, facts, inOrder);
     const work = inOrder.map(
         ({ host, work: each }) => [host.name, { ...each, isIrreversible: host === last }] as const,
     );
-    const surged = options.surge ? surgingPods(health, drainedBy(turns)) : [];
+    const surged = options.surge ? surgingPods(health, drainedBy(upgrades)) : [];
     return {
         plan: {
             steps,
-            hosts: inOrder.map((turn) => describe(turn, to)),
+            hosts: inOrder.map((upgrade) => describe(upgrade, to)),
             cluster,
             manifestDiff: manifestDiff(inOrder),
             surged,
@@ -190,7 +194,7 @@ export function planUpgrade(health: DisruptionFacts, facts: UpgradeFacts, option
     };
 }
 
-function snapshotObjections(inventory: ClusterInventory): string[] {
+function snapshotBlockers(inventory: ClusterInventory): string[] {
     if (inventory.snapshotPolicy !== null || inventory.snapshotRecipients?.length) return [];
     const remedy = remediesFor(inventory).editKey("set `snapshots.recipients`");
     return [`the cluster takes no snapshots, so there would be no way back: ${remedy}, or pass --no-snapshot`];
@@ -205,13 +209,13 @@ function editsOf({ hosts, kubeadm }: UpgradeFacts): NonNullable<UpgradePlan["edi
 
 /** The steps for these hosts, in the order that {@link planUpgrade} describes. Pure. */
 export function ordered(
-    turns: readonly Turn[],
+    upgrades: readonly HostUpgrade[],
     hasClusterStep: boolean,
     facts: DisruptionFacts,
     options: UpgradeOptions & { readonly to?: Release },
 ): Step[] {
     const compare = primariesLast(facts);
-    const stepsOf = (role: InventoryHost["role"], among: readonly Turn[]): Step[] =>
+    const stepsOf = (role: InventoryHost["role"], among: readonly HostUpgrade[]): Step[] =>
         oneByOne(
             among.map(({ host }) => host),
             role,
@@ -220,8 +224,8 @@ export function ordered(
             among.filter(({ host }) => step.hosts.includes(host.name)).map(({ sequence }) => ({ ...step, sequence })),
         );
     const workers = (["in-place", "worker"] as const).flatMap((sequence) => {
-        const names = turns.flatMap((turn) =>
-            turn.host.role === "worker" && turn.sequence === sequence ? [turn.host.name] : [],
+        const names = upgrades.flatMap((upgrade) =>
+            upgrade.host.role === "worker" && upgrade.sequence === sequence ? [upgrade.host.name] : [],
         );
         const limits = { ...options, isInPlace: sequence === "in-place" };
         return batches(names.sort(zoneOrder(facts)).sort(compare), facts, limits).map((hosts) => ({
@@ -232,13 +236,13 @@ export function ordered(
     });
     const zoned = (steps: readonly Step[]): Step[] => zoneByZone(steps, facts);
     const controlPlanes = [
-        ...zoned(stepsOf("control-plane", turns).sort((a, b) => compare(a.hosts[0], b.hosts[0]))),
+        ...zoned(stepsOf("control-plane", upgrades).sort((a, b) => compare(a.hosts[0], b.hosts[0]))),
         ...(hasClusterStep ? [{ sequence: "cluster", hosts: [] }] : []),
     ];
     const { to } = options;
-    const isBack = turns.some(({ from }) => from && to && minorDistance(from.kubernetes, to.kubernetes) < 0);
-    const nodes = isBack ? [...zoned(workers), ...controlPlanes] : [...controlPlanes, ...zoned(workers)];
-    return [...zoned(stepsOf("etcd", turns)), ...nodes, ...zoned(stepsOf("load-balancer", turns))];
+    const isDowngrade = upgrades.some(({ from }) => from && to && minorDistance(from.kubernetes, to.kubernetes) < 0);
+    const nodes = isDowngrade ? [...zoned(workers), ...controlPlanes] : [...controlPlanes, ...zoned(workers)];
+    return [...zoned(stepsOf("etcd", upgrades)), ...nodes, ...zoned(stepsOf("load-balancer", upgrades))];
 }
 
 /**
@@ -270,15 +274,18 @@ function clusterChanges(
 function lastOfEtcdMinor(
     inventory: ClusterInventory,
     { to, hosts }: UpgradeFacts,
-    turns: readonly Turn[],
+    upgrades: readonly HostUpgrade[],
 ): InventoryHost | undefined {
     const isBehind = ({ host, from = to }: HostFacts): boolean =>
         inventoryMembers(inventory).includes(host) && minorDistance(from.etcd, to.etcd) > 0;
-    const behind = turns.filter(isBehind);
+    const behind = upgrades.filter(isBehind);
     return behind.length === hosts.filter(isBehind).length ? behind.at(-1)?.host : undefined;
 }
 
-function describe({ host, from, updates, packageState, work, offer }: Turn, to: Release): UpgradePlan["hosts"][number] {
+function describe(
+    { host, from, updates, packageState, work, offer }: HostUpgrade,
+    to: Release,
+): UpgradePlan["hosts"][number] {
     const isUsed = (key: ReleaseKey): boolean => {
         if (key === "etcd" || key === "etcdSettings") return work.restarts.includes("etcd");
         return key !== "coredns" && key !== "flannel" && (isNode(host) || key === "kubernetes");
@@ -293,8 +300,8 @@ function describe({ host, from, updates, packageState, work, offer }: Turn, to: 
     return { host: host.name, changes, kubeletFields, packages: updates, staleServices, reboot: work.reboot };
 }
 
-function manifestDiff(turns: readonly Turn[]): readonly string[] {
-    const diffs = turns.map(({ releases, preview, work }) =>
+function manifestDiff(upgrades: readonly HostUpgrade[]): readonly string[] {
+    const diffs = upgrades.map(({ releases, preview, work }) =>
         ((releases ?? preview)?.manifestDiff ?? []).filter((line) =>
             work.restarts.includes(line.startsWith("etcd.yaml") ? "etcd" : "control-plane"),
         ),

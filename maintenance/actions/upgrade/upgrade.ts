@@ -35,16 +35,16 @@ import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
 import { moveServiceAddresses } from "../../phases/address/moveServiceAddresses";
 import { releaseAddress } from "../../phases/address/releaseAddress";
-import { memberBack } from "../../phases/etcd/memberBack";
+import { awaitMember } from "../../phases/etcd/awaitMember";
 import { moveLeaderAway } from "../../phases/etcd/moveLeaderAway";
 import { gate } from "../../phases/gate/gate";
 import { requireStartable } from "../../phases/host/requireStartable";
 import { type HostScope, type RollingContext, STILL_TRUE } from "../../phases/hostScope";
 import { cordon } from "../../phases/node/cordon";
-import { nodeBack } from "../../phases/node/nodeBack";
+import { awaitNode } from "../../phases/node/awaitNode";
 import { nodeReady } from "../../phases/node/nodeReady";
-import { balancerBack } from "../../phases/traffic/balancerBack";
-import { proveIngress } from "../../phases/traffic/proveIngress";
+import { awaitBalancer } from "../../phases/traffic/awaitBalancer";
+import { verifyIngress } from "../../phases/traffic/verifyIngress";
 import { restoreApi } from "../../phases/traffic/restoreApi";
 import { restoreIngress } from "../../phases/traffic/restoreIngress";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
@@ -65,9 +65,16 @@ import {
     verifyRelease,
 } from "./hostPhases";
 import { gatherKubeadmFacts } from "./kubeadmFacts";
-import { uncordonOnlyWithNetwork, verifyNetwork } from "./networkAfterRollback";
-import { packageTurns, planPackages } from "./planPackages";
-import { drainedBy, type PlannedUpgrade, planUpgrade, type Turn, turnsOf, type UpgradeOptions } from "./planUpgrade";
+import { uncordonOnlyWithNetwork, verifyNetworkAndRecord } from "./networkAfterRollback";
+import { packageUpgrades, planPackages } from "./planPackages";
+import {
+    drainedBy,
+    type PlannedUpgrade,
+    planUpgrade,
+    type HostUpgrade,
+    hostUpgradesOf,
+    type UpgradeOptions,
+} from "./planUpgrade";
 import { readUpgradeSettings, type RebootMode, type UpgradeContext, type UpgradeSettings } from "./settings";
 import { deleteDownloads, stageRelease } from "./staging";
 import { gatherPackageFacts, gatherUpgradeFacts } from "./upgradeFacts";
@@ -134,7 +141,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
     etcd: {
         away: [[before], [download], [prepareRelease], ...installAfter([[moveLeaderAway]]), [again], [activateRelease]],
         change: restartHost,
-        back: [[verifyRelease], [memberBack]],
+        back: [[verifyRelease], [awaitMember]],
     },
     "control-plane": {
         away: [
@@ -154,7 +161,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             [verifyRelease],
             [useLocalBalancer],
             [orRollBack(nodeReady)],
-            [nodeBack, balancerBack, verifyNetwork, proveIngress].map(orRollBack),
+            [awaitNode, awaitBalancer, verifyNetworkAndRecord, verifyIngress].map(orRollBack),
             [uncordonVerified],
             [restoreIngress, restoreApi],
             [releaseAddress],
@@ -173,7 +180,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
             [activateRelease],
         ],
         change: restartHost,
-        back: [[verifyRelease], [orRollBack(nodeBack)], [restoreApi], [uncordonVerified], [releaseAddress]],
+        back: [[verifyRelease], [orRollBack(awaitNode)], [restoreApi], [uncordonVerified], [releaseAddress]],
     },
     cluster: {
         lockstep: true,
@@ -196,7 +203,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
         back: [
             [verifyRelease],
             [orRollBack(nodeReady)],
-            [nodeBack, verifyNetwork, proveIngress].map(orRollBack),
+            [awaitNode, verifyNetworkAndRecord, verifyIngress].map(orRollBack),
             [uncordonVerified],
             [restoreIngress],
         ],
@@ -205,7 +212,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
     "load-balancer": {
         away: [[before], [download], [handOverAddress], [install], [again]],
         change: restartHost,
-        back: [[balancerBack], [releaseAddress]],
+        back: [[awaitBalancer], [releaseAddress]],
     },
     unstage: { lockstep: true, away: [], change: deleteDownloads, back: [] },
 };
@@ -255,13 +262,13 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
                 ? prepareWithRelease
                 : prepareFromPackages;
         const options = { ...request, selected, runId };
-        const { turns, plan } = await prepare(context, options, report).catch((error: unknown) => {
+        const { upgrades, plan } = await prepare(context, options, report).catch((error: unknown) => {
             if (error instanceof RefusedError) return unprepared(context, selected, error);
             throw error;
         });
-        const restarted = turns.filter(({ host }) => host.role === "control-plane").map(({ host }) => host.name);
+        const restarted = upgrades.filter(({ host }) => host.role === "control-plane").map(({ host }) => host.name);
         const beforePlan = { report, strict: request.strict, restarted };
-        const wanted = { drained: drainedBy(turns), sentinelOf: [], underWay: [], beforePlan };
+        const wanted = { drained: drainedBy(upgrades), sentinelOf: [], underWay: [], beforePlan };
         const gather = () => gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
         const facts = await settleBefore(gather, ports, report);
         const planned = plan(facts);
@@ -276,7 +283,7 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         const rollsOut = planned.plan.steps.some(({ sequence }) => sequence === "cluster");
         const ordered = longestWaitingFirst(planned.plan, request);
         // Only the first finding of an unreachable host is printed, so put the one with the advice first.
-        const unreachable = evaluate([hostsReachable], { ...facts, runId, going: [] }).filter(({ subject }) =>
+        const unreachable = evaluate([hostsReachable], { ...facts, runId, goingDown: [] }).filter(({ subject }) =>
             planned.findings.some((finding) => finding.subject === subject),
         );
         return {
@@ -305,7 +312,7 @@ async function withoutOwnNode(hosts: string[], { ports }: RollingContext, io: Io
 
 /** The hosts that have work, and the plan for a cluster of the given health. */
 interface Prepared {
-    readonly turns: readonly Turn[];
+    readonly upgrades: readonly HostUpgrade[];
     readonly plan: (health: DisruptionFacts) => PlannedUpgrade;
 }
 
@@ -316,7 +323,7 @@ function unprepared({ inventory }: RollingContext, selected: readonly string[], 
         .map(({ name, role }) => ({ role, sequence: "in-place", hosts: [name] }));
     const work = { reboot: "never", isIrreversible: false } as const;
     return {
-        turns: [],
+        upgrades: [],
         plan: () => ({
             plan: { steps, hosts: [], cluster: [], manifestDiff: [], surged: [] },
             upgrade: { hosts: Object.fromEntries(selected.map((name) => [name, { ...work, restarts: [] }])) },
@@ -335,7 +342,10 @@ async function prepareWithRelease(
         throw new RefusedError("upgrade", [`the hosts have not recorded their active release: ${next}`], "run again");
     }
     const facts = await gatherUpgradeFacts(inventory, inventory.release, options, ports, report);
-    return { turns: turnsOf(inventory, facts, options), plan: (health) => planUpgrade(health, facts, options) };
+    return {
+        upgrades: hostUpgradesOf(inventory, facts, options),
+        plan: (health) => planUpgrade(health, facts, options),
+    };
 }
 
 async function prepareFromPackages(
@@ -344,11 +354,14 @@ async function prepareFromPackages(
     report: Report,
 ): Promise<Prepared> {
     if (options.kubernetes !== undefined) {
-        const query = { inventory, version: options.kubernetes, wishes: options, ports, report };
+        const query = { inventory, version: options.kubernetes, choices: options, ports, report };
         const facts = await gatherKubeadmFacts(query);
-        return { turns: turnsOf(inventory, facts, options), plan: (health) => planUpgrade(health, facts, options) };
+        return {
+            upgrades: hostUpgradesOf(inventory, facts, options),
+            plan: (health) => planUpgrade(health, facts, options),
+        };
     }
     const found = await gatherPackageFacts(inventory, options, ports, report);
-    const turns = packageTurns(found, options);
-    return { turns, plan: (health) => planPackages(health, found, options) };
+    const upgrades = packageUpgrades(found, options);
+    return { upgrades, plan: (health) => planPackages(health, found, options) };
 }

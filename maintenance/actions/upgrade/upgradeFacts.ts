@@ -74,13 +74,13 @@ export type PackageFacts = Pick<UpgradeFacts, "hosts" | "findings">;
 /** Queries the packages of the selected hosts. A failed query becomes a finding. */
 export async function gatherPackageFacts(
     inventory: ClusterInventory,
-    wishes: UpgradeChoices,
+    choices: UpgradeChoices,
     ports: ClusterPorts,
     report: Report,
 ): Promise<PackageFacts> {
-    const query = (name: string) => askPackages(inventoryHost(inventory, name), wishes, ports, report);
-    const { answers, failed } = await queryEach(wishes.selected, query);
-    return { hosts: wishes.selected.flatMap((name) => answers[name] ?? []), findings: hostFailures(failed) };
+    const query = (name: string) => queryPackages(inventoryHost(inventory, name), choices, ports, report);
+    const { answers, failed } = await queryEach(choices.selected, query);
+    return { hosts: choices.selected.flatMap((name) => answers[name] ?? []), findings: hostFailures(failed) };
 }
 
 function hostFailures(failed: Readonly<Record<string, string>>): Finding[] {
@@ -91,7 +91,7 @@ function hostFailures(failed: Readonly<Record<string, string>>): Finding[] {
 export async function gatherUpgradeFacts(
     inventory: ClusterInventory,
     to: Release,
-    wishes: UpgradeChoices,
+    choices: UpgradeChoices,
     ports: ClusterPorts,
     report: Report = () => undefined,
 ): Promise<UpgradeFacts> {
@@ -105,7 +105,7 @@ export async function gatherUpgradeFacts(
     const [cluster, ...answers] = await Promise.all([
         ports.addons.cluster(controlPlane?.name ?? "").catch(noted),
         ...inventory.hosts.map((host) =>
-            limit(() => askHost(host, to, wishes, ports, report).catch((error: unknown) => noted(error, host.name))),
+            limit(() => queryHost(host, to, choices, ports, report).catch((error: unknown) => noted(error, host.name))),
         ),
     ]);
     const hosts = answers.filter((answer) => answer !== undefined);
@@ -125,13 +125,13 @@ export async function apiObstacles(
     return ports.releases.apiObstacles(isNewMinor ? to.kubernetes : undefined);
 }
 
-async function askPackages(
+async function queryPackages(
     host: InventoryHost,
-    wishes: UpgradeChoices,
+    choices: UpgradeChoices,
     ports: ClusterPorts,
     report: Report,
 ): Promise<HostFacts> {
-    const { packages, reboot, selected } = wishes;
+    const { packages, reboot, selected } = choices;
     const isSelected = selected.includes(host.name);
     const {
         names: updates,
@@ -150,14 +150,14 @@ async function askPackages(
     return { ...facts, needsReboot: false, reboot: "never", updateWarnings: [...updateWarnings, ...omitted] };
 }
 
-async function askHost(
+async function queryHost(
     host: InventoryHost,
     to: Release,
-    wishes: UpgradeChoices,
+    choices: UpgradeChoices,
     ports: ClusterPorts,
     report: Report,
 ): Promise<HostFacts> {
-    const facts = await askPackages(host, wishes, ports, report);
+    const facts = await queryPackages(host, choices, ports, report);
     if (host.role === "load-balancer") return facts;
     const [releases, running] = await Promise.all([
         ports.releases.inspect(host.name, to),

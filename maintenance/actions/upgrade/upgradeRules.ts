@@ -38,7 +38,7 @@ export function versionProblems(
 ): string[] {
     const nodes = facts.hosts.filter(({ host }) => isNode(host));
     // kubeadmRules.ts has the other rules for such a cluster.
-    if (facts.kubeadm) return skewObjections(facts, nodes, selected);
+    if (facts.kubeadm) return skewBlockers(facts, nodes, selected);
     const members = facts.hosts.filter(({ host }) => inventoryMembers(inventory).includes(host));
     const containerd = running(nodes, "containerd")
         .filter(({ version }) => skipsContainerd(version, facts.to.containerd))
@@ -47,9 +47,9 @@ export function versionProblems(
                 `containerd ${facts.to.containerd} skips a minor version (${text}): ${skipAdvice(facts, "containerd")}`,
         );
     return [
-        ...kubernetesObjections(facts, nodes),
-        ...skewObjections(facts, nodes, selected),
-        ...etcdObjections(facts, members),
+        ...kubernetesBlockers(facts, nodes),
+        ...skewBlockers(facts, nodes, selected),
+        ...etcdBlockers(facts, members),
         ...containerd,
     ];
 }
@@ -64,7 +64,7 @@ function skipAdvice({ to, hosts }: UpgradeFacts, key: ReportedKey): string {
         : "declare one minor version at a time";
 }
 
-function kubernetesObjections(facts: UpgradeFacts, nodes: readonly HostFacts[]): string[] {
+function kubernetesBlockers(facts: UpgradeFacts, nodes: readonly HostFacts[]): string[] {
     const { to, cluster } = facts;
     const recorded = cluster && {
         version: cluster.recorded.kubernetes,
@@ -83,7 +83,7 @@ function kubernetesObjections(facts: UpgradeFacts, nodes: readonly HostFacts[]):
 }
 
 /** A kubelet is never a newer minor version than an API server. */
-function skewObjections({ to }: UpgradeFacts, nodes: readonly HostFacts[], selected: readonly string[]): string[] {
+function skewBlockers({ to }: UpgradeFacts, nodes: readonly HostFacts[], selected: readonly string[]): string[] {
     const after = (role: string): { name: string; version: string }[] =>
         nodes
             .filter(({ host }) => host.role === role)
@@ -99,7 +99,7 @@ function skewObjections({ to }: UpgradeFacts, nodes: readonly HostFacts[], selec
     });
 }
 
-function etcdObjections({ to, hosts }: UpgradeFacts, members: readonly HostFacts[]): string[] {
+function etcdBlockers({ to, hosts }: UpgradeFacts, members: readonly HostFacts[]): string[] {
     const versions = running(members, "etcd");
     const distances = versions.map(({ version }) => minorDistance(version, to.etcd));
     if (distances.every((distance) => distance === 0)) return [];

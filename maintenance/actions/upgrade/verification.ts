@@ -16,7 +16,7 @@ const CRASH_LOOP = 3;
 /** How long no component may have restarted. */
 const STEADY = Duration.seconds(5);
 /** How long the canary may fail on a ready API server. Leaves time to finish the rollback within 2 minutes. */
-const CANARY_PATIENCE = Duration.seconds(75);
+const CANARY_TIMEOUT = Duration.seconds(75);
 /**
  * The journal note with the first restart counts. Without it, a resumed run would wait through minutes of back-off to
  * see three more.
@@ -74,7 +74,7 @@ function watchCanary({ host, ports }: Scope): () => Promise<Observation> {
     return async () => {
         const { wrong } = await ports.releases.canary(host.name).then(() => ({ wrong: [] }), observedError);
         failingSince ??= ports.clock.monotonic();
-        return { wrong, isFinal: ports.clock.monotonic() - failingSince >= CANARY_PATIENCE.milliseconds };
+        return { wrong, isFinal: ports.clock.monotonic() - failingSince >= CANARY_TIMEOUT.milliseconds };
     };
 }
 

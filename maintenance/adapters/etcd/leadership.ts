@@ -27,17 +27,17 @@ export async function memberStatuses(
 }
 
 /** The leader, and the members that could succeed it. */
-export function leadershipOf(heard: readonly MemberStatus[]): Leadership {
-    return { leader: leaderOf(heard)?.on.name, successors: successorsOf(heard).map(({ on }) => on.name) };
+export function leadershipOf(responses: readonly MemberStatus[]): Leadership {
+    return { leader: leaderOf(responses)?.on.name, successors: successorsOf(responses).map(({ on }) => on.name) };
 }
 
-function leaderOf(heard: readonly MemberStatus[]): MemberStatus | undefined {
-    return heard.find(({ id, leaderId }) => id === leaderId);
+function leaderOf(responses: readonly MemberStatus[]): MemberStatus | undefined {
+    return responses.find(({ id, leaderId }) => id === leaderId);
 }
 
-function successorsOf(heard: readonly MemberStatus[]): readonly MemberStatus[] {
-    const leader = leaderOf(heard);
-    const others = heard.filter((status) => status !== leader && !status.learner && status.leaderId !== undefined);
+function successorsOf(responses: readonly MemberStatus[]): readonly MemberStatus[] {
+    const leader = leaderOf(responses);
+    const others = responses.filter((status) => status !== leader && !status.learner && status.leaderId !== undefined);
     return others.toSorted((a, b) => b.raftIndex - a.raftIndex);
 }
 
@@ -59,9 +59,9 @@ export async function transferLeadershipFrom(host: string, context: LeadershipCo
             satisfied: ({ leader }) => satisfied(leader),
             describe: ({ leader }) => why || (leader === undefined ? "no leader" : `${leader} is the leader`),
         });
-    const { heard, leader } = await waitForLeader("", (now) => now !== undefined);
+    const { responses, leader } = await waitForLeader("", (now) => now !== undefined);
     if (leader !== host) return;
-    const [successor] = successorsOf(heard);
+    const [successor] = successorsOf(responses);
     if (successor === undefined) throw new Error(`no healthy voter can take etcd's leadership from ${host}`);
     const refusal = await requestTransfer(successor, context);
     // A member other than the chosen successor may win the election.
@@ -94,13 +94,13 @@ export async function transferLeadershipTo(host: string, context: LeadershipCont
  * The leader's host according to any member, because the leader itself may be unreachable. Undefined if there is none.
  */
 async function findLeader({ etcd, inventory }: LeadershipContext) {
-    const heard = await memberStatuses(etcd, inventory);
-    const status = heard.find(({ leaderId }) => leaderId !== undefined);
-    const leaderStatus = heard.find(({ id }) => id === status?.leaderId);
-    if (status === undefined || leaderStatus !== undefined) return { heard, leader: leaderStatus?.on.name };
+    const responses = await memberStatuses(etcd, inventory);
+    const status = responses.find(({ leaderId }) => leaderId !== undefined);
+    const leaderStatus = responses.find(({ id }) => id === status?.leaderId);
+    if (status === undefined || leaderStatus !== undefined) return { responses, leader: leaderStatus?.on.name };
     const members = await etcd.members(status.on, { consistent: false });
     const leader = members.find(({ id }) => id === status.leaderId);
-    return { heard, leader: leader && hostOfMember(inventory, leader) };
+    return { responses, leader: leader && hostOfMember(inventory, leader) };
 }
 
 /**

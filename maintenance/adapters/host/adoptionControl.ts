@@ -7,10 +7,10 @@ import {
 } from "../../../steps/apiServer/apiServerScripts";
 import { keepingNodeReady } from "../../../steps/kubelet/nodeLeaseScripts";
 import {
-    adoptOwnScript,
+    writeOwnObjectsScript,
     FORGET_KEYS,
     installKeysScript,
-    keepOwnScript,
+    saveOwnObjectsScript,
     RENEW_DEADLINE,
     renewSecretsScript,
     WAIT_FOR_TOKENS,
@@ -24,18 +24,23 @@ const LONG = Duration.parse("10m");
 /** The additional steps for restoring another cluster's snapshot. */
 export function adoptionControl({ run, change }: HostScripts, inventory: ClusterInventory): AdoptionChanges {
     return {
-        async keepOwn(host, id) {
-            await run(host, keepOwnScript(inventory, id), "saving this cluster's nodes and system objects", LONG);
+        async saveOwnObjects(host, id) {
+            await run(
+                host,
+                saveOwnObjectsScript(inventory, id),
+                "saving this cluster's nodes and system objects",
+                LONG,
+            );
         },
         async installKeys(host, id) {
             await run(host, installKeysScript(id), "installing the other cluster's encryption keys");
         },
-        async adoptOwn(host, id, revision) {
+        async writeOwnObjects(host, id, revision) {
             // A detached step, so that it is awaited even if the connection breaks. Otherwise it could keep running
             // after a rollback, and write into the cluster's own data.
             await change(host, {
                 unit: "quorate-adopt-own",
-                script: adoptOwnScript(inventory, id, revision),
+                script: writeOwnObjectsScript(inventory, id, revision),
                 what: "restoring this cluster's nodes and system objects",
                 deadline: LONG,
             });
@@ -64,7 +69,7 @@ export function adoptionControl({ run, change }: HostScripts, inventory: Cluster
                 report,
             );
         },
-        async forgetKeys(host) {
+        async removeKeys(host) {
             await run(host, FORGET_KEYS, "removing the other cluster's encryption keys");
         },
     };

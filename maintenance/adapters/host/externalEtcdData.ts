@@ -16,7 +16,7 @@ import { revisionBump } from "../../cluster/restoreRevision";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, type Remote } from "../ssh/remote";
 import type { HostScripts } from "./hostScripts";
-import { parseTraces } from "./restoreOutput";
+import { parseStoredState } from "./restoreOutput";
 import { PART_BYTES, type SnapshotCaller } from "./snapshotCaller";
 import { withSnapshotOn } from "./snapshotFile";
 import { openingKey } from "./snapshotProgram";
@@ -48,7 +48,7 @@ export async function makeExternalData(
     const { id, snapshot, place, token } = source;
     const own = inventory.etcd.members.find((member) => member.host === host);
     if (own === undefined) throw new Error(`${host} has no etcd member in the inventory`);
-    const { made, kept } = parseTraces(await scripts.run(host, SHOW_RESTORES, "looking for restores"), host);
+    const { made, kept } = parseStoredState(await scripts.run(host, SHOW_RESTORES, "looking for restores"), host);
     if ([...made, ...kept].includes(id)) return;
     const decryptOutput = await decryptOnce(caller, place.host, source, report);
     const [, size, sha256 = ""] = /^size (\d+)\nsha256 (\S+)$/m.exec(decryptOutput) ?? [];
@@ -115,7 +115,7 @@ export async function snapshotExternalData(hosts: Hosts, from: string, id: strin
     const file = [`${UPLOAD_STORE}previous/before-${id}/snap`, "db"];
     try {
         await copy(hosts, { from, ...previousDatabaseOf(id), size }, report, (offset, part) =>
-            caller.tell(host, ["lay", ...file, String(offset), String(size)], part),
+            caller.send(host, ["lay", ...file, String(offset), String(size)], part),
         );
         return await caller.watch(host, ["create_former", id, String(modified)], report);
     } finally {

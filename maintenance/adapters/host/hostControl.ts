@@ -20,13 +20,13 @@ import {
 import { hasDataScript } from "../../../steps/recover/recoverScripts";
 import { SHOW_ACTIVE } from "../../../steps/release/releaseScripts";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
-import { type HostControl, type IngressRoute, type Proof, RebootInhibitedError } from "../../cluster/hosts";
+import { type HostControl, type IngressRoute, type CheckResult, RebootInhibitedError } from "../../cluster/hosts";
 import { isOnlyControlPlane } from "../../cluster/outages";
 import { readDisk } from "../etcd/memberDisks";
 import type { ApiCaller } from "../kubernetes/apiCaller";
 import { ingressPods } from "../proofs/ingressPods";
-import { closedIngress, whyIngressInconclusive, ingressProof } from "../proofs/ingressProof";
-import { podNetworkProof, reachable } from "../proofs/podNetworkProof";
+import { closedIngress, whyIngressInconclusive, ingressCheck } from "../proofs/ingressCheck";
+import { podNetworkCheck, reachable } from "../proofs/podNetworkCheck";
 import type { DetachedStep } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { HostKeyError, type Remote, RemoteError, UnreachableError, execOk } from "../ssh/remote";
@@ -36,10 +36,10 @@ import { stopApiServer } from "./apiServerStop";
 import { parseAutomaticReboots } from "./automaticRebootOutput";
 import { openHostScripts } from "./hostScripts";
 import { openHostTeardown } from "./hostTeardown";
-import type { ClusterMark } from "./hostTraces";
+import type { ClusterMark } from "./storedHostState";
 import { parsePackageState } from "./packageOutput";
 import { parseReleases } from "./releaseOutput";
-import { parseTraces } from "./restoreOutput";
+import { parseStoredState } from "./restoreOutput";
 import { readSnapshotStatus } from "./snapshotStatus";
 import { readServices } from "./systemd";
 import { linesOf } from "./releaseOutput";
@@ -103,7 +103,7 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
         async stepUnderWay(host) {
             return (await run(host, STEP_UNDER_WAY, "checking whether `pulumi up` is in progress there")).trim();
         },
-        hostLock: async (host) => parseTraces(await run(host, SHOW_RESTORES, "reading the host lock"), host).claim,
+        hostLock: async (host) => parseStoredState(await run(host, SHOW_RESTORES, "reading the host lock"), host).claim,
         unreadyApiServer: (host) => unreadyApiServer(remote, inventoryHost(inventory, host)),
         async stopApiServer(host, options) {
             const pods = options.withIngress ? await ingressPods(api, inventory, host) : [];
@@ -129,9 +129,9 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
         },
         stopKubelet: (host) => teardown.stopKubelet(inventoryHost(inventory, host)),
         reset: (host) => teardown.reset(inventoryHost(inventory, host), markOf(inventory)),
-        podNetworkProof: (host, before, isTrial) => podNetworkProof(remote, inventory, api, host, before, isTrial),
+        podNetworkCheck: (host, before, isTrial) => podNetworkCheck(remote, inventory, api, host, before, isTrial),
         reachable: (host) => reachable(remote, inventory, api, host),
-        ingressProof: (host, down): Promise<Proof> => ingressProof(remote, { inventory, route, api, down }, host),
+        ingressCheck: (host, down): Promise<CheckResult> => ingressCheck(remote, { inventory, route, api, down }, host),
         closedIngress: () => closedIngress(remote, inventory),
         whyIngressInconclusive: () => whyIngressInconclusive(remote, { inventory, route, api }),
     };

@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { runDetached, type DetachedStep } from "../ssh/detachedStep";
-import { type ClusterMark, type HostTraces, parseTraces, RESET } from "./hostTraces";
-import { resetScript, SHOW_TRACES, STOP_KEEPALIVED, STOP_KUBELET } from "../../../steps/teardown/teardownScripts";
+import { type ClusterMark, type StoredHostState, parseStoredState, RESET } from "./storedHostState";
+import { resetScript, SHOW_STORED_STATE, STOP_KEEPALIVED, STOP_KUBELET } from "../../../steps/teardown/teardownScripts";
 import { execOk, type Remote, type RemoteHost } from "../ssh/remote";
 
 /** The steps on a host that is being removed. */
@@ -10,7 +10,7 @@ export interface HostTeardown {
      * Reads the on-host state that shows which cluster owns the host. The other methods are only for this cluster's
      * hosts.
      */
-    traces(host: RemoteHost): Promise<HostTraces>;
+    storedState(host: RemoteHost): Promise<StoredHostState>;
     /** Stops kubelet, so that a deleted node does not register again. */
     stopKubelet(host: RemoteHost): Promise<void>;
     /** Moves the VIP away while HAProxy still serves (TRAPS 70). */
@@ -59,9 +59,12 @@ export function openHostTeardown(remote: Remote, report: (line: string) => void 
         await run(host, step);
     };
     return {
-        async traces(host) {
+        async storedState(host) {
             const what = "reading its ownership marker";
-            return parseTraces(await execOk(remote, host, SHOW_TRACES, { timeout: SERVICE, what }), host.name);
+            return parseStoredState(
+                await execOk(remote, host, SHOW_STORED_STATE, { timeout: SERVICE, what }),
+                host.name,
+            );
         },
         stopKubelet: change(STEPS.stopKubelet),
         stopKeepalived: change(STEPS.stopKeepalived),

@@ -2,14 +2,14 @@ import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import { memberUnit } from "../../../steps/host/hostUnits";
 import {
-    askMembersScript,
-    keepProgramScript,
+    setEtcdServersScript,
+    saveBinaryScript,
     LAST_ENTRY_TIMEOUT,
-    lookForDataScript,
+    inspectDataScript,
     recoverDataScript,
-    SHOW_ASKED_MEMBERS,
+    SHOW_ETCD_SERVERS,
     showLastEntryScript,
-    wakeMemberScript,
+    startStoppedMemberScript,
 } from "../../../steps/recover/recoverScripts";
 import { forgetApiServersScript } from "../../../steps/restore/restoreScripts";
 import type { Recovery } from "../../cluster/recovery";
@@ -29,7 +29,7 @@ export function openRecovery(remote: Remote, inventory: ClusterInventory): Recov
     const { members } = inventory.etcd;
     return {
         async remains(host) {
-            const output = await run(host, lookForDataScript(inventory, at(host)), "checking for etcd data");
+            const output = await run(host, inspectDataScript(inventory, at(host)), "checking for etcd data");
             const [, size, free] = /^data (\d+) +(\d+)$/m.exec(output) ?? [];
             const data = size === undefined ? undefined : { size: Number(size), free: Number(free) };
             const [dataProblem, joinProblem] = [/^data-problem (.+)$/m, /^join-problem (.+)$/m].map(
@@ -43,13 +43,13 @@ export function openRecovery(remote: Remote, inventory: ClusterInventory): Recov
             const [, term, index] = /^last (\d+) (\d+)$/m.exec(output) ?? [];
             return term === undefined ? undefined : { term: Number(term), index: Number(index) };
         },
-        async wake(host) {
+        async startStopped(host) {
             // kubelet restarts by itself, and starts a static pod.
             if (memberUnit(inventory, at(host)) !== undefined)
-                await run(host, wakeMemberScript(inventory, at(host)), "starting etcd");
+                await run(host, startStoppedMemberScript(inventory, at(host)), "starting etcd");
         },
-        async keepProgram(host, id) {
-            await run(host, keepProgramScript(inventory, id, at(host)), "saving the etcd binary", LONG);
+        async saveBinary(host, id) {
+            await run(host, saveBinaryScript(inventory, id, at(host)), "saving the etcd binary", LONG);
         },
         async makeData(host, id, report, how) {
             const own = members.find((member) => member.host === host);
@@ -72,18 +72,18 @@ export function openRecovery(remote: Remote, inventory: ClusterInventory): Recov
             };
             await change(host, step, report);
         },
-        async askedBy(host) {
-            const urls = (await run(host, SHOW_ASKED_MEMBERS, "reading its API server's --etcd-servers"))
+        async etcdServers(host) {
+            const urls = (await run(host, SHOW_ETCD_SERVERS, "reading its API server's --etcd-servers"))
                 .trim()
                 .split(",");
             return members.filter(({ clientUrl }) => urls.includes(clientUrl)).map((member) => member.host);
         },
-        async askOnly(host, hosts) {
+        async setEtcdServers(host, hosts) {
             // In the inventory's order, as `pulumi up` writes them.
             const urls = members.filter((member) => hosts.includes(member.host)).map(({ clientUrl }) => clientUrl);
-            await run(host, askMembersScript(urls), "setting its API server's --etcd-servers");
+            await run(host, setEtcdServersScript(urls), "setting its API server's --etcd-servers");
         },
-        async forgetOthers(host, hosts) {
+        async removeOtherApiServers(host, hosts) {
             const addresses = hosts.map((name) => at(name).address);
             await run(
                 host,

@@ -3,10 +3,10 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { profileOf } from "../../../steps/hostProfile";
 import {
     beginMemberScript,
-    checkRoomScript,
+    checkDiskSpaceScript,
     FINISH_JOIN_DEADLINE,
     finishJoinScript,
-    layAsideScript,
+    setDataAsideScript,
     showReplacementScript,
 } from "../../../steps/members/memberScripts";
 import type { Replacement } from "../../cluster/replacement";
@@ -23,7 +23,7 @@ const START_TIMEOUT = Duration.seconds(130);
 export function openReplacement(remote: Remote, inventory: ClusterInventory): Replacement {
     const { run, change, at } = openHostScripts(remote, inventory, SHORT);
     return {
-        async traces(host, id) {
+        async storedState(host, id) {
             const found = (
                 await run(
                     host,
@@ -33,13 +33,13 @@ export function openReplacement(remote: Remote, inventory: ClusterInventory): Re
             ).split("\n");
             return { aside: found.includes("aside"), begun: found.includes("begun") };
         },
-        async checkRoom(host) {
+        async checkDiskSpace(host) {
             const others = (await memberStatuses(openEtcd(remote), inventory)).filter(({ on }) => on.name !== host);
             const size = Math.max(0, ...others.map(({ databaseBytes }) => databaseBytes));
-            await run(host, checkRoomScript(size, at(host)), "checking disk space for a new etcd member");
+            await run(host, checkDiskSpaceScript(size, at(host)), "checking disk space for a new etcd member");
         },
-        async layAside(host, id) {
-            await run(host, layAsideScript(inventory, id, at(host)), "moving etcd's data directory aside");
+        async setDataAside(host, id) {
+            await run(host, setDataAsideScript(inventory, id, at(host)), "moving etcd's data directory aside");
         },
         async begin(host, members) {
             await run(

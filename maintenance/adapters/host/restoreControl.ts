@@ -6,9 +6,9 @@ import { renderInventoryRecord } from "../../../steps/cluster/inventoryRecord";
 import { renderHostScript } from "../../../steps/hostScript";
 import { DELETE_DATABASES } from "../../../steps/restore/databaseScripts";
 import {
-    claimScript,
+    acquireLockScript,
     exchangeDataScript,
-    giveDataBackScript,
+    rollBackDataScript,
     keepNodesScript,
     markDrainedScript,
     podNetworkScript,
@@ -30,7 +30,7 @@ import { adoptionControl } from "./adoptionControl";
 import { decryptOnce, makeExternalData, previousData, snapshotExternalData } from "./externalEtcdData";
 import { openHostScripts, type HostScripts } from "./hostScripts";
 import { serverChanges } from "./serverChanges";
-import { byNode, claimText, parseClaim, parseNewer, parseRestored, parseTraces } from "./restoreOutput";
+import { byNode, lockText, parseLock, parseNewer, parseRestored, parseStoredState } from "./restoreOutput";
 import { SnapshotCaller, type SnapshotCallerOptions } from "./snapshotCaller";
 import { withSnapshotOn } from "./snapshotFile";
 import { openingKey } from "./snapshotProgram";
@@ -53,8 +53,11 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
         await run(host, DELETE_DATABASES, "deleting the decrypted database");
     };
     return {
-        traces: async (host) =>
-            parseTraces(await run(host, showRestoresScript(on(host)), "reading the host lock and restore state"), host),
+        storedState: async (host) =>
+            parseStoredState(
+                await run(host, showRestoresScript(on(host)), "reading the host lock and restore state"),
+                host,
+            ),
         newerThan: async (host, revision) => parseNewer(await caller.ask(host, ["newer", String(revision)], LONG)),
         async kubernetesVersion(host) {
             return Version.parse((await run(host, restore.versionScript, "reading its Kubernetes version")).trim())
@@ -70,14 +73,14 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
                 : caller.watch(host, ["create_former", id], report)
             ).then((name) => name.trim()),
         async claim(host, claim, instead) {
-            const script = claimScript(claimText(claim), instead === undefined ? "" : claimText(instead));
-            const currentLock = parseClaim(await run(host, script, "acquiring the host lock"), host);
+            const script = acquireLockScript(lockText(claim), instead === undefined ? "" : lockText(instead));
+            const currentLock = parseLock(await run(host, script, "acquiring the host lock"), host);
             if (currentLock === undefined)
                 throw new RemoteError(host, "the host lock could not be written; check its disk");
             return currentLock;
         },
         async release(host, claim) {
-            await run(host, releaseScript(claimText(claim), claim.id), "releasing the host lock");
+            await run(host, releaseScript(lockText(claim), claim.id), "releasing the host lock");
         },
         async markDrained(host, isDrained) {
             await run(host, markDrainedScript(isDrained), "recording the state of its load balancer backend");
@@ -98,8 +101,8 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
         async exchangeData(host, id) {
             await run(host, exchangeDataScript(inventory, id, on(host)), "swapping etcd's data directory");
         },
-        async giveDataBack(host, id) {
-            await run(host, giveDataBackScript(inventory, id, on(host)), "rolling back etcd's data directory");
+        async rollBackData(host, id) {
+            await run(host, rollBackDataScript(inventory, id, on(host)), "rolling back etcd's data directory");
         },
         ...serverChanges({ run, change }, inventory),
         startEtcd: (hosts, report) => startEtcd(remote, inventory, hosts, report),

@@ -2,37 +2,37 @@ import { z } from "zod";
 import { refuseNewerFormat, StoredFormatError } from "../../../model/storedFormat";
 import { parses } from "../../../model/storedValues";
 import { CLAIM } from "../../../steps/restore/restoreFiles";
-import type { NewerObjects, RestoreClaim, RestoredState, RestoreTraces } from "../../cluster/restore";
+import type { NewerObjects, RestoreLock, RestoredState, StoredRestoreState } from "../../cluster/restore";
 
-const claimSchema = z.object({ id: z.string(), snapshot: z.string(), holder: z.string(), since: z.iso.datetime() });
+const lockSchema = z.object({ id: z.string(), snapshot: z.string(), holder: z.string(), since: z.iso.datetime() });
 
 /**
  * Serializes a host lock. Hosts compare this text byte for byte to take over or release a lock, so version 1 has no
  * `formatVersion`, and its fields keep their order.
  */
-export function claimText({ id, snapshot, holder, since }: RestoreClaim): string {
+export function lockText({ id, snapshot, holder, since }: RestoreLock): string {
     return JSON.stringify({ id, snapshot, holder, since });
 }
 
 /** Parses a host lock; undefined if there is none. @throws StoredFormatError if it is newer or damaged */
-export function parseClaim(text: string, host: string): RestoreClaim | undefined {
+export function parseLock(text: string, host: string): RestoreLock | undefined {
     if (text.trim() === "") return undefined;
     const subject = `host lock ${CLAIM.file} on ${host}`;
     const stored: unknown = parses(() => JSON.parse(text)) ? JSON.parse(text) : undefined;
     refuseNewerFormat("hostLock", stored, subject);
-    const { data } = claimSchema.safeParse(stored);
+    const { data } = lockSchema.safeParse(stored);
     if (data !== undefined) return data;
     const message = "is damaged; make sure that no quorate command is running, then delete the file";
     throw new StoredFormatError(subject, "(whole)", message);
 }
 
 /** Parses the output of `SHOW_RESTORES`. @throws StoredFormatError */
-export function parseTraces(stdout: string, host: string): RestoreTraces {
+export function parseStoredState(stdout: string, host: string): StoredRestoreState {
     const adopting = /^adopting (\S+)$/m.exec(stdout)?.[1];
     return {
         ...(adopting !== undefined && { adopting }),
         ...(/^drained$/m.test(stdout) && { isDrained: true }),
-        claim: parseClaim(/^claim (.*)$/m.exec(stdout)?.[1] ?? "", host),
+        claim: parseLock(/^claim (.*)$/m.exec(stdout)?.[1] ?? "", host),
         made: [...stdout.matchAll(/^restored (\S+)$/gm)].map(([, id = ""]) => id),
         kept: [...stdout.matchAll(/^before (\S+)$/gm)].map(([, id = ""]) => id),
     };

@@ -63,7 +63,7 @@ export class SnapshotCaller {
     }
 
     /** Runs a subcommand with text on its standard input. */
-    async tell(host: string, words: readonly string[], stdin: string): Promise<void> {
+    async send(host: string, words: readonly string[], stdin: string): Promise<void> {
         await execOk(this.remote, this.host(host), this.call(host, words), {
             timeout: LONG,
             what: `snapshot ${words[0]}`,

@@ -107,7 +107,7 @@ export async function withSnapshotOn<T>(
             const part = await (place.file === undefined
                 ? caller.bytes(place.host, ["slice", "", name, String(offset), String(bytes)])
                 : readPart(place.file, { offset, bytes }));
-            await caller.tell(host, ["lay", store, name, String(offset), String(size)], part.toString("base64"));
+            await caller.send(host, ["lay", store, name, String(offset), String(size)], part.toString("base64"));
         }
         return await work(store);
     } finally {

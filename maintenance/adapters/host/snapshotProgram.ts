@@ -67,7 +67,7 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
         async checksum({ host, store }, snapshot, report) {
             return (await caller.watch(host, ["checksum", store, bundleOf(snapshot)], report)).trim();
         },
-        async judged({ host, store }: SnapshotPlace) {
+        async retentionDecisions({ host, store }: SnapshotPlace) {
             return parseRetentionDecisions(await caller.ask(host, ["judged", store]));
         },
         async prune({ host, store }) {

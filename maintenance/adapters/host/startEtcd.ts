@@ -2,7 +2,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { MEMBER_START_DEADLINE, startMemberScript } from "../../../steps/restore/otherClusterScripts";
 import type { Report } from "../../cluster/report";
 import { errorLine } from "../../base/errorLine";
-import { openEtcdUpkeep } from "../etcd/upkeepControl";
+import { openEtcdMaintenance } from "../etcd/maintenanceControl";
 import { runDetached, type DetachedStep } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
 import type { Remote } from "../ssh/remote";
@@ -35,21 +35,21 @@ export async function startEtcd(
     const failures = started.flatMap((each) => (each.status === "rejected" ? [errorLine(each.reason)] : []));
     if (failures.length > 0) throw new Error(failures.join("; "));
     const alarms = started.map((each) => (each.status === "fulfilled" ? each.value : "")).join();
-    const upkeep = openEtcdUpkeep(remote, inventory);
+    const etcdMaintenance = openEtcdMaintenance(remote, inventory);
     const [first = ""] = hosts;
     // Cleared first, because etcd refuses to compact while it has the alarm CORRUPT.
     if (alarms.includes("CORRUPT")) {
         report(
             "clearing the alarm CORRUPT that came with the data; if the data is the corrupt member's, restore an earlier snapshot",
         );
-        await upkeep.disarm(first);
+        await etcdMaintenance.disarm(first);
     }
     if (!alarms.includes("NOSPACE")) return;
     report("the data came with the alarm NOSPACE: compacting, defragmenting and clearing the alarm");
-    const { revision } = await upkeep.database(first);
+    const { revision } = await etcdMaintenance.database(first);
     for (const host of hosts) {
-        await upkeep.compact(host, revision);
-        await upkeep.defragment(host);
+        await etcdMaintenance.compact(host, revision);
+        await etcdMaintenance.defragment(host);
     }
-    await upkeep.disarm(first);
+    await etcdMaintenance.disarm(first);
 }

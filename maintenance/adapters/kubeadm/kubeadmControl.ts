@@ -73,7 +73,7 @@ async function preview(node: NodeFiles, target: KubeadmTarget, sharedKubelet: st
         ),
         images: changed.map(({ image }) => image),
         changesEtcd: changed.some(({ component }) => component === "etcd"),
-        objections: node.objections(manifests, target),
+        blockers: node.blockers(manifests, target),
         warnings: node.warnings(target),
     };
 }

@@ -73,8 +73,8 @@ async function prepareFiles({ remote, read }: KubeadmAccess, host: InventoryHost
     const target = { kubernetes: change.to.kubernetes, etcdTag: change.etcdTag };
     const node = await NodeFiles.read(remote, read, host);
     const manifests = await node.manifests(target);
-    const objections = node.objections(manifests, target);
-    if (objections.length > 0) throw new Error(objections.join("; "));
+    const blockers = node.blockers(manifests, target);
+    if (blockers.length > 0) throw new Error(blockers.join("; "));
     const base64 = (text: string): string => Buffer.from(text).toString("base64");
     const lines = manifests.flatMap(({ component, text }) => {
         if (text === undefined || (component === "etcd" && !change.restarts.includes("etcd"))) return [];

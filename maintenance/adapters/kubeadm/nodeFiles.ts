@@ -99,7 +99,7 @@ export class NodeFiles {
     }
 
     /** Why the node cannot get these manifests and this version. */
-    objections(manifests: readonly edits.UpgradedManifest[], { kubernetes }: KubeadmTarget): string[] {
+    blockers(manifests: readonly edits.UpgradedManifest[], { kubernetes }: KubeadmTarget): string[] {
         const conflict = (component: string, field: string): string => {
             const otherwise = field.startsWith("--")
                 ? ", or add the flag to extraArgs in the ConfigMap kubeadm-config"

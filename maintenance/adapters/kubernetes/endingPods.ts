@@ -22,7 +22,7 @@ export function held(pod: Pod, namespaces: readonly V1Namespace[]): Found {
     const own = namespaces.find(({ metadata }) => metadata?.name === pod.metadata?.namespace);
     const waiting = own?.metadata?.deletionTimestamp ? ", which blocks the deletion of its namespace" : "";
     const why = `has terminated, but is held by the finalizer ${foreignFinalizers(pod)}${waiting}`;
-    return { isLasting: false, why, next: FINALIZER_ADVICE };
+    return { isPermanent: false, why, next: FINALIZER_ADVICE };
 }
 
 /** The finding for a pod that is stuck terminating. @param milliseconds the time since its grace period ended */
@@ -32,8 +32,8 @@ export function overdue(pod: Pod, milliseconds: number): Found[] {
     const since = `has been terminating for ${Math.floor(milliseconds / 60_000)} min past its grace period`;
     return [
         finalizers === ""
-            ? { isLasting: true, why: since, next: "check `kubectl describe pod` and the kubelet on its node" }
-            : { isLasting: true, why: `${since}, held by the finalizer ${finalizers}`, next: FINALIZER_ADVICE },
+            ? { isPermanent: true, why: since, next: "check `kubectl describe pod` and the kubelet on its node" }
+            : { isPermanent: true, why: `${since}, held by the finalizer ${finalizers}`, next: FINALIZER_ADVICE },
     ];
 }
 
@@ -42,7 +42,7 @@ export function mayBeHeld(pod: Pod): Found[] {
     const finalizers = foreignFinalizers(pod);
     if (finalizers === "") return [];
     const why = `leaves its node only when its finalizer ${finalizers} is removed`;
-    return [{ isLasting: false, why, next: "check that its controller is running" }];
+    return [{ isPermanent: false, why, next: "check that its controller is running" }];
 }
 
 function foreignFinalizers({ metadata }: Pod): string {

@@ -174,7 +174,7 @@ function nodeView(node: Node, { requested, pods }: Load = UNKNOWN): NodeView {
         bootId: node.status?.nodeInfo?.bootID ?? "",
         allocatable: readResources(node.status?.allocatable),
         requested,
-        podRoom: Math.max(0, Number(node.status?.allocatable?.["pods"] ?? DEFAULT_MAX_PODS) - pods),
+        freePodSlots: Math.max(0, Number(node.status?.allocatable?.["pods"] ?? DEFAULT_MAX_PODS) - pods),
     };
 }
 

@@ -9,7 +9,7 @@ import type { Node, Taint } from "./node";
 import type { Pod } from "./pod";
 
 /** Why the scheduler could place a pod's replacement on no other node, and what to do. */
-export type Misfit = Pick<PodObstacle, "why" | "next" | "isBound" | "hasLocalData">;
+export type SchedulingProblem = Pick<PodObstacle, "why" | "next" | "isBound" | "hasLocalData">;
 
 /** Taints for node conditions, which are temporary. */
 const CONDITION_TAINT_PREFIX = "node.kubernetes.io/";
@@ -27,12 +27,12 @@ export function isSchedulable({ spec }: Node): boolean {
  * @param volumes the PersistentVolumes of its PVCs
  * @param isExcluded rules out further nodes
  */
-export function misfit(
+export function schedulingProblem(
     pod: Pod,
     volumes: readonly V1PersistentVolume[],
     nodes: readonly Node[],
     isExcluded: (node: Node) => boolean = () => false,
-): Misfit | undefined {
+): SchedulingProblem | undefined {
     const isOther = (node: Node) => node.metadata?.name !== pod.spec?.nodeName && !isExcluded(node);
     const fits = (node: Node) =>
         isOther(node) &&

@@ -5,7 +5,7 @@ import { type ClusterReads, readEach } from "./clusterReads";
 import { held, isHeld, mayBeHeld, overdue, type Found } from "./endingPods";
 import type { Node } from "./node";
 import { CORDONED_BY } from "./nodeControl";
-import { isSchedulable, misfit } from "./placement";
+import { isSchedulable, schedulingProblem } from "./placement";
 import { INDEX_FAILURES, type Pod } from "./pod";
 import { ownerNames } from "./podOwners";
 import { podsOnNodes } from "./podsOnNodes";
@@ -98,7 +98,7 @@ function daemonSetVolumeFindings(pod: Pod): PodObstacle[] {
     const { name, uid } = controllerOf(pod) ?? {};
     const why = `belongs to DaemonSet ${name} and is not evicted, so the host reboots with the volume of ${claims.join(" and ")} attached`;
     const next = "make sure that it terminates within `kubelet.shutdownGracePeriod`";
-    return [forPod(pod, { isLasting: false, why, next, kin: uid })];
+    return [forPod(pod, { isPermanent: false, why, next, kin: uid })];
 }
 
 function claimOf({ spec }: V1PersistentVolume): string {
@@ -124,16 +124,16 @@ function obstaclesOf(pod: Pod, owner: string, state: ClusterState): Found[] {
 
 function placementFindings(pod: Pod, owner: string, { nodes, cordoned, volumes, replicas }: ClusterState): Found[] {
     const own = lastingClaimsOf(pod).flatMap((claim) => volumes.get(claim) ?? []);
-    const found = misfit(pod, own, nodes) ?? crowded(pod, own, nodes, replicas);
+    const found = schedulingProblem(pod, own, nodes) ?? crowded(pod, own, nodes, replicas);
     if (found === undefined) return [];
     // A pod that tolerates the cordon needs no other node: it returns to this one, and stays through the reboot.
     const needsPlace = isServingOwner(owner) && !toleratesCordon(pod);
-    const isLasting = needsPlace && kindToAwait(owner) !== undefined;
+    const isPermanent = needsPlace && kindToAwait(owner) !== undefined;
     const { isBound, ...reason } = found;
-    if (!(isLasting || (needsPlace && isBound) || found.hasLocalData)) return [];
-    if (!(needsPlace && isBound && cordoned.has(pod.spec?.nodeName))) return [{ isLasting, ...found }];
+    if (!(isPermanent || (needsPlace && isBound) || found.hasLocalData)) return [];
+    if (!(needsPlace && isBound && cordoned.has(pod.spec?.nodeName))) return [{ isPermanent, ...found }];
     const next = "its node stays cordoned, so it would not return: uncordon the node, or pass it to --out-of-service";
-    return [{ isLasting: isLasting || reason.hasLocalData === true, ...reason, next }];
+    return [{ isPermanent: isPermanent || reason.hasLocalData === true, ...reason, next }];
 }
 
 /**
@@ -144,7 +144,7 @@ function quotaFindings({ metadata }: Pod, { exceeded }: ClusterState): Found[] {
     return exceeded
         .filter((quota) => quota.metadata?.namespace === metadata?.namespace)
         .map((quota) => ({
-            isLasting: true,
+            isPermanent: true,
             why: `would not be replaced: ResourceQuota ${quota.metadata?.name} is exceeded (${exceededBy(quota).join(", ")})`,
             next: "raise the quota, or reduce usage in its namespace",
         }));
@@ -155,7 +155,7 @@ function isOfJob(pod: Pod): boolean {
 }
 
 const FAILS_JOB = {
-    isLasting: false,
+    isPermanent: false,
     failsJob: true,
     next: "wait for the Job to complete, or rerun it afterwards",
 } as const;

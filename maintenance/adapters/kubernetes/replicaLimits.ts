@@ -2,7 +2,7 @@ import type { V1LabelSelector, V1PersistentVolume } from "@kubernetes/client-nod
 import { groupBy } from "../../../model/groupBy";
 import { labelTest } from "./labelSelector";
 import type { Node } from "./node";
-import { misfit, type Misfit } from "./placement";
+import { schedulingProblem, type SchedulingProblem } from "./placement";
 import type { Pod } from "./pod";
 import { controllerOf, hostPorts, isFinished } from "./podView";
 
@@ -70,14 +70,17 @@ export function crowded(
     volumes: readonly V1PersistentVolume[],
     nodes: readonly Node[],
     replicas: Replicas,
-): Misfit | undefined {
-    const eligible = (): number => nodes.filter((node) => misfit(pod, [], [node]) === undefined).length;
+): SchedulingProblem | undefined {
+    const eligible = (): number => nodes.filter((node) => schedulingProblem(pod, [], [node]) === undefined).length;
     const limits = replicaLimits(pod).filter(({ minDomains }) => minDomains === undefined || eligible() < minDomains);
     const reached = ({ metadata }: Node) => {
         const onNode = replicas.get(ownerNodeKey(pod, metadata?.name)) ?? [];
         return limits.filter((limit) => isReached(limit, onNode));
     };
-    if (limits.length === 0 || misfit(pod, volumes, nodes, (node) => reached(node).length > 0) === undefined) {
+    if (
+        limits.length === 0 ||
+        schedulingProblem(pod, volumes, nodes, (node) => reached(node).length > 0) === undefined
+    ) {
         return undefined;
     }
     const others = nodes.filter(({ metadata }) => metadata?.name !== pod.spec?.nodeName);

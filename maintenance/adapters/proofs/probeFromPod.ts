@@ -3,7 +3,7 @@ import { hasOwnCni } from "../../../model/cluster/network";
 import { Duration } from "../../../model/duration";
 import { inService, inventoryNodes } from "../../../model/inventory";
 import { inPodScript } from "../../../steps/proofs/podScripts";
-import type { Proof } from "../../cluster/hosts";
+import type { CheckResult } from "../../cluster/hosts";
 import { type ApiCaller, orUndefined } from "../kubernetes/apiCaller";
 import { k8s } from "../kubernetes/client";
 import { controllerOf, isReady } from "../kubernetes/podView";
@@ -28,12 +28,12 @@ export interface HostProbes {
  * Repeats the host's probes from a pod's network namespace, whose packets the host must forward. After a failure the probe pod stays,
  * except in a trial, for the next attempt and for `quorate doctor`.
  */
-export async function probeFromPod(context: ProbeContext, probes: HostProbes): Promise<Proof> {
-    let proof: Proof | undefined;
+export async function probeFromPod(context: ProbeContext, probes: HostProbes): Promise<CheckResult> {
+    let result: CheckResult | undefined;
     try {
-        return (proof = await verify(context, probes));
+        return (result = await verify(context, probes));
     } finally {
-        await removeProbePods(context, proof?.passed || context.isTrial ? undefined : context.host);
+        await removeProbePods(context, result?.passed || context.isTrial ? undefined : context.host);
     }
 }
 
@@ -47,12 +47,12 @@ export async function isolatedNamespaces(api: ApiCaller): Promise<ReadonlySet<st
     return new Set(policies?.items.map(({ metadata }) => metadata?.namespace));
 }
 
-async function verify(context: ProbeContext, { script, targets }: HostProbes): Promise<Proof> {
+async function verify(context: ProbeContext, { script, targets }: HostProbes): Promise<CheckResult> {
     const { api, inventory, host } = context;
-    const inconclusive = (doubt: string): Proof => ({
+    const inconclusive = (whyInconclusive: string): CheckResult => ({
         passed: true,
         seen: "",
-        doubt: `only the host was verified: ${doubt}`,
+        whyInconclusive: `only the host was verified: ${whyInconclusive}`,
     });
     const isolated = await isolatedNamespaces(api);
     const pod = await sourcePod(context, isolated);

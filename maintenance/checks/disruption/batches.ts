@@ -1,7 +1,7 @@
 import { outagesOf } from "../../cluster/outages";
 import { byZone, hostZones } from "../../cluster/zones";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
-import { TOGETHER } from "../checks";
+import { BATCH_CHECKS } from "../checks";
 import { capacity } from "./capacity";
 
 /** A worker in a zone may join any of this many latest batches, so that a conflict of two hosts leaves no batch half empty. */
@@ -24,13 +24,13 @@ export function batches(
     facts: DisruptionFacts,
     { maxParallelWorkers, runId, isInPlace = false }: BatchOptions,
 ): string[][] {
-    const checks = TOGETHER.filter((check) => !isInPlace || check !== capacity);
+    const checks = BATCH_CHECKS.filter((check) => !isInPlace || check !== capacity);
     // No other host could be drained or verified during an outage.
     const alone = new Set(workers.filter((host) => outagesOf(facts.inventory, host).length > 0));
-    const fits = (going: readonly string[]) =>
-        going.length <= maxParallelWorkers &&
-        !going.some((host) => alone.has(host)) &&
-        checks.every(({ findings }) => findings({ ...facts, runId, going }).length === 0);
+    const fits = (goingDown: readonly string[]) =>
+        goingDown.length <= maxParallelWorkers &&
+        !goingDown.some((host) => alone.has(host)) &&
+        checks.every(({ findings }) => findings({ ...facts, runId, goingDown }).length === 0);
     const zones = hostZones(facts);
     return byZone(workers, (host) => zones.get(host)).flatMap((sameZone) => {
         const groups: string[][] = [];

@@ -11,12 +11,12 @@ const obstaclesByPod = groupedOnce(({ pod }: PodObstacle) => pod);
 const SAMPLE_NODES = 16;
 
 /** A batch evicts no more pods than their PDB allows. The pods of one failure domain count as one. */
-export const budgetsTogether: Check<DisruptionFacts> = {
+export const batchFitsBudgets: Check<DisruptionFacts> = {
     name: "budgets-together",
     title: "budgets allow the pods of all hosts that go together to be away",
 
     findings(view) {
-        if (view.going.length < 2) return [];
+        if (view.goingDown.length < 2) return [];
         const pods = leavingPods(view);
         const leaving = new Set(pods.map(({ uid }) => uid));
         const namespaces = new Set(pods.map(({ namespace }) => namespace));
@@ -28,7 +28,7 @@ export const budgetsTogether: Check<DisruptionFacts> = {
             .filter(({ taken, disruptionsAllowed }) => taken > 1 && taken > disruptionsAllowed)
             .map(({ namespace, name, taken, disruptionsAllowed }) =>
                 blocker(
-                    `PodDisruptionBudget ${namespace}/${name} allows ${disruptionsAllowed} of the ${taken} pods on ${view.going.join(" and ")}`,
+                    `PodDisruptionBudget ${namespace}/${name} allows ${disruptionsAllowed} of the ${taken} pods on ${view.goingDown.join(" and ")}`,
                     "reboot them one at a time",
                 ),
             );
@@ -65,9 +65,9 @@ function capacityFindings(
     pods: readonly EvictablePod[],
     others: readonly NodeView[],
 ): Finding[] {
-    const freePodSlots = others.reduce((total, { podRoom }) => total + podRoom, 0);
+    const freePodSlots = others.reduce((total, { freePodSlots }) => total + freePodSlots, 0);
     if (others.length > 0 && pods.length > freePodSlots) {
-        const found = `the pods on ${view.going.join(" and ")} are ${pods.length}, and the other nodes take ${freePodSlots} more (kubelet's maxPods)`;
+        const found = `the pods on ${view.goingDown.join(" and ")} are ${pods.length}, and the other nodes take ${freePodSlots} more (kubelet's maxPods)`;
         return [blocker(found, "add a worker")];
     }
     // An extended resource that no node advertises is handled by a scheduler extender.
@@ -83,7 +83,7 @@ function capacityFindings(
     if (short.length > 0) {
         return short.map((kind) =>
             blocker(
-                `the pods on ${view.going.join(" and ")} request ${formatAmount(kind, needed(kind))} and the other nodes have ${formatAmount(kind, total(kind))} free`,
+                `the pods on ${view.goingDown.join(" and ")} request ${formatAmount(kind, needed(kind))} and the other nodes have ${formatAmount(kind, total(kind))} free`,
                 "add a worker, or lower requests",
             ),
         );
@@ -112,7 +112,7 @@ function withoutQueued(pod: EvictablePod): EvictablePod {
 
 function leavingPods(view: PodFacts & PlannedDisruption): EvictablePod[] {
     const podsOf = podsByNode(view.pods);
-    return view.going.flatMap((host) => podsOf.get(host) ?? []);
+    return view.goingDown.flatMap((host) => podsOf.get(host) ?? []);
 }
 
 /**
@@ -123,7 +123,7 @@ function leavingPods(view: PodFacts & PlannedDisruption): EvictablePod[] {
 function remainingNodes(view: PodFacts & PlannedDisruption): readonly NodeView[] {
     const open = view.nodes.filter(({ name, ready, cordoned }) => ready && !cordoned && staysUp(view, name));
     const preferred = open.filter(({ reserved }) => !reserved);
-    return preferred.length > 0 || view.going.length > 1 ? preferred : open;
+    return preferred.length > 0 || view.goingDown.length > 1 ? preferred : open;
 }
 
 function freeOn({ allocatable, requested }: NodeView, kind: string): number {

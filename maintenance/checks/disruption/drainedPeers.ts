@@ -13,11 +13,11 @@ export const drainedPeers: Check<Pick<SharedFacts, "inventory">> = {
     name: "drained-peers",
     title: "only one control plane and one etcd member are out of service at a time, and never the last load balancer",
 
-    findings: ({ inventory, going }) =>
+    findings: ({ inventory, goingDown }) =>
         (inventory.drained ?? []).flatMap((drained) => {
             const [found] = drained.duties
-                .filter((duty) => going.some((host) => dutiesOf(inventory, host).includes(duty)))
-                .flatMap((duty) => shortage(duty, inventory, going));
+                .filter((duty) => goingDown.some((host) => dutiesOf(inventory, host).includes(duty)))
+                .flatMap((duty) => shortage(duty, inventory, goingDown));
             if (found === undefined) return [];
             return blocker(
                 `${found}, because ${drained.host} was ${drainedText(drained)}`,
@@ -30,12 +30,12 @@ export const drainedPeers: Check<Pick<SharedFacts, "inventory">> = {
 function shortage(
     duty: DrainedHost["duties"][number],
     inventory: ClusterInventory,
-    going: readonly string[],
+    goingDown: readonly string[],
 ): string[] {
     if (duty !== "load balancer") return [`no second ${duty} can be taken out of service`];
     const serving = inventory.loadBalancers.filter(({ host }) => !drainOf(inventory, host));
     return serving
-        .filter((own) => going.includes(own.host) && !serving.some((other) => canReplace(other, own)))
+        .filter((own) => goingDown.includes(own.host) && !serving.some((other) => canReplace(other, own)))
         .map(
             ({ host }) => `${host} is the last load balancer in service${serving.length > 1 ? " with its setup" : ""}`,
         );

@@ -44,7 +44,9 @@ export const podsCanMove: Check<PodFacts> = {
 export function decisiveObstacles(view: PodFacts & PlannedDisruption): PodObstacle[] {
     return [
         ...view.obstacles.filter((each) => !staysUp(view, each.node) && isDecisive(each, view)),
-        ...(view.baseline === undefined || view.forGood ? [] : view.going.flatMap((node) => tooManyBound(node, view))),
+        ...(view.baseline === undefined || view.forGood
+            ? []
+            : view.goingDown.flatMap((node) => tooManyBound(node, view))),
     ];
 }
 
@@ -93,9 +95,9 @@ function tooManyBound(node: string, { obstacles, pods, budgets }: PodFacts): Pod
     });
 }
 
-function isDecisive({ isLasting, isBound, hasLocalData }: PodObstacle, view: PodFacts & PlannedDisruption): boolean {
-    if (view.forGood) return isLasting || hasLocalData === true;
-    return isLasting && !(isBound && view.baseline !== undefined);
+function isDecisive({ isPermanent, isBound, hasLocalData }: PodObstacle, view: PodFacts & PlannedDisruption): boolean {
+    if (view.forGood) return isPermanent || hasLocalData === true;
+    return isPermanent && !(isBound && view.baseline !== undefined);
 }
 
 /** Evictions that are refused now, and that the run tries after the cordon. */
@@ -134,7 +136,7 @@ export const podCaveats: Check<DisruptionFacts> = {
 
     findings(view) {
         const caveats = view.obstacles.filter(
-            ({ node, isLasting, isBound, failsJob }) => !isLasting && !isBound && !failsJob && !staysUp(view, node),
+            ({ node, isPermanent, isBound, failsJob }) => !isPermanent && !isBound && !failsJob && !staysUp(view, node),
         );
         return [...groupBy(caveats, (one) => one.kin ?? one).values()].flatMap(mergeAlike);
     },

@@ -21,7 +21,7 @@ export const knownFaults: Check<DisruptionFacts> = {
     title: "nothing is broken before the run",
 
     findings(view) {
-        if (view.baseline === undefined || view.going.length === 0) return [];
+        if (view.baseline === undefined || view.goingDown.length === 0) return [];
         const faults = groupBy(
             view.faults.filter(({ node }) => !staysUp(view, node)),
             ({ key }) => key,

@@ -63,8 +63,8 @@ export const replacementsAdmitted: Check<DisruptionFacts> = {
     findings(view) {
         if (view.baseline !== undefined) return [];
         const rejected = (view.replacements ?? []).filter(({ kind }) => kind === "rejected");
-        const going = view.pods.filter(({ node }) => !staysUp(view, node));
-        const labels = new Map(going.map((pod) => [ownerKey(pod), ownerLabel(pod)]));
+        const goingDown = view.pods.filter(({ node }) => !staysUp(view, node));
+        const labels = new Map(goingDown.map((pod) => [ownerKey(pod), ownerLabel(pod)]));
         return [...groupBy(rejected, ({ reason }) => reason)].flatMap(([reason, same]) => {
             const names = shortList(same.flatMap(({ workload }) => labels.get(workload) ?? []));
             const next = "fix that, or run without --strict";

@@ -7,7 +7,7 @@ export const oneIngress: Check<Pick<DisruptionFacts, "inventory">> = {
     title: "hosts with ingress go one at a time",
 
     findings(view) {
-        const names = goingIngress(view);
+        const names = ingressGoingDown(view);
         if (names.length < 2) return [];
         return [
             blocker(`${names.join(" and ")} would be down at the same time`, "take ingress hosts down one at a time"),
@@ -19,16 +19,16 @@ export const oneIngress: Check<Pick<DisruptionFacts, "inventory">> = {
  * A rebooted host gets traffic only after its ingress controller has loaded its routes (TRAPS 63). This warns if no
  * route can verify that; it is not a problem, because some clusters have no routes.
  */
-export const ingressProof: Check<DisruptionFacts> = {
+export const ingressCheck: Check<DisruptionFacts> = {
     name: "ingress-proof",
     title: "there is a route that proves ingress through a host",
 
     findings: (view) =>
-        goingIngress(view).length > 0 && view.whyIngressInconclusive !== ""
+        ingressGoingDown(view).length > 0 && view.whyIngressInconclusive !== ""
             ? [blocker("the ingress verification will check no route", view.whyIngressInconclusive)]
             : [],
 };
 
-function goingIngress(view: Pick<DisruptionFacts, "inventory"> & PlannedDisruption): string[] {
+function ingressGoingDown(view: Pick<DisruptionFacts, "inventory"> & PlannedDisruption): string[] {
     return view.inventory.hosts.filter(({ name, ingress }) => ingress && !staysUp(view, name)).map(({ name }) => name);
 }

@@ -7,8 +7,8 @@ export const oneMember: Check<Pick<MemberFacts, "inventory">> = {
     name: "one-member",
     title: "hosts with an etcd member go one at a time",
 
-    findings({ inventory, going }) {
-        const names = going.filter((host) => hasMember(inventory, host));
+    findings({ inventory, goingDown }) {
+        const names = goingDown.filter((host) => hasMember(inventory, host));
         if (names.length < 2) return [];
         return [
             blocker(`${names.join(" and ")} would be down at the same time`, "take etcd members down one at a time"),

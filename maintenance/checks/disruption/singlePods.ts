@@ -3,9 +3,9 @@ import type { SinglePod } from "../../cluster/rollouts";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 
 /** The pods that `--surge` moves with a rolling restart, each as its Deployment and node. */
-export function surgingPods({ singles }: DisruptionFacts, going: readonly string[]): string[] {
+export function surgingPods({ singles }: DisruptionFacts, goingDown: readonly string[]): string[] {
     return singles
-        .filter((pod) => canSurge(pod) && going.includes(pod.node))
+        .filter((pod) => canSurge(pod) && goingDown.includes(pod.node))
         .map((pod) => `${ownerLabel(pod)} on ${pod.node}`);
 }
 

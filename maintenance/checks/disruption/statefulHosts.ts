@@ -29,14 +29,14 @@ export const oneStatefulHost: Check<DisruptionFacts> = {
 
     findings(view) {
         const zones = hostZones(view);
-        const [zone, ...others] = new Set(view.going.map((host) => zones.get(host)));
+        const [zone, ...others] = new Set(view.goingDown.map((host) => zones.get(host)));
         const hasSpareNode = view.nodes.some(
             ({ name, ready, cordoned, reserved }) =>
                 ready && !cordoned && !reserved && zones.get(name) === zone && staysUp(view, name),
         );
         const hosts =
             zone === undefined || others.length > 0
-                ? view.going.filter((host) => isStateful(host, view))
+                ? view.goingDown.filter((host) => isStateful(host, view))
                 : conflictingHosts(view, hasSpareNode);
         return hosts.length < 2
             ? []
@@ -52,11 +52,11 @@ function isStateful(host: string, { obstacles, blocked }: DisruptionFacts): bool
 }
 
 /**
- * How many pods of a PDB may be down is for `budgetsTogether` to check.
+ * How many pods of a PDB may be down is for `batchFitsBudgets` to check.
  * @param hasSpareNode whether the zone keeps a node; without one, a pod with a zonal volume is as good as bound
  */
 function conflictingHosts(view: DisruptionFacts & PlannedDisruption, hasSpareNode: boolean): string[] {
-    const pods = view.going.flatMap((host) => dataPods(host, view));
+    const pods = view.goingDown.flatMap((host) => dataPods(host, view));
     // Operators spread the copies of one data set over several owners, such as a Deployment for each disk.
     const tied = pods.filter(({ isBound, isBlocked, domain }) => isBound || isBlocked || domain !== undefined);
     const conflicts = [

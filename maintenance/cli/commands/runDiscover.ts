@@ -42,7 +42,7 @@ const repairSteps = (
   3. Once every control plane works, complete the file with \`quorate discover --save ${file}\`.`;
 
 /** The cluster file in a suggested command. */
-function fileWord({ save = "-" }: DiscoverOptions): string {
+function fileArgument({ save = "-" }: DiscoverOptions): string {
     return save === "-" ? "FILE" : shellQuote(save);
 }
 
@@ -69,7 +69,7 @@ export async function runDiscover(
         const found = await read({ remote, ssh, destinations, timeout, known: previous.hosts }, remote);
         if (saved === undefined) io.stdout.write(found.text);
         else report(saved.save(found.text));
-        report(controlPlane.length === 0 ? summary(found) : repairSteps(fileWord(options)));
+        report(controlPlane.length === 0 ? summary(found) : repairSteps(fileArgument(options)));
         for (const warning of found.warnings) report(`warning: ${warning}`);
         if (controlPlane.length > 0) return;
         const gaps = await availabilityGaps(remote, found.inventory);
@@ -78,7 +78,7 @@ export async function runDiscover(
         else report(`found no availability gaps${hasIngress ? "" : " for the API"}`);
         if (!hasIngress) report(INGRESS_UNCHECKED);
         report(
-            `${saved ? "" : "save and "}review the file, then run \`quorate status --cluster ${fileWord(options)}\``,
+            `${saved ? "" : "save and "}review the file, then run \`quorate status --cluster ${fileArgument(options)}\``,
         );
     } finally {
         remote.close();
@@ -108,8 +108,8 @@ function throughApi(
             // Behind a load balancer, expired certificates show only as a closed connection.
             const isDown = error instanceof NoAnswerError || (error instanceof ApiError && error.code >= 500);
             const next = previous.hosts
-                ? `\`quorate certs renew --cluster ${fileWord(options)}\``
-                : `\`quorate discover --control-plane HOST --save ${fileWord(options)}\` with every control plane`;
+                ? `\`quorate certs renew --cluster ${fileArgument(options)}\``
+                : `\`quorate discover --control-plane HOST --save ${fileArgument(options)}\` with every control plane`;
             if (isDown)
                 error.message += `; if the cluster's certificates have expired, run ${next}, which needs only SSH`;
             if (isDown && !previous.hosts)

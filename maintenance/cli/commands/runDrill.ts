@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 import { Duration } from "../../../model/duration";
 import { drillJob, drillsNamed } from "../../actions/drill/drill";
 import type { Scenario } from "../../actions/drill/drills";
-import { judgeTrial, type Trial } from "../../actions/drill/verdict";
+import { evaluateTrial, type Trial } from "../../actions/drill/verdict";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/refusedError";
@@ -79,7 +79,7 @@ async function conclude(
         if (counted.has(sample.target)) samples.push(sample);
     }
     const nextFault = (index: number) => trials.slice(index + 1).find((next) => next.injectedAt)?.injectedAt;
-    const drills = trials.map((trial, index) => judgeTrial(trial, samples, nextFault(index)));
+    const drills = trials.map((trial, index) => evaluateTrial(trial, samples, nextFault(index)));
     const report = { ...head, passed: drills.every(({ verdict }) => ["passed", "skipped"].includes(verdict)), drills };
     if (measured === undefined) return report;
     writeFileSync(file("drills.json"), dataText(report, "json"));

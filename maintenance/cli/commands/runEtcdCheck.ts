@@ -1,6 +1,6 @@
 import { inventoryMembers } from "../../../model/inventory";
 import type { Remedies } from "../../../model/remedies";
-import { openEtcdUpkeep } from "../../adapters/etcd/upkeepControl";
+import { openEtcdMaintenance } from "../../adapters/etcd/maintenanceControl";
 import { systemClock } from "../../base/clock";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
@@ -23,7 +23,7 @@ export async function checkEtcd(
 ): Promise<number> {
     const hosts = inventoryMembers(inventory).map(({ name }) => name);
     const comparison = await compareData(hosts, {
-        upkeep: openEtcdUpkeep(remote, inventory),
+        etcdMaintenance: openEtcdMaintenance(remote, inventory),
         clock: systemClock,
         report: (line) => io.stderr.write(`quorate: ${line}\n`),
     });
@@ -35,23 +35,23 @@ export async function checkEtcd(
 }
 
 function inWords({ revision, different, silent }: Comparison, all: number, remedies: Remedies): readonly string[] {
-    const unheard = Object.entries(silent).map(([host, why]) => `${host} did not respond: ${why}`);
-    const heard = all - unheard.length;
+    const unreachable = Object.entries(silent).map(([host, why]) => `${host} did not respond: ${why}`);
+    const responded = all - unreachable.length;
     if (different.length === 0)
         return [
-            ...(heard === 0 ? [] : [`${heard} of ${all} members have the same data at revision ${revision}`]),
-            ...unheard,
+            ...(responded === 0 ? [] : [`${responded} of ${all} members have the same data at revision ${revision}`]),
+            ...unreachable,
         ];
-    if (different.length === heard)
+    if (different.length === responded)
         return [
             `the members of ${different.join(" and ")} have different data at revision ${revision}, and no majority agrees; compare them with a snapshot: \`quorate snapshot list\``,
-            ...unheard,
+            ...unreachable,
         ];
     return [
         ...different.map(
             (host) =>
                 `${host}: its etcd member has different data from most members at revision ${revision}; ${remedies.replaceMember(host, true)}, which replaces its data with theirs`,
         ),
-        ...unheard,
+        ...unreachable,
     ];
 }

@@ -27,11 +27,11 @@ export async function exportCluster(api: ApiCaller, folder: string, options: Exp
     const choice = { namespaces: [...new Set(options.namespace)].sort(), selector, secrets };
     const stop = new StopRequest();
     io.onInterrupt?.(() => stop.ask("a signal; nothing was written"));
-    const summary = await withProgress(io, (tell) =>
+    const summary = await withProgress(io, (report) =>
         writeDirectoryAtomically({ folder, marker: marker(choice) }, async (write, isReplacing) => {
             const found = await exportObjects(api, choice, write, (kind) => {
                 stop.check();
-                tell(`exporting objects: ${kind}`);
+                report(`exporting objects: ${kind}`);
             });
             if (isReplacing && found.silent.length > 0) throw incomplete(folder, found.silent);
             return found;

@@ -42,7 +42,7 @@ export async function importInto(
         throw nothingToImport("--namespace", `no objects found in ${namespaces.join(" or ")}`);
     const stop = new StopRequest();
     io.onInterrupt?.(() => stop.ask("a signal; the import is incomplete, run the same command again to resume"));
-    const imported = await withProgress(io, (tell) =>
+    const imported = await withProgress(io, (report) =>
         importObjects(
             api,
             objects,
@@ -51,7 +51,7 @@ export async function importInto(
                 clock: systemClock,
                 begin(object) {
                     stop.check();
-                    tell(`${dryRun ? "validating" : "applying"} objects: ${object}`);
+                    report(`${dryRun ? "validating" : "applying"} objects: ${object}`);
                 },
             },
         ),

@@ -54,7 +54,7 @@ export async function runLeave({ timeout }: { readonly timeout: Duration }, io: 
         const leave = (departure: HostLeaveRequest) => leaveHost(remote, departure, timeout, session);
         if (request.purpose === "leave") return await leave(request);
         if (request.purpose === "replace")
-            return await replaceHosts(request, (host) => openHostTeardown(remote).traces(host), leave);
+            return await replaceHosts(request, (host) => openHostTeardown(remote).storedState(host), leave);
         const report = (line: string) => void io.stderr.write(`quorate: ${line}\n`);
         if (request.purpose === "change") await admit(remote, request, { report, warn }, stop, io);
         else if (request.purpose === "drain-api") await drainApiServer(request, remote, { report, warn });

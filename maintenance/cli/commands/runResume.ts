@@ -8,7 +8,7 @@ import { RefusedError } from "../../base/refusedError";
 import { parseHolder } from "../../cluster/lockHolder";
 import { stopsApi } from "../../cluster/outages";
 import type { Survey } from "../../cluster/recoveryPorts";
-import { lockedCommand, type RestoreClaim } from "../../cluster/restore";
+import { lockedCommand, type RestoreLock } from "../../cluster/restore";
 import { isInApiOutage, plannedOutages } from "../../engine/downtime";
 import { knownDrains, withoutDrained } from "../../rolling/drained";
 import { readAgeKeyFile } from "../ageKeyFile";
@@ -150,8 +150,8 @@ export async function unlockRun(cluster: MaintenanceCluster, runId: string, io: 
     return EXIT.ok;
 }
 
-function hostsLockedBy({ traces }: Survey, runId: string): (readonly [string, RestoreClaim])[] {
-    return [...traces].flatMap(([host, { claim }]) =>
+function hostsLockedBy({ storedState }: Survey, runId: string): (readonly [string, RestoreLock])[] {
+    return [...storedState].flatMap(([host, { claim }]) =>
         claim && parseHolder(claim.holder)?.runId === runId ? [[host, claim] as const] : [],
     );
 }

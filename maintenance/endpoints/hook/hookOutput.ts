@@ -17,9 +17,9 @@ export function serversOf({ backends }: Pick<InventoryBalancerHook, "backends">)
  */
 export function parseStates(output: string, asked: readonly Server[]): BalancerServer[] {
     const lines = output.split("\n").filter((line) => line.trim() !== "");
-    const told = new Map(lines.map((line) => parseLine(line)));
+    const reported = new Map(lines.map((line) => parseLine(line)));
     return asked.map((server) => {
-        const state = told.get(label(server));
+        const state = reported.get(label(server));
         if (state === undefined)
             throw new Error(`the balancer hook printed no line for ${label(server)}; expected its state`);
         return { ...server, ...state };

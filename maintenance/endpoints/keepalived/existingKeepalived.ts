@@ -47,7 +47,7 @@ export function openExistingKeepalived(context: EndpointContext): Vip {
         async assertCanTake(host) {
             if (!(await keepalivedOn(host))) throw new Error(`${host}: no keepalived with the VIP is running`);
         },
-        async vetoes(host) {
+        async blockers(host) {
             const balancer = declared(host);
             if (balancer.kind !== "keepalived" || !(await keepalivedOn(host))) return [];
             const reasons = await whyNotServing(remote, inventory, balancer);

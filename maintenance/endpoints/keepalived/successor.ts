@@ -17,7 +17,7 @@ export interface Fitness {
     /** Its backends that have no server up, one per line. */
     unserved(host: string): Promise<string>;
     /** Why no election may start while this host takes part. */
-    vetoes?(host: string): Promise<string[]>;
+    blockers?(host: string): Promise<string[]>;
 }
 
 /**
@@ -41,10 +41,10 @@ export async function findSuccessor(
             deadline: DEADLINE,
             clock,
             observe: async () => {
-                const vetoes = (
-                    await Promise.all(others.map(async (host) => fitness.vetoes?.(host).catch(errorLine) ?? []))
+                const blockers = (
+                    await Promise.all(others.map(async (host) => fitness.blockers?.(host).catch(errorLine) ?? []))
                 ).flat();
-                reasons = vetoes.length > 0 ? vetoes : await whyUnfit(fitness, owner, others);
+                reasons = blockers.length > 0 ? blockers : await whyUnfit(fitness, owner, others);
                 return others[reasons.indexOf("")] ?? "";
             },
             satisfied: (name) => name !== "",

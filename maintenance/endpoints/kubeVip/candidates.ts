@@ -69,21 +69,21 @@ function successorObstacles(
     candidates: readonly Candidate[],
     { address }: ClusterInventory["endpoint"],
 ): VipObstacle[] {
-    const rivals = candidates.filter(({ host, process }) => host !== own.host && process?.lease === own.lease);
-    if (rivals.length === 0)
+    const competitors = candidates.filter(({ host, process }) => host !== own.host && process?.lease === own.lease);
+    if (competitors.length === 0)
         return [
             {
                 found: `no control plane except ${own.host} runs kube-vip with Lease ${own.lease}`,
                 next: "start kube-vip on another one",
             },
         ];
-    if (rivals.every(({ process }) => process?.peers.some((peer) => peer.startsWith(`${address}:`)))) {
-        const found = `kube-vip on ${rivals.map(({ host }) => host).join(", ")} reaches the API only through the VIP`;
+    if (competitors.every(({ process }) => process?.peers.some((peer) => peer.startsWith(`${address}:`)))) {
+        const found = `kube-vip on ${competitors.map(({ host }) => host).join(", ")} reaches the API only through the VIP`;
         const next =
             "point it at its own host's API server, with kubernetes_addr in a static pod or KUBERNETES_SERVICE_HOST in a DaemonSet";
         return [{ found, next }];
     }
-    return rivals
+    return competitors
         .filter(({ isApiReady }) => !isApiReady)
         .map(({ host }) => ({
             found: `${host} could get the VIP, but its API server is not ready`,

@@ -62,7 +62,7 @@ export class ClusterLock {
     private lease: RunLock | undefined;
     private hostLock: HostLock | undefined;
     private isInOutage = (): Promise<boolean> => Promise.resolve(false);
-    private found: LockState = { traces: new Map(), failures: new Map(), interrupted: undefined, replaced: [] };
+    private found: LockState = { storedState: new Map(), failures: new Map(), interrupted: undefined, replaced: [] };
 
     constructor(
         private readonly request: LockRequest,
@@ -120,8 +120,8 @@ export class ClusterLock {
             return await work();
         } finally {
             // If this fails, the next run takes the Lease once it has expired. A recovery does not wait for an API that may stay down.
-            const patience = request.kind === "hosts" ? Duration.seconds(5) : undefined;
-            if (request.kind !== "lease") await this.lease?.release(patience).catch(() => undefined);
+            const timeout = request.kind === "hosts" ? Duration.seconds(5) : undefined;
+            if (request.kind !== "lease") await this.lease?.release(timeout).catch(() => undefined);
             stopRenewing?.();
             opened?.close();
         }
@@ -145,9 +145,9 @@ export class ClusterLock {
         return (this.request.kind === "hosts" ? this.hostLock : this.lease)?.guard(change) ?? change();
     }
 
-    /** @param patience how long the release of a Lease is retried */
-    async release(patience?: Duration): Promise<void> {
-        if (this.request.kind === "lease") return this.lease?.release(patience);
+    /** @param timeout how long the release of a Lease is retried */
+    async release(timeout?: Duration): Promise<void> {
+        if (this.request.kind === "lease") return this.lease?.release(timeout);
         await this.hostLock?.release().catch((error: unknown) => {
             const next = `release it with \`quorate unlock --run ${this.holder.runId}\` once the host is reachable`;
             this.warn(`the host lock is left behind (${errorLine(error)}); ${next}`);

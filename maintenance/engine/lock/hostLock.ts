@@ -7,7 +7,7 @@ import { onAllHosts } from "../../base/onAllHosts";
 import { RefusedError } from "../../base/refusedError";
 import { holderText, parseHolder } from "../../cluster/lockHolder";
 import { hostLocks, type RecoveryPorts, type Survey } from "../../cluster/recoveryPorts";
-import { lockedCommand, type RestoreClaim, storedCommand } from "../../cluster/restore";
+import { lockedCommand, type RestoreLock, storedCommand } from "../../cluster/restore";
 import { isAliveHere, ownHolder } from "./lease";
 
 /**
@@ -31,13 +31,13 @@ const UNFINISHED = /^quorate (restore|recover|etcd replace)\b/;
 /** What an operation finds on the hosts. */
 export interface LockState extends Survey {
     /** The locks that it takes over. */
-    readonly replaced: readonly RestoreClaim[];
+    readonly replaced: readonly RestoreLock[];
     /** The one among them that has left data half changed. */
-    readonly interrupted: RestoreClaim | undefined;
+    readonly interrupted: RestoreLock | undefined;
 }
 
 /** Whether the command that has left a lock has left data half changed. */
-export function isUnfinished(lock: RestoreClaim): boolean {
+export function isUnfinished(lock: RestoreLock): boolean {
     return UNFINISHED.test(lockedCommand(lock));
 }
 
@@ -45,12 +45,12 @@ export function isUnfinished(lock: RestoreClaim): boolean {
 const PRECEDENCE = [/^quorate restore --undo/, /^quorate (restore|recover)/, UNFINISHED, /^/];
 
 /** The lock that `quorate resume` and `quorate abort` deal with. */
-export function firstLock(survey: Survey): RestoreClaim | undefined {
+export function firstLock(survey: Survey): RestoreLock | undefined {
     return PRECEDENCE.flatMap((pattern) => locksOf(survey).filter((lock) => pattern.test(lockedCommand(lock))))[0];
 }
 
-function locksOf({ traces }: Survey): RestoreClaim[] {
-    return [...traces.values()].flatMap(({ claim }) => claim ?? []);
+function locksOf({ storedState }: Survey): RestoreLock[] {
+    return [...storedState.values()].flatMap(({ claim }) => claim ?? []);
 }
 
 /**
@@ -84,17 +84,17 @@ export function lockState(survey: Survey, { command, takesOver, unblocks }: Oper
  */
 export async function refuseHostLock<Host>(
     hosts: readonly Host[],
-    read: (host: Host) => Promise<RestoreClaim | undefined>,
+    read: (host: Host) => Promise<RestoreLock | undefined>,
 ): Promise<void> {
     const [lock] = await hostLocks(hosts, read);
     if (lock !== undefined) throw heldBy(lock);
 }
 
-function isGone({ holder }: RestoreClaim): boolean {
+function isGone({ holder }: RestoreLock): boolean {
     return parseHolder(holder)?.machine === machineName() && !isAliveHere(holder);
 }
 
-function heldBy(lock: RestoreClaim): LockHeldError {
+function heldBy(lock: RestoreLock): LockHeldError {
     const command = `\`${lockedCommand(lock)}\``;
     const next = isGone(lock)
         ? `${command} was interrupted: finish it with \`quorate resume\`, or roll it back with \`quorate abort\``
@@ -117,7 +117,7 @@ const CHECK_VALIDITY = Duration.seconds(2);
 const CONFIRM_TIMEOUT = Duration.seconds(30);
 
 type Store = Pick<RecoveryPorts, "clock"> & {
-    readonly restore: Pick<RecoveryPorts["restore"], "traces" | "claim" | "release">;
+    readonly restore: Pick<RecoveryPorts["restore"], "storedState" | "claim" | "release">;
 };
 
 /** A file on each of some hosts that names the command in progress. It stays when the process dies. */
@@ -129,7 +129,7 @@ export class HostLock {
     private constructor(
         private readonly store: Store,
         private readonly hosts: readonly string[],
-        private readonly lock: RestoreClaim,
+        private readonly lock: RestoreLock,
     ) {}
 
     /**
@@ -145,18 +145,20 @@ export class HostLock {
             holder: holderText(ownHolder(runId)),
             since,
         };
-        const before = (host: string) => found.traces.get(host)?.claim;
+        const before = (host: string) => found.storedState.get(host)?.claim;
         const isReplaced = (host: string) => found.replaced.some((other) => other === before(host));
-        const hosts = [...found.traces.keys()].filter(
+        const hosts = [...found.storedState.keys()].filter(
             (host) => isReplaced(host) || (wanted.hosts.includes(host) && before(host) === undefined),
         );
-        const others = [...found.traces.keys()].filter((host) => !hosts.includes(host) && before(host) === undefined);
+        const others = [...found.storedState.keys()].filter(
+            (host) => !hosts.includes(host) && before(host) === undefined,
+        );
         try {
-            const written: RestoreClaim[] = [];
+            const written: RestoreLock[] = [];
             await onAllHosts(hosts, async (host) => written.push(await restore.claim(host, lock, before(host))));
             const winner = written.find(({ holder }) => holder !== lock.holder);
             if (winner !== undefined) throw heldBy(winner);
-            await refuseHostLock(others, async (host) => (await restore.traces(host)).claim);
+            await refuseHostLock(others, async (host) => (await restore.storedState(host)).claim);
         } catch (error) {
             await onAllHosts(hosts, (host) => {
                 const previous = before(host);
@@ -199,7 +201,7 @@ export class HostLock {
         let confirmations = 0;
         await new Promise<void>((resolve) => {
             const reads = this.hosts.map(async (host) => {
-                const { claim } = await this.store.restore.traces(host);
+                const { claim } = await this.store.restore.storedState(host);
                 if (claim?.holder !== this.lock.holder)
                     this.lost ??= new LockLostError(`${claim?.holder ?? "nobody"} has it now on ${host}`);
                 if (this.lost || ++confirmations * 2 > this.hosts.length) resolve();

@@ -41,9 +41,9 @@ export class RunLock {
         private holder: string,
         /** Undefined for a run that was resumed during its outage, until the API is back. */
         private record: LeaseRecord | undefined,
-        asked: ClockReading,
+        checkedAt: ClockReading,
     ) {
-        this.confirmed = asked;
+        this.confirmed = checkedAt;
     }
 
     /**
@@ -56,8 +56,8 @@ export class RunLock {
         // The API may return while a request to it times out.
         const wasInOutage = options.isInOutage?.().catch(() => false);
         try {
-            const { record, asked } = await take(options);
-            return new RunLock(options, record.holder, record, asked);
+            const { record, checkedAt } = await take(options);
+            return new RunLock(options, record.holder, record, checkedAt);
         } catch (error) {
             if (error instanceof LockHeldError || !((await wasInOutage) || (await options.isInOutage?.()))) throw error;
             options.watch?.report("the API is down because of this run; the Lease is taken over when it is back");
@@ -140,11 +140,12 @@ export class RunLock {
      * Whether the run's own outage keeps every process from the Lease. A result is stale if this process was suspended
      * meanwhile.
      */
-    private async seesOutage(): Promise<boolean> {
+    private async detectsOutage(): Promise<boolean> {
         const { clock } = this.options;
-        const asked = readClock(clock);
+        const checkedAt = readClock(clock);
         const isDown = this.hasCurrentIdentity() && (await this.options.isInOutage?.()) === true;
-        this.outageSeen = isDown && ageOf(asked, clock) < RENEWAL_VALIDITY.milliseconds ? readClock(clock) : undefined;
+        this.outageSeen =
+            isDown && ageOf(checkedAt, clock) < RENEWAL_VALIDITY.milliseconds ? readClock(clock) : undefined;
         return isDown;
     }
 
@@ -155,7 +156,7 @@ export class RunLock {
 
     private async confirmWithRetries(): Promise<void> {
         // A renewal would first have to time out.
-        if (this.outageSeen && (await this.seesOutage())) return;
+        if (this.outageSeen && (await this.detectsOutage())) return;
         const { clock } = this.options;
         const end = clock.monotonic() + CONFIRM_TIMEOUT.milliseconds;
         for (;;) {
@@ -164,7 +165,7 @@ export class RunLock {
                 return await this.renew();
             } catch (error) {
                 if (error instanceof LockLostError) throw error;
-                if (await this.seesOutage()) return;
+                if (await this.detectsOutage()) return;
                 if (isLast) {
                     throw this.lose(`no API server confirms it for ${CONFIRM_TIMEOUT} (${errorLine(error)})`);
                 }
@@ -176,16 +177,16 @@ export class RunLock {
     private async confirm(): Promise<void> {
         if (this.lost) throw this.lost;
         if (this.record === undefined) {
-            ({ record: this.record, asked: this.confirmed } = await take(this.options).catch((error: unknown) => {
+            ({ record: this.record, checkedAt: this.confirmed } = await take(this.options).catch((error: unknown) => {
                 throw error instanceof LockHeldError ? this.lose(`${error.holder} has it now`) : error;
             }));
             return;
         }
         const { store, clock, holder } = this.options;
-        const asked = readClock(clock);
+        const checkedAt = readClock(clock);
         const renewed = await store.replace({ ...this.record, holder: this.holder, renewedAt: clock.now() });
         if (renewed !== undefined) {
-            [this.record, this.confirmed] = [renewed, asked];
+            [this.record, this.confirmed] = [renewed, checkedAt];
             return;
         }
         // The conflict may come from an earlier renewal by this process, whose response was lost.
@@ -208,16 +209,16 @@ export class RunLock {
     }
 }
 
-async function take(options: LockOptions): Promise<{ record: LeaseRecord; asked: ClockReading }> {
+async function take(options: LockOptions): Promise<{ record: LeaseRecord; checkedAt: ClockReading }> {
     const found = await options.store.read();
     if (found !== undefined && !(await isFree(found, options))) throw held(found, options);
-    const asked = readClock(options.clock);
+    const checkedAt = readClock(options.clock);
     const wanted = recordOf(options, found === undefined ? "" : lenderOf(found, options));
     const record = await (found === undefined
         ? options.store.create(wanted)
         : options.store.replace({ ...wanted, resourceVersion: found.resourceVersion }));
     // Another process was faster, and may have finished by now.
-    return record === undefined ? take(options) : { record, asked };
+    return record === undefined ? take(options) : { record, checkedAt };
 }
 
 function recordOf(options: LockOptions, lender: string): Omit<LeaseRecord, "resourceVersion"> {

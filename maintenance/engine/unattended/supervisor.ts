@@ -69,7 +69,7 @@ export class Supervisor {
     }
 
     /** Between hosts: why no other may start. */
-    async objection(): Promise<Stopped | undefined> {
+    async stopReason(): Promise<Stopped | undefined> {
         try {
             await this.checkRebooted();
             const state = await this.reportWithRetries();

@@ -25,21 +25,21 @@ export function gateMembership(name: string): Phase<HostScope> {
 
         async run(scope) {
             const { host, ports, progress, action, inventory, runId } = scope;
-            const leaving = { inventory, going: [host.name], runId, forGood: true };
+            const leaving = { inventory, goingDown: [host.name], runId, forGood: true };
             try {
-                const { asked } = await until({
+                const { checkedAt } = await until({
                     what: "etcd to be healthy without this member",
                     deadline: SETTLE,
                     clock: ports.clock,
                     observe: async () => ({
-                        asked: readClock(ports.clock),
+                        checkedAt: readClock(ports.clock),
                         found: reasons(MEMBERSHIP, { ...leaving, etcd: await ports.etcd.view().catch(errorLine) }),
                     }),
                     satisfied: ({ found }) => found.length === 0,
                     describe: ({ found }) => found.join("; "),
                     report: (line) => progress.report(line),
                 });
-                scope.passedGate(asked);
+                scope.passedGate(checkedAt);
             } catch (error) {
                 if (!(error instanceof DeadlineError)) throw error;
                 const next = `make the other members healthy first, then run \`${action.command}\` again`;

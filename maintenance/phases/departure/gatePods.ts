@@ -93,7 +93,7 @@ async function findPodProblems(
         pods: facts.pods.filter(needsReplacement),
         baseline,
         runId,
-        going: [host.name],
+        goingDown: [host.name],
         forGood: true,
     };
     const found = (candidate: typeof view) => [...new Set(evaluate(MOVES, candidate).map((finding) => finding.found))];

@@ -94,12 +94,12 @@ export function lackOfQuorumWithout({ members }: Pick<EtcdView, "members">, host
 }
 
 /** Why the other members would have no quorum if this one were removed; empty if they would. */
-export function lackOfQuorum({ members }: Pick<EtcdView, "members">, goingId: string | undefined): string {
+export function lackOfQuorum({ members }: Pick<EtcdView, "members">, excludedId: string | undefined): string {
     const voters = members.filter(({ learner }) => !learner);
-    const going = voters.find(({ id }) => id === goingId);
-    const healthy = voters.filter((member) => member !== going && isHealthyVoter(member)).length;
+    const excluded = voters.find(({ id }) => id === excludedId);
+    const healthy = voters.filter((member) => member !== excluded && isHealthyVoter(member)).length;
     // A dead member counts until it is removed, and cannot vote for that (TRAPS 74).
-    const counted = going !== undefined && isHealthyVoter(going) ? voters.length - 1 : voters.length;
+    const counted = excluded !== undefined && isHealthyVoter(excluded) ? voters.length - 1 : voters.length;
     const needed = Math.floor(counted / 2) + 1;
     if (healthy >= needed) return "";
     return `without it ${healthy} of ${voters.length} voters are healthy, and quorum needs ${needed}`;

@@ -3,7 +3,7 @@ import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { type EtcdView, isHealthyVoter } from "../../cluster/etcd";
-import type { ReplacementTraces } from "../../cluster/replacement";
+import type { StoredReplacementState } from "../../cluster/replacement";
 import { distributionOf } from "../../distributions/distribution";
 import type { HostScope, RecoveryContext } from "../hostScope";
 import { corruptHosts, lackOfQuorumWithout } from "./preflight";
@@ -21,27 +21,27 @@ export interface ReplacementOptions {
 }
 
 /** Pure. @throws RefusedError with every reason against replacing this host's member */
-export function checkReplacement({ members }: Pick<EtcdView, "members">, wish: ReplacementOptions): void {
-    const { host, hasNewMember, evenHealthy } = wish;
+export function checkReplacement({ members }: Pick<EtcdView, "members">, options: ReplacementOptions): void {
+    const { host, hasNewMember, evenHealthy } = options;
     const own = members.find((member) => member.host === host);
     const others = members.filter((member) => member !== own && !isHealthyVoter(member));
     // The member stops before it is removed, so the others need a quorum without it.
     const lack = hasNewMember ? "" : lackOfQuorumWithout({ members }, host);
-    const isNeedless = own !== undefined && isHealthyVoter(own) && !evenHealthy;
+    const isUnnecessary = own !== undefined && isHealthyVoter(own) && !evenHealthy;
     const reasons = [
         ...others.map(({ host: other, id }) => `the member ${other || id} is not a healthy voter`),
         ...(lack === "" ? [] : [lack]),
-        ...(isNeedless ? ["its member is healthy"] : []),
+        ...(isUnnecessary ? ["its member is healthy"] : []),
     ];
     if (reasons.length === 0) return;
-    const next = isNeedless
+    const next = isUnnecessary
         ? "nothing was changed; if its data differs from that of the others, add --even-healthy"
         : "bring the others back, or remove dead members with `quorate etcd remove`; if quorum is permanently lost, see `quorate recover`";
     throw new RefusedError(`replacement of the etcd member of ${host}`, reasons, next);
 }
 
-function progressOf({ host, ports, settings }: ReplaceScope): Promise<ReplacementTraces> {
-    return ports.replacement.traces(host.name, settings.id);
+function progressOf({ host, ports, settings }: ReplaceScope): Promise<StoredReplacementState> {
+    return ports.replacement.storedState(host.name, settings.id);
 }
 
 const gateReplacement: Phase<ReplaceScope> = {
@@ -74,7 +74,7 @@ const stopMember: Phase<ReplaceScope> = {
     },
     async undo(scope) {
         // Lets the member start again if the next phase was interrupted before it moved any data.
-        await scope.ports.restore.giveDataBack(scope.host.name, scope.settings.id);
+        await scope.ports.restore.rollBackData(scope.host.name, scope.settings.id);
         await restartMember(scope, scope.host.name);
     },
 };
@@ -85,7 +85,7 @@ const setDataAside: Phase<ReplaceScope> = {
     title: ({ host }) => `set the data of ${host.name} aside`,
     async run(scope) {
         if (!(await progressOf(scope)).aside)
-            await scope.ports.replacement.layAside(scope.host.name, scope.settings.id);
+            await scope.ports.replacement.setDataAside(scope.host.name, scope.settings.id);
     },
 };
 
@@ -176,7 +176,7 @@ export async function addEtcdEndpoint(scope: ReplaceScope): Promise<void> {
     const report = (line: string) => progress.report(line);
     const reads = inventoryHosts(inventory, "control-plane").map(async ({ name }) => ({
         name,
-        endpoints: await ports.recovery.askedBy(name),
+        endpoints: await ports.recovery.etcdServers(name),
     }));
     const servers = (await Promise.allSettled(reads)).flatMap((read) => {
         if (read.status === "fulfilled") return [read.value];
@@ -193,7 +193,7 @@ export async function addEtcdEndpoint(scope: ReplaceScope): Promise<void> {
         if (!endpoints.includes(host.name)) {
             report(`restarting the API server of ${name} with this member as an endpoint`);
             await ports.restore.stop(name, report);
-            await ports.recovery.askOnly(name, [...endpoints, host.name]);
+            await ports.recovery.setEtcdServers(name, [...endpoints, host.name]);
         }
         // Also one that an interrupted attempt has stopped: two must not be down at the same time.
         await ports.restore.start(name, report);

@@ -3,7 +3,7 @@ import { errorLine } from "../../base/errorLine";
 import { onAllHosts } from "../../base/onAllHosts";
 import type { Phase } from "../../base/phase";
 import type { Report } from "../../cluster/report";
-import type { RestoreTraces } from "../../cluster/restore";
+import type { StoredRestoreState } from "../../cluster/restore";
 import { remediesFor } from "../../distributions/distribution";
 import type { RecoveryContext, Scope } from "../hostScope";
 
@@ -26,7 +26,7 @@ export interface SwapSettings {
 type SwapScope = Scope<RecoveryContext<SwapSettings>>;
 
 /** Whether a member has the data that was staged for it, so that the cluster may have served with it. */
-export function hasNewData({ made, kept }: Pick<RestoreTraces, "made" | "kept">, id: string): boolean {
+export function hasNewData({ made, kept }: Pick<StoredRestoreState, "made" | "kept">, id: string): boolean {
     return kept.includes(id) && !made.includes(id);
 }
 
@@ -50,7 +50,7 @@ export const stopEtcd: Phase<SwapScope> = {
     run: (scope) => stop(scope, scope.settings.stopping),
     async undo(scope) {
         const { members, id } = scope.settings;
-        await onAllHosts(members, (host) => scope.ports.restore.giveDataBack(host, id));
+        await onAllHosts(members, (host) => scope.ports.restore.rollBackData(host, id));
         await onAllHosts(members, (host) => restartMember(scope, host));
     },
 };
@@ -68,8 +68,8 @@ export const swapData: Phase<SwapScope> = {
         ),
     async undo(scope) {
         const { id, members, servers } = scope.settings;
-        const traces = await Promise.all(members.map((host) => scope.ports.restore.traces(host)));
-        if (!traces.some(({ kept }) => kept.includes(id))) return;
+        const storedState = await Promise.all(members.map((host) => scope.ports.restore.storedState(host)));
+        if (!storedState.some(({ kept }) => kept.includes(id))) return;
         await stop(scope, servers);
         await stop(scope, members);
     },

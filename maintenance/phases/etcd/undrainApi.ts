@@ -11,9 +11,9 @@ export const undrainApiServers: Phase<Scope<Omit<Context, "ports"> & { readonly 
     name: "restore-api",
     purpose: "traffic",
     title: () => "return an API server to rotation if an interrupted run has drained it",
-    run: ({ together, ports, progress }) =>
-        onAllHosts(together, async (host) => {
-            if (!(await ports.restore.traces(host)).isDrained) return;
+    run: ({ batch, ports, progress }) =>
+        onAllHosts(batch, async (host) => {
+            if (!(await ports.restore.storedState(host)).isDrained) return;
             await ports.balancers.setApi(host, "ready").catch((error: unknown) => {
                 progress.warn(`${host} stays out of rotation (${errorLine(error)}); see \`quorate status\``);
             });

@@ -21,11 +21,11 @@ import { gateFacts } from "./gateFacts";
 /** How long a host that has just returned may take to settle. A problem that lasts longer is a refusal. */
 export const SETTLE = Duration.seconds(60);
 /** The interval between two checks of the whole cluster. */
-export const LOOK_INTERVAL = Duration.milliseconds(500);
+export const POLL_INTERVAL = Duration.milliseconds(500);
 
 interface GateResult {
     /** Reasons to refuse under every policy. */
-    readonly objections: readonly string[];
+    readonly blockers: readonly string[];
     /** Pods that the change would terminate. The policy decides whether they block it. */
     readonly pods: readonly string[];
     /** The node's DaemonSet and static pods, to record before the change. */
@@ -36,7 +36,7 @@ interface GateOptions {
     /** Also requires that the host is still cordoned and drained. */
     readonly afterDrain?: boolean;
     /** The change repairs the host's node, so it may be NotReady. So may workers whose certificates have expired. */
-    readonly curesNode?: boolean;
+    readonly repairsNode?: boolean;
     /** The host is back within moments and no other takes over its work, so the cluster only has to be healthy. */
     readonly staysInPlace?: boolean;
 }
@@ -55,19 +55,19 @@ export function gate(name: string, options: GateOptions = {}): Phase<HostScope> 
         deadline: () => SETTLE,
         async run(scope) {
             const isForced = scope.settings.policy === "force";
-            let last: GateResult = { objections: [], pods: [] };
+            let last: GateResult = { blockers: [], pods: [] };
             try {
-                const { asked } = await until({
+                const { checkedAt } = await until({
                     what: `the cluster to be healthy without ${scope.host.name}`,
                     deadline: SETTLE,
-                    interval: LOOK_INTERVAL,
+                    interval: POLL_INTERVAL,
                     clock: scope.ports.clock,
                     observe: async () => (last = await evaluateFresh(scope, options)),
-                    satisfied: ({ objections, pods }) => objections.length === 0 && (isForced || pods.length === 0),
-                    describe: ({ objections, pods }) => [...objections, ...pods].join("; "),
+                    satisfied: ({ blockers, pods }) => blockers.length === 0 && (isForced || pods.length === 0),
+                    describe: ({ blockers, pods }) => [...blockers, ...pods].join("; "),
                     report: (line) => scope.progress.report(line),
                 });
-                scope.passedGate(asked);
+                scope.passedGate(checkedAt);
             } catch (error) {
                 if (!(error instanceof DeadlineError)) throw error;
                 throw refusal(scope, last);
@@ -78,11 +78,11 @@ export function gate(name: string, options: GateOptions = {}): Phase<HostScope> 
     };
 }
 
-function refusal({ host, action }: HostScope, { objections, pods }: GateResult): RefusedError {
-    const Refusal = objections.length > 0 ? RefusedError : BlockedError;
+function refusal({ host, action }: HostScope, { blockers, pods }: GateResult): RefusedError {
+    const Refusal = blockers.length > 0 ? RefusedError : BlockedError;
     return new Refusal(
         `${action.noun} of ${host.name}`,
-        [...objections, ...pods],
+        [...blockers, ...pods],
         `the changes to the host were rolled back; fix this, then run \`${action.command}\` again`,
     );
 }
@@ -94,32 +94,32 @@ function refusal({ host, action }: HostScope, { objections, pods }: GateResult):
 async function evaluateFresh(
     scope: HostScope,
     options: GateOptions,
-): Promise<GateResult & { readonly asked: ClockReading }> {
+): Promise<GateResult & { readonly checkedAt: ClockReading }> {
     const { clock } = scope.ports;
-    const timed = async () => ({ asked: readClock(clock), ...(await evaluateOnce(scope, options)) });
+    const timed = async () => ({ checkedAt: readClock(clock), ...(await evaluateOnce(scope, options)) });
     const seen = await timed();
-    return ageOf(seen.asked, clock) > STILL_TRUE.milliseconds ? timed() : seen;
+    return ageOf(seen.checkedAt, clock) > STILL_TRUE.milliseconds ? timed() : seen;
 }
 
 async function evaluateOnce(scope: HostScope, options: GateOptions): Promise<GateResult> {
     const { afterDrain = false } = options;
     try {
-        const [objections, pods, nodeLocalPods] = await Promise.all([
+        const [blockers, pods, nodeLocalPods] = await Promise.all([
             found(scope, options),
             afterDrain && !isSingleNode(scope.inventory) ? podsSinceDrain(scope) : [],
             afterDrain ? localPodsToNote(scope) : undefined,
         ]);
-        return { objections, pods, nodeLocalPods };
+        return { blockers, pods, nodeLocalPods };
     } catch (error) {
-        return { objections: [`it is unreachable (${errorLine(error)})`], pods: [] };
+        return { blockers: [`it is unreachable (${errorLine(error)})`], pods: [] };
     }
 }
 
 async function found(scope: HostScope, options: GateOptions) {
-    const { ports, host, together, runId, settings } = scope;
+    const { ports, host, batch, runId, settings } = scope;
     const { facts: seen, concurrent } = await gateFacts(scope);
-    const facts = options.curesNode ? withReady(seen, [host.name]) : seen;
-    const checks = options.curesNode
+    const facts = options.repairsNode ? withReady(seen, [host.name]) : seen;
+    const checks = options.repairsNode
         ? renewalGate(seen, await readCertificates(unreadyWorkers(seen), ports), ports.clock.now())
         : GATE;
     return [
@@ -127,12 +127,12 @@ async function found(scope: HostScope, options: GateOptions) {
             ...facts,
             baseline: settings.baseline,
             runId,
-            going: options.staysInPlace ? [] : together,
+            goingDown: options.staysInPlace ? [] : batch,
             // The cluster may have shrunk since the plan. Only the plan knows whether an ingress server was in use.
             allowsDowntime: scope.outages?.every(({ part }) => settings.acceptDowntime || part === "ingress") === true,
         }),
         ...(options.afterDrain ? uncordonedReasons(facts, host.name) : []),
-        ...(options.curesNode ? [] : wrongMachineReasons(facts, host.name)),
+        ...(options.repairsNode ? [] : wrongMachineReasons(facts, host.name)),
         ...(concurrent === undefined ? [] : [concurrent]),
     ];
 }

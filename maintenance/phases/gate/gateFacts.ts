@@ -28,9 +28,9 @@ export async function gateFacts(scope: HostScope): Promise<GateFacts> {
 }
 
 async function clusterFacts(scope: HostScope): Promise<GateFacts> {
-    const { inventory, ports, together } = scope;
+    const { inventory, ports, batch } = scope;
     const [facts, { step }, [lock], shutdown] = await Promise.all([
-        gatherDisruptionFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: together }),
+        gatherDisruptionFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: batch }),
         pulumiActivity(ports.hosts, sharedHosts(inventory)),
         // A recovery does not wait for a Lease that it cannot read.
         hostLocks(lockableHosts(inventory), (name) => ports.hosts.hostLock(name)),
@@ -44,9 +44,9 @@ async function clusterFacts(scope: HostScope): Promise<GateFacts> {
  * Repeats the preflight's refusal for the hosts that the cluster cannot lose together with another, which are few in a cluster of any
  * size. Other checks report a host that does not respond.
  */
-async function scheduledShutdown({ inventory, ports, together }: HostScope): Promise<string | undefined> {
+async function scheduledShutdown({ inventory, ports, batch }: HostScope): Promise<string | undefined> {
     if (distributionOf(inventory).toleratesRebooters) return undefined;
-    const others = sharedHosts(inventory).filter((name) => !together.includes(name));
+    const others = sharedHosts(inventory).filter((name) => !batch.includes(name));
     const { answers } = await queryEach(others, (name) => ports.hosts.automaticReboots(name));
     const reasons = others.flatMap((name) =>
         (answers[name] ?? [])

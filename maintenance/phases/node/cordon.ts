@@ -6,7 +6,7 @@ import { recordWorkloads } from "../workloadRecord";
 import { withdrawOrDefer } from "../traffic/entryPoint";
 import { serviceAddresses } from "../traffic/serviceAddresses";
 import { retryUntilAccepted } from "../retryUntilAccepted";
-import { requireVerifiableNetwork } from "./proveNetwork";
+import { requireVerifiableNetwork } from "./verifyNetwork";
 import { uncordon } from "./uncordon";
 
 const NEXT = "check that these credentials can patch nodes and that admission control allows it, then run again";

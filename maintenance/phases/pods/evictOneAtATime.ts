@@ -88,7 +88,7 @@ class Evictions {
             const isRetry = left !== undefined;
             if (left !== owners.leftBefore(pod).size) {
                 if (!(await this.awaitOwner(pod))) return undefined;
-                end = ports.clock.monotonic() + this.patience("granted", pod).milliseconds;
+                end = ports.clock.monotonic() + this.timeout("granted", pod).milliseconds;
                 left = owners.leftBefore(pod).size;
             }
             // An operator may have moved the pod, and its webhook would also deny the eviction of the new one.
@@ -192,7 +192,7 @@ class Evictions {
     private async waitFor(pod: EvictablePod, missing: () => Promise<readonly string[]>): Promise<string> {
         try {
             const what = `${pod.owner} to tolerate the eviction of ${inWords(pod)}`;
-            await awaitNonePending(this.scope, { what, deadline: this.patience("whole", pod), missing });
+            await awaitNonePending(this.scope, { what, deadline: this.timeout("whole", pod), missing });
             return "";
         } catch (error) {
             if (!(error instanceof DeadlineError)) throw error;
@@ -202,9 +202,9 @@ class Evictions {
     }
 
     private async endingSiblings(pod: EvictablePod): Promise<string[]> {
-        const { ports, together, owners } = this.scope;
+        const { ports, batch, owners } = this.scope;
         // Query each node separately, because a query for several would list all pods of the cluster.
-        const there = await Promise.all(together.map((node) => ports.pods.evictable([node])));
+        const there = await Promise.all(batch.map((node) => ports.pods.evictable([node])));
         const left = owners.leftBefore(pod);
         return there
             .flat()
@@ -213,7 +213,7 @@ class Evictions {
             .map((other) => `${inWords(other)} is terminating`);
     }
 
-    private patience(kind: "whole" | "granted", pod: EvictablePod): Duration {
+    private timeout(kind: "whole" | "granted", pod: EvictablePod): Duration {
         const owner = ownerKey(pod);
         if (this.timedOut[kind].has(owner)) return Duration.seconds(0);
         // The owner's previous pod, with the same grace period, may have to terminate first.

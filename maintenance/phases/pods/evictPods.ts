@@ -84,15 +84,15 @@ export function isBack(scope: HostScope, { namespace, owner, uid, toleratesCordo
 function giveUp(scope: HostScope, pods: readonly EvictablePod[]): void {
     const { host, action, settings, progress } = scope;
     const known = new Set(evictedBefore(scope).map(({ uid }) => uid));
-    const came = pods
+    const arrived = pods
         .filter(({ uid }) => !known.has(uid))
         .map(({ namespace, name }) => `pod ${namespace}/${name} arrived on ${host.name} after it was cordoned`);
-    if (came.length === 0) return;
+    if (arrived.length === 0) return;
     if (settings.policy !== "force") {
         const next = "check what places it there (a nodeName in its template, `kubectl uncordon`), then run again";
-        throw new BlockedError(`${action.noun} of ${host.name}`, came, next);
+        throw new BlockedError(`${action.noun} of ${host.name}`, arrived, next);
     }
-    progress.warn(`continuing although ${came.join("; ")}`);
+    progress.warn(`continuing although ${arrived.join("; ")}`);
 }
 
 async function evictAll(scope: HostScope, pods: readonly EvictablePod[]): Promise<void> {

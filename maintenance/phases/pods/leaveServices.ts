@@ -32,7 +32,7 @@ const TIMEOUT = Duration.seconds(25);
  * Whether the pod's clients gain from its being unready before its host stops. A load balancer that checks the pod itself can
  * leave it gracefully, whereas kube-proxy would drop its requests.
  */
-export function gainsFromLeaving(pod: ServingPod, isOutOfRotation: boolean): boolean {
+export function benefitsFromWithdrawal(pod: ServingPod, isOutOfRotation: boolean): boolean {
     return pod.isReplaceable && (isOutOfRotation || !pod.hasLocalNodePort);
 }
 
@@ -141,7 +141,7 @@ async function withdraw(scope: HostScope, onlyStatic: boolean): Promise<string> 
 async function gainingPods(scope: HostScope, onlyStatic: boolean): Promise<ServingPod[]> {
     const pods = await scope.ports.pods.serving([scope.host.name]);
     const stops = ({ nodeWorkload }: ServingPod): boolean => !onlyStatic || nodeWorkload?.split("/")[1] === "Pod";
-    return pods.filter((pod) => stops(pod) && gainsFromLeaving(pod, leavesIngressRotation(scope)));
+    return pods.filter((pod) => stops(pod) && benefitsFromWithdrawal(pod, leavesIngressRotation(scope)));
 }
 
 /** @throws DeadlineError */

@@ -53,7 +53,7 @@ export async function moveTraffic(scope: HostScope, note: EvictionNote, choose: 
         report: (line) => scope.progress.report(line),
     });
     // In a batch, the other pods may be on nodes that are being drained, too.
-    if (stuck.length > 0 && scope.together.length === 1 && scope.settings.policy !== "force")
+    if (stuck.length > 0 && scope.batch.length === 1 && scope.settings.policy !== "force")
         throw new BlockedError(
             `${scope.action.noun} of ${scope.host.name}`,
             [`${namesOf(stuck)} has a ready pod on another node, but only ${scope.host.name} receives its traffic`],

@@ -28,7 +28,7 @@ export async function requestEviction(
     deadline: () => number,
     evict: (pod: EvictablePod) => Promise<EvictionResult | undefined>,
 ): Promise<string | undefined> {
-    let told = "";
+    let reported = "";
     let extended = 0;
     for (let pause = FIRST_PAUSE_MILLISECONDS; ; pause = Math.min(pause * 1.5, LONGEST_PAUSE_MILLISECONDS)) {
         const result = await evict(pod);
@@ -43,8 +43,8 @@ export async function requestEviction(
         const now = ports.clock.monotonic();
         if (extended === 0 && now > deadline() + AFTER_SLEEP.milliseconds) extended = now + AFTER_SLEEP.milliseconds;
         if (now + pause > Math.max(deadline(), extended)) return why;
-        if (why !== told) progress.report(why);
-        told = why;
+        if (why !== reported) progress.report(why);
+        reported = why;
         await ports.clock.pause(pause);
     }
 }

@@ -105,8 +105,8 @@ function requestRestarts(scope: HostScope, pod: Surged): Promise<void> {
 
 /** Waits for the batch's other cordons, because a new pod on one of those hosts would have to move again. */
 async function awaitOthersCordoned(scope: HostScope): Promise<void> {
-    const { host, together, ports, progress } = scope;
-    const others = together.filter((name) => name !== host.name);
+    const { host, batch, ports, progress } = scope;
+    const others = batch.filter((name) => name !== host.name);
     if (others.length === 0) return;
     try {
         await awaitNonePending(scope, {

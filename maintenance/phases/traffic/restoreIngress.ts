@@ -5,7 +5,7 @@ import { hasNoReadyPod, type MovableIngress } from "../../cluster/services";
 import { failuresOf, verify } from "../verify";
 import { awaitLocalIngress } from "./awaitLocalIngress";
 import { behindBalancers } from "./behindBalancers";
-import { proveIngress } from "./proveIngress";
+import { verifyIngress } from "./verifyIngress";
 
 /**
  * Returns the host to the ingress backends, and waits until every load balancer uses it, if it has an ingress controller. It follows
@@ -23,7 +23,7 @@ export const restoreIngress: Phase<HostScope> = {
         const movable = await awaitLocalIngress(scope);
         const idle = movable.filter(({ backend }) => hasNoReadyPod(movable, { backend, host: host.name }));
         for (const { backend } of idle) progress.report(`${host.name} has no pod of backend ${backend} to verify`);
-        if (idle.length < movable.length) await proveIngress.run(scope);
+        if (idle.length < movable.length) await verifyIngress.run(scope);
         await ports.balancers.setIngress(host.name, "ready");
         await verify(scope, `every load balancer to send requests to ${host.name}`, () =>
             unusedServers(scope, movable),

@@ -8,9 +8,9 @@ import { CONVERGENCE, type EntryPoint } from "./entryPoint";
 export const serviceAddresses: EntryPoint = {
     note: "exclusion-deferred",
 
-    async dependents({ host, together, ports }) {
+    async dependents({ host, batch, ports }) {
         return (await ports.services.loadBalanced())
-            .filter(({ eligible }) => eligible.includes(host.name) && eligible.every((node) => together.includes(node)))
+            .filter(({ eligible }) => eligible.includes(host.name) && eligible.every((node) => batch.includes(node)))
             .map(({ name, localPods }) => ({ name: `Service ${name}`, pods: localPods }));
     },
 

@@ -8,7 +8,7 @@ import { awaitNonePending } from "../awaitNonePending";
 import { awaitLocalIngress } from "./awaitLocalIngress";
 import { leavesIngressRotation } from "./behindBalancers";
 import { type EntryPoint, withdrawOrDefer } from "./entryPoint";
-import { proveIngress } from "./proveIngress";
+import { verifyIngress } from "./verifyIngress";
 
 /** The host's servers in the load balancers' ingress backends. */
 export const ingressRotation: EntryPoint = {
@@ -68,7 +68,7 @@ export const withdrawIngress: Phase<HostScope> = {
         const { host, ports, progress } = scope;
         await awaitLocalIngress(scope);
         try {
-            await proveIngress.run(scope);
+            await verifyIngress.run(scope);
         } catch (error) {
             if (!(error instanceof DeadlineError)) throw error;
             progress.warn(`${error.message}; returning it to ingress rotation anyway`);

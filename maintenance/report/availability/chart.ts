@@ -47,6 +47,6 @@ function states(rows: readonly Row[]): { readonly text: string; readonly start: 
     return rows.flatMap(({ kind, bars }) =>
         bars
             .filter(({ look }) => kind === "cluster" || (kind === "state" && look !== "state on"))
-            .map(({ said, start, end }) => ({ text: said, start, end })),
+            .map(({ label, start, end }) => ({ text: label, start, end })),
     );
 }

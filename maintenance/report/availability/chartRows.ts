@@ -18,7 +18,7 @@ export interface Bar {
     readonly end: number;
     readonly text: string;
     /** The text together with its subject. */
-    readonly said: string;
+    readonly label: string;
     /** The CSS classes for its colour. */
     readonly look: string;
     /** Its track within the row, and the number of tracks. */
@@ -64,14 +64,14 @@ function stateRow({ host, name, spans }: HostState, label: string): Row {
 
 function stateBar({ value, start, end }: ValueSpan, what: string): Bar {
     const look = `state ${stateStyle(value)}`;
-    return { start, end, text: value, said: `${what}: ${value}`, look, track: 0, tracks: 1 };
+    return { start, end, text: value, label: `${what}: ${value}`, look, track: 0, tracks: 1 };
 }
 
 function phaseRow(label: string, spans: readonly PhaseSpan[], colours: ReadonlyMap<string, string>): Row {
     const bars = sideBySide(spans).map(({ host, phase, purpose, state, start, end, track, tracks }) => ({
         ...{ start, end, track, tracks },
         text: phase,
-        said: `${host}: ${phase}, ${state}`,
+        label: `${host}: ${phase}, ${state}`,
         look: `${colours.get(purposeOf({ phase, purpose })) ?? ""} ${state}`,
     }));
     return { label, kind: "host", bars };

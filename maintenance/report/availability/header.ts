@@ -1,8 +1,8 @@
 import type { ProbeReport } from "../../probe/reportShape";
-import { isApiOnly, verdictInWords } from "../runVerdict";
+import { isApiOnly, formatVerdict } from "../runVerdict";
 import { totals } from "../totals";
 import { markup, nothing, type Markup } from "./markup";
-import { countInWords, lengthInWords, plural } from "./words";
+import { formatCount, formatLength, plural } from "./words";
 
 const LOOKS: Readonly<Record<ProbeReport["verdict"], string>> = {
     "within budget": "good",
@@ -16,14 +16,14 @@ export function header(report: ProbeReport): Markup {
     const scope = isApiOnly(report) ? ["Only the API was measured, no application."] : [];
     const reasons = [...scope, ...report.invalid, ...report.exceeded];
     return markup`<header><p class="cluster">Availability of cluster <b>${report.cluster}</b></p>
-<h1><span class="number">${countInWords(failed)}</span> of ${plural(judged, "request")} failed</h1>
-<p class="verdict ${LOOKS[report.verdict]}"><strong>${verdictInWords(report)}</strong> ${period(report)}</p>
+<h1><span class="number">${formatCount(failed)}</span> of ${plural(judged, "request")} failed</h1>
+<p class="verdict ${LOOKS[report.verdict]}"><strong>${formatVerdict(report)}</strong> ${period(report)}</p>
 ${reasons.length === 0 ? nothing : markup`<ul class="reasons">${reasons.map((reason) => markup`<li>${reason}</li>`)}</ul>`}
 <dl class="tiles">${tiles(report).map(({ term, value, note }) => markup`<div><dt>${term}</dt><dd>${value}</dd><dd class="note">${note}</dd></div>`)}</dl></header>`;
 }
 
 function period({ startedAt, endedAt, start, end }: ProbeReport): string {
-    return `${startedAt.slice(0, 10)}, ${startedAt.slice(11, 19)} to ${endedAt.slice(11, 19)} UTC, ${lengthInWords(end - start)}`;
+    return `${startedAt.slice(0, 10)}, ${startedAt.slice(11, 19)} to ${endedAt.slice(11, 19)} UTC, ${formatLength(end - start)}`;
 }
 
 interface Tile {
@@ -42,28 +42,28 @@ function tiles(report: ProbeReport): Tile[] {
     return [
         {
             term: "Longest outage",
-            value: outage === undefined || outage.longestOutage === 0 ? "none" : lengthInWords(outage.longestOutage),
+            value: outage === undefined || outage.longestOutage === 0 ? "none" : formatLength(outage.longestOutage),
             note: outage === undefined || outage.longestOutage === 0 ? "at any target" : `at ${outage.name}`,
         },
         {
             term: "99th percentile",
-            value: slow === undefined ? "-" : lengthInWords(slow.latency.p99),
+            value: slow === undefined ? "-" : formatLength(slow.latency.p99),
             note: slow === undefined ? "" : `slowest target: ${slow.name}`,
         },
-        { term: "Requests a second", value: countInWords(Math.round(rate)), note: "open loop, at planned times" },
+        { term: "Requests a second", value: formatCount(Math.round(rate)), note: "open loop, at planned times" },
         {
             term: "A closed loop would report",
-            value: loop === undefined ? "-" : `${countInWords(loop.failed)} of ${countInWords(loop.requests)}`,
+            value: loop === undefined ? "-" : `${formatCount(loop.failed)} of ${formatCount(loop.requests)}`,
             note: "one request a second, one at a time",
         },
         {
             term: "Prober behind its plan",
-            value: lengthInWords(report.sendLag.max),
-            note: stalled === 0 ? "at most; it never stalled" : `at most; it stalled for ${lengthInWords(stalled)}`,
+            value: formatLength(report.sendLag.max),
+            note: stalled === 0 ? "at most; it never stalled" : `at most; it stalled for ${formatLength(stalled)}`,
         },
         {
             term: "Inconclusive",
-            value: countInWords(totals(report).notJudged),
+            value: formatCount(totals(report).notJudged),
             note: "requests that the prober itself delayed",
         },
     ];

@@ -74,8 +74,8 @@ const WORST: readonly StateStyle[] = ["off", "held", "on", "silent"];
 function onBalancers(values: readonly SourceValue[]): string {
     const worst = values.toSorted((left, right) => rank(left) - rank(right))[0]?.value ?? "";
     const there = values.filter(({ value }) => value === worst).map(({ source }) => source);
-    const told = values.filter(({ value }) => stateStyle(value) !== "silent");
-    return there.length >= told.length ? worst : `${worst} at ${there.join(", ")}`;
+    const reported = values.filter(({ value }) => stateStyle(value) !== "silent");
+    return there.length >= reported.length ? worst : `${worst} at ${there.join(", ")}`;
 }
 
 function rank({ value }: SourceValue): number {

@@ -1,7 +1,7 @@
 import type { Bar, Row } from "./chartRows";
 import { markup, nothing, type Markup } from "./markup";
 import type { TimeScale } from "./timeScale";
-import { clockTime, lengthInWords } from "./words";
+import { clockTime, formatLength } from "./words";
 
 /** Heights in pixels, by how many hosts there are. */
 interface Heights {
@@ -46,6 +46,6 @@ function drawBar(bar: Bar, scale: TimeScale, row: number, kind: Row["kind"]): Ma
     return markup`<svg x="${left}%" width="${Math.max(width, 0.15)}%" y="${gap + track * height}" height="${height}" class="bar ${look}"><title>${titleOf(bar)}</title><rect width="100%" height="100%" rx="3"/>${words === "" ? nothing : markup`<text x="6" y="${height / 2 + 4}">${words}</text>`}</svg>`;
 }
 
-function titleOf({ said, start, end }: Bar): string {
-    return `${said}, ${clockTime(start)}, ${lengthInWords(end - start)}`;
+function titleOf({ label, start, end }: Bar): string {
+    return `${label}, ${clockTime(start)}, ${formatLength(end - start)}`;
 }

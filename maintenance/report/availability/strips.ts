@@ -1,7 +1,7 @@
 import type { ProbeReport, TimelineSeries } from "../../probe/reportShape";
 import { markup, Markup } from "./markup";
 import type { TimeScale } from "./timeScale";
-import { countInWords, elapsed, lengthInWords, plural } from "./words";
+import { formatCount, elapsed, formatLength, plural } from "./words";
 
 const TITLES: Readonly<Record<TimelineSeries["group"], string>> = { ingress: "Ingress", api: "API" };
 
@@ -22,12 +22,12 @@ function strip(series: TimelineSeries, width: number): Markup {
     const most = Math.max(1, ...sent);
     const total = sent.reduce((sum, count) => sum + count, 0);
     const lost = failed.reduce((sum, count) => sum + count, 0);
-    const slowest = lengthInWords(Math.max(0, ...worst));
-    const words = `${TITLES[group]}: ${plural(total, "request")}, ${countInWords(lost)} failed, slowest ${slowest}`;
+    const slowest = formatLength(Math.max(0, ...worst));
+    const words = `${TITLES[group]}: ${plural(total, "request")}, ${formatCount(lost)} failed, slowest ${slowest}`;
     return markup`<div class="row strip"><div class="label"><b>${TITLES[group]}</b><span>latency</span>${SCALE}</div>
 <svg class="plot latency" viewBox="0 0 ${spans} ${HEIGHT}" preserveAspectRatio="none" role="img" aria-label="${words}">
 ${grid(spans)}<path class="worst" d="${area(worst)}"/><path class="median" d="${line(median)}"/></svg></div>
-<div class="row strip"><div class="label"><span>requests per ${lengthInWords(width)}, ${countInWords(most)} at most</span></div>
+<div class="row strip"><div class="label"><span>requests per ${formatLength(width)}, ${formatCount(most)} at most</span></div>
 <svg class="plot rate" viewBox="0 0 ${spans} ${HEIGHT}" preserveAspectRatio="none" aria-hidden="true">
 <path class="sent" d="${columns(sent, most)}"/><path class="failed" d="${columns(failed, most, LEAST)}"/></svg></div>`;
 }

@@ -1,9 +1,9 @@
 import type { ProbeReport, ReportedFailure } from "../../probe/reportShape";
 import { statusCodesText } from "../statusCodesText";
-import { applicationLines, sessionsInWords } from "../applicationWords";
+import { applicationLines, formatSessions } from "../applicationWords";
 import { bursts, tally, type Burst } from "./bursts";
 import { markup, nothing, type Markup } from "./markup";
-import { clockTime, countInWords, elapsed, lengthInWords, plural } from "./words";
+import { clockTime, formatCount, elapsed, formatLength, plural } from "./words";
 
 /** How many requests of one burst are listed. samples.ndjson has all. */
 const LISTED = 50;
@@ -25,19 +25,19 @@ function burstRow({ start, end, failures }: Burst, runStart: number): Markup {
     const listed = failures.slice(0, LISTED).map((failure) => failureItem(failure, runStart));
     const more =
         failures.length > LISTED ? markup`<li>and ${failures.length - LISTED} more in samples.ndjson</li>` : nothing;
-    return markup`<tbody><tr><td><button type="button" data-at="${start}">${elapsed(start - runStart)}</button> <span class="faint">${clockTime(start)}</span></td><td class="n bad">${countInWords(failures.length)}</td><td>${failures.length === 1 ? "-" : lengthInWords(end - start)}</td><td>${words(phases)}</td><td>${words(targets)}</td><td>${words(how)}</td></tr>
+    return markup`<tbody><tr><td><button type="button" data-at="${start}">${elapsed(start - runStart)}</button> <span class="faint">${clockTime(start)}</span></td><td class="n bad">${formatCount(failures.length)}</td><td>${failures.length === 1 ? "-" : formatLength(end - start)}</td><td>${words(phases)}</td><td>${words(targets)}</td><td>${words(how)}</td></tr>
 <tr class="more"><td colspan="6"><details><summary>${plural(failures.length, "request")}</summary><ol>${listed}${more}</ol></details></td></tr></tbody>`;
 }
 
 function failureItem(failure: ReportedFailure, runStart: number): Markup {
     const { planned, end, target, detail, connection } = failure;
-    return markup`<li><b>${((planned - runStart) / 1000).toFixed(2)} s</b> ${target}, ${connection} connection, after ${lengthInWords(end - planned)}: ${howWords(failure)} <span class="faint">${detail}</span></li>`;
+    return markup`<li><b>${((planned - runStart) / 1000).toFixed(2)} s</b> ${target}, ${connection} connection, after ${formatLength(end - planned)}: ${howWords(failure)} <span class="faint">${detail}</span></li>`;
 }
 
 function phaseWords(first: ReportedFailure["phases"][number] | undefined): string {
     if (first === undefined) return "no phase";
     const { host, phase, relation, milliseconds } = first;
-    return relation === "during" ? `${phase} on ${host}` : `${lengthInWords(milliseconds)} after ${phase} on ${host}`;
+    return relation === "during" ? `${phase} on ${host}` : `${formatLength(milliseconds)} after ${phase} on ${host}`;
 }
 
 function howWords({ error, status }: ReportedFailure): string {
@@ -55,7 +55,7 @@ function informative({ targets }: ProbeReport): Markup {
     if (failing.length === 0) return nothing;
     const items = failing.map(
         ({ name, failed, sent, longestOutage }) =>
-            markup`<li>${name}: ${failed} of ${sent}, unavailable for ${lengthInWords(longestOutage)} at most</li>`,
+            markup`<li>${name}: ${failed} of ${sent}, unavailable for ${formatLength(longestOutage)} at most</li>`,
     );
     return markup`<details><summary>Servers probed directly, which the error budget excludes</summary><ul>${items}</ul></details>`;
 }
@@ -82,18 +82,18 @@ export function targetTable({ targets }: ProbeReport): Markup {
     );
     const rows = targets.map(({ latency, ...target }) => {
         const cells = [
-            countInWords(target.planned),
-            countInWords(target.sent),
-            countInWords(target.failed),
-            target.longestOutage === 0 ? "-" : lengthInWords(target.longestOutage),
-            ...[latency.p50, latency.p95, latency.p99, latency.max].map(lengthInWords),
-            countInWords(target.retriedOnFreshConnection),
-            countInWords(target.notJudged),
+            formatCount(target.planned),
+            formatCount(target.sent),
+            formatCount(target.failed),
+            target.longestOutage === 0 ? "-" : formatLength(target.longestOutage),
+            ...[latency.p50, latency.p95, latency.p99, latency.max].map(formatLength),
+            formatCount(target.retriedOnFreshConnection),
+            formatCount(target.notJudged),
         ].map((cell) => markup`<td class="n">${cell}</td>`);
         const look = target.counted ? (target.failed > 0 ? "failing" : "") : "uncounted";
         return markup`<tr class="${look}"><th scope="row">${target.name}</th><td>${target.protocol}</td>${cells}<td>${statusCodesText(target)}</td></tr>`;
     });
-    const notes = [...applicationLines(targets), sessionsInWords(targets) ?? []].flat();
+    const notes = [...applicationLines(targets), formatSessions(targets) ?? []].flat();
     return markup`<section aria-labelledby="requests"><h2 id="requests">Requests</h2><div class="scroll"><table><thead><tr>${heads}<th scope="col">Status codes</th></tr></thead><tbody>${rows}</tbody></table></div>
 ${notes.map((note) => markup`<p>${note}</p>`)}<p class="faint">Latency counts from the planned time and includes failures. "Sent again": a keep-alive connection had been closed, or an HTTP/2 stream refused, and the request went over a fresh one, as every HTTP client does. "Inconclusive": the prober itself stalled. Targets in grey are servers probed directly and do not count.</p></section>`;
 }
@@ -103,7 +103,7 @@ export function phaseTable({ phases, start }: ProbeReport): Markup {
     if (phases.length === 0) return nothing;
     const rows = phases.map(
         (span) =>
-            markup`<tr><td>${elapsed(span.start - start)}</td><td>${span.host}</td><td>${span.phase}</td><td class="n">${lengthInWords(span.end - span.start)}</td><td>${span.state}</td></tr>`,
+            markup`<tr><td>${elapsed(span.start - start)}</td><td>${span.host}</td><td>${span.phase}</td><td class="n">${formatLength(span.end - span.start)}</td><td>${span.state}</td></tr>`,
     );
     return markup`<details><summary>All ${phases.length} phases as a table</summary><div class="scroll"><table><thead><tr><th scope="col">Start</th><th scope="col">Host</th><th scope="col">Phase</th><th scope="col" class="n">Length</th><th scope="col">State</th></tr></thead><tbody>${rows}</tbody></table></div></details>`;
 }

@@ -1,5 +1,5 @@
 /** A readable duration: `840 ms`, `2.5 s`, `4 min 30 s`, `2 h 5 min`. */
-export function lengthInWords(milliseconds: number): string {
+export function formatLength(milliseconds: number): string {
     if (milliseconds < 10) return `${Math.round(milliseconds * 10) / 10} ms`;
     if (milliseconds < 1000) return `${Math.round(milliseconds)} ms`;
     if (milliseconds < 60_000) return `${Math.round(milliseconds / 100) / 10} s`;
@@ -10,13 +10,13 @@ export function lengthInWords(milliseconds: number): string {
 }
 
 /** A count with thousands separators. */
-export function countInWords(count: number): string {
+export function formatCount(count: number): string {
     return count.toLocaleString("en-US");
 }
 
 /** `1 request`, `2 requests`. */
 export function plural(count: number, noun: string): string {
-    return `${countInWords(count)} ${noun}${count === 1 ? "" : "s"}`;
+    return `${formatCount(count)} ${noun}${count === 1 ? "" : "s"}`;
 }
 
 /** Time of day in UTC, to the second. */

@@ -92,7 +92,7 @@ describe("a fault that a run has caused", () => {
         const { world, ports } = cluster;
         world.inventory = { ...world.inventory, network: { ...world.inventory.network, mode: "none" } };
         ports.hosts.reachable = async () => ({ pods: [], silentNodes: ["w3"], dns: true });
-        ports.hosts.podNetworkProof = () => Promise.reject(new Error("no route"));
+        ports.hosts.podNetworkCheck = () => Promise.reject(new Error("no route"));
         await reboot({}, 1, [1, 0, 0]);
         cleanUpByHand();
         await reboot({ dryRun: true }, 0, [1, 0, 0]);

@@ -89,7 +89,7 @@ export class ClusterBehindNodePort extends ClusterWithService {
                 this.sendRequests();
             },
         });
-        this.ports.hosts.ingressProof = async (host) => {
+        this.ports.hosts.ingressCheck = async (host) => {
             if (this.responds(host) && this.stateOf(host) !== "ready") this.verified.add(host);
             return { passed: true, seen: "" };
         };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
-import { closedIngress, ingressProof } from "../../../maintenance/adapters/proofs/ingressProof";
+import { closedIngress, ingressCheck } from "../../../maintenance/adapters/proofs/ingressCheck";
 import { balancerServers } from "../../../maintenance/checks/balancerServers";
 import { unservedBackends } from "../../../maintenance/endpoints/unserved";
 import { LOCAL_SHELL } from "../../unit/maintenance/adapters/proofs/ingressProxies";
@@ -25,7 +25,7 @@ describe("ingress servers of an existing cluster that are down before a run", fu
         const isListed = ({ purpose, host }) => purpose === "api" || listed.includes(host);
         cluster.ports.balancers.observe = async () =>
             (await observe()).map((view) => ({ ...view, servers: view.servers.filter(isListed) }));
-        cluster.ports.hosts.ingressProof = async (host, down = []) => ({
+        cluster.ports.hosts.ingressCheck = async (host, down = []) => ({
             passed:
                 (cluster.responds(host) && !cluster.firewalled.includes(host)) ||
                 down.some((server) => server.host === host),
@@ -48,7 +48,7 @@ describe("ingress servers of an existing cluster that are down before a run", fu
         const view = {
             inventory: cluster.world.inventory,
             balancers: await cluster.ports.balancers.observe(),
-            going: [],
+            goingDown: [],
         };
         assert.deepEqual([...new Set(balancerServers.findings(view).map(({ severity }) => severity))], ["warning"]);
     });
@@ -108,8 +108,8 @@ describe("ingress servers of an existing cluster that are down before a run", fu
         const down = await closedIngress(LOCAL_SHELL, options.inventory);
         server.close();
         assert.deepEqual(down, [{ backend: "web", host: "w2" }]);
-        assert.equal((await ingressProof(LOCAL_SHELL, { ...options, down }, "w2")).passed, true);
-        assert.equal((await ingressProof(LOCAL_SHELL, { ...options, down }, "w1")).passed, false);
+        assert.equal((await ingressCheck(LOCAL_SHELL, { ...options, down }, "w2")).passed, true);
+        assert.equal((await ingressCheck(LOCAL_SHELL, { ...options, down }, "w1")).passed, false);
         const dead = servers.map(({ name }) => ({ backend: "web", name, operational: "down" }));
         assert.deepEqual(unservedBackends(balancer, dead, down), ["no server of web is up"]);
         assert.deepEqual(unservedBackends(balancer, dead.slice(1), down), []);

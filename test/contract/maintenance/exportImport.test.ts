@@ -76,7 +76,7 @@ describe("quorate export and import", function () {
         readdirSync(folder(), { recursive: true, encoding: "utf8" })
             .filter((name) => /\/.*\/.*\.yaml$/.test(name))
             .sort();
-    const wishes = ({ objects }: ObjectApi) => [...objects].sort().map(([, object]) => declared(object));
+    const choices = ({ objects }: ObjectApi) => [...objects].sort().map(([, object]) => declared(object));
 
     it("copy the same objects into an empty cluster, and change nothing the second time", async () => {
         const { code, out, err } = await exported({ secrets: true });
@@ -87,7 +87,7 @@ describe("quorate export and import", function () {
         const first = await imported();
         assert.deepEqual([first.code, first.out.split("\n").at(-2)], [EXIT.ok, "8 created"]);
         from.objects.delete("/api/v1/namespaces/shop/events/e");
-        assert.deepEqual(wishes(to), wishes(from));
+        assert.deepEqual(choices(to), choices(from));
         const second = await imported();
         assert.deepEqual([second.code, second.out], [EXIT.ok, "8 unchanged\n"]);
     });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ingressProof } from "../../../maintenance/adapters/proofs/ingressProof";
+import { ingressCheck } from "../../../maintenance/adapters/proofs/ingressCheck";
 import { continueRun } from "../../../maintenance/cli/commands/runResume";
 import { REBOOT_W1 } from "../../unit/maintenance/actions/reboot/sampleRebootOptions";
 import { WORKERS } from "./clusterInUse";
@@ -56,7 +56,11 @@ describe("external traffic during a drain", function () {
 
         it("with --strict, drains no node whose pod network could not be verified afterwards", async () => {
             const pods = cluster.deploy(WORKERS);
-            cluster.ports.hosts.podNetworkProof = async () => ({ passed: true, seen: "", doubt: "no probe pod" });
+            cluster.ports.hosts.podNetworkCheck = async () => ({
+                passed: true,
+                seen: "",
+                whyInconclusive: "no probe pod",
+            });
             const refusal = await reboot({ host: ["w1"], strict: true }, 4, [0, 0, 0]);
             assert.match(refusal, /no probe pod[^]*without --strict/);
             assert.deepEqual(cluster.endpoints(), pods);
@@ -132,7 +136,7 @@ describe("external traffic during a drain", function () {
         it("aborts a run that stopped after the reboot", async () => {
             cluster.deploy(WORKERS);
             let passed = false;
-            cluster.ports.hosts.podNetworkProof = async () => ({
+            cluster.ports.hosts.podNetworkCheck = async () => ({
                 passed: passed || cluster.boots()[0] === 0,
                 seen: "no route",
             });
@@ -161,7 +165,7 @@ describe("external traffic during a drain", function () {
                 let script = "";
                 const exec = async (_, command) => ((script = command), { code: 0, stdout: "", stderr: "" });
                 const options = { inventory: cluster.world.inventory, api: cluster.server.api };
-                const { passed } = await ingressProof({ exec }, options, host);
+                const { passed } = await ingressCheck({ exec }, options, host);
                 return [passed, ...(/prove \S+\.(\d+):\S+ \S+\.(\d+):/.exec(script)?.slice(1) ?? [])];
             }
             assert.deepEqual(await probed("w1"), [true]);

@@ -63,9 +63,9 @@ describe("querying a large cluster over the Kubernetes API", () => {
     it("reads no pods for the state of nodes, and then assumes no free capacity", async () => {
         const nodes = openNodeControl(server.api);
         const [found] = await nodes.list({ withRequests: false });
-        assert.deepEqual([found?.requested, found?.podRoom], [{ cpu: Infinity, memory: Infinity }, 0]);
+        assert.deepEqual([found?.requested, found?.freePodSlots], [{ cpu: Infinity, memory: Infinity }, 0]);
         assert.deepEqual(questions(), ["nodes all"]);
         const [asked] = await nodes.list();
-        assert.deepEqual([asked?.requested, asked?.podRoom], [{ cpu: 3000, memory: 0 }, 5]);
+        assert.deepEqual([asked?.requested, asked?.freePodSlots], [{ cpu: 3000, memory: 0 }, 5]);
     });
 });

@@ -15,7 +15,7 @@ describe("reasons why a pod cannot be moved, derived from API objects", () => {
                 return query.has("fieldSelector") ? onlyFirst(answer) : answer;
             });
             const found = await openPodControl(server.api).obstacles(["w1"]);
-            const words = found.map(({ isLasting, why, next }) => `${isLasting ? "! " : ""}${why}: ${next}`);
+            const words = found.map(({ isPermanent, why, next }) => `${isPermanent ? "! " : ""}${why}: ${next}`);
             assert.equal(words.length, expected.length, words.join("\n"));
             expected.forEach((pattern, index) => assert.match(words[index] ?? "", pattern));
             assert.ok(found.every((one) => one.pod === "shop/web-1" && one.node === "w1"));

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { HaCluster } from "../../../components/cluster/haCluster";
 import { type ClusterConfigInput, hostsWithRole } from "../../../model/clusterConfig";
 import { hostTexts } from "../../../policies/graph/commands";
-import { foundingMembers, shutdownDelay } from "../../../policies/graph/controlPlane";
+import { initialMembers, shutdownDelay } from "../../../policies/graph/controlPlane";
 import { detectionTime } from "../../../policies/graph/haproxy";
 import type { GraphResource } from "../../../policies/graph/resource";
 import type { Value } from "../../../policies/graph/value";
@@ -73,7 +73,7 @@ describe("policy rules on quorate's own cluster", () => {
 
             it("read the etcd members, load balancer backends and timings from the hosts' scripts", () => {
                 const texts = resources.flatMap(hostTexts);
-                const members = texts.map(foundingMembers).filter((names) => names.length > 0);
+                const members = texts.map(initialMembers).filter((names) => names.length > 0);
                 const delays = texts.map(shutdownDelay).filter((delay) => delay !== undefined);
                 const backends = apiBackends(resources);
                 assert.deepEqual(members, [["cp1", "cp2", "cp3"]]);

@@ -3,7 +3,7 @@ import { type ClusterConfig, type HostConfig, etcdHosts } from "../../../model/c
 import type { Remote } from "../../../maintenance/adapters/ssh/remote";
 import type { ClusterInventory } from "../../../model/inventory";
 import { memberOn } from "../../../steps/cluster/inventory";
-import { renderEtcdFound, renderEtcdIdentity, renderEtcdTurn } from "../../../steps/etcd/etcdHostScripts";
+import { renderEtcdBootstrap, renderEtcdIdentity, renderEtcdRollingUpdate } from "../../../steps/etcd/etcdHostScripts";
 import { type HostScript, renderHostScript } from "../../../steps/hostScript";
 import { inventoryWithExternalEtcd } from "../../fakes/sampleCluster";
 import { testAuthority } from "../../fakes/testCertificates";
@@ -72,14 +72,14 @@ export class ExternalMembers {
     found(config: ClusterConfig, founding: string): readonly Finished[] {
         return etcdHosts(config).map((host) => {
             this.run(host, renderEtcdIdentity(), this.handedOut(founding));
-            return this.run(host, renderEtcdFound(config, host));
+            return this.run(host, renderEtcdBootstrap(config, host));
         });
     }
 
     /** Runs each host's member step, with short waits. */
     turns(config: ClusterConfig): readonly Finished[] {
         return etcdHosts(config).map((host) => {
-            const turn = renderEtcdTurn(config, host);
+            const turn = renderEtcdRollingUpdate(config, host);
             return this.run(host, { ...turn, settings: { ...turn.settings, patience: 2, settling: 20 } });
         });
     }

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
 import { until } from "../../../lab/wait";
-import { ingressTargets } from "../../../maintenance/adapters/proofs/ingressProof";
+import { ingressTargets } from "../../../maintenance/adapters/proofs/ingressCheck";
 import { parseInventory } from "../../../model/inventory";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { END_SESSIONS, endSessionsFile } from "../../../steps/loadBalancer/endSessions";

@@ -11,14 +11,14 @@ const WRITER = ["node", ...TYPESCRIPT, path.join(__dirname, "../apiWriter.ts")];
 export function led(lab: ClusterLab): void {
     it("loses no write while etcd's leadership moves between the control planes", async () => {
         await kubectlOk(lab, "create", "namespace", "written");
-        const going = path.join(lab.state, "written");
-        writeFileSync(going, "");
-        const writing = lab.inNamespace([...WRITER, lab.kubeconfig, "written", going]);
+        const flagFile = path.join(lab.state, "written");
+        writeFileSync(flagFile, "");
+        const writing = lab.inNamespace([...WRITER, lab.kubeconfig, "written", flagFile]);
         try {
             await until({
                 what: "the writers to begin",
                 deadlineMs: 120_000,
-                observe: () => existsSync(`${going}.begun`),
+                observe: () => existsSync(`${flagFile}.begun`),
                 satisfied: (begun) => begun,
                 describe: () => "they have not",
             });
@@ -26,12 +26,12 @@ export function led(lab: ClusterLab): void {
                 const { status, stderr } = await lab.quorate("etcd", "move-leader", host, "--yes");
                 assert.equal(status, 0, stderr);
             }
-            rmSync(going);
+            rmSync(flagFile);
             const { stdout } = await writing;
             console.log(`      writes by answer: ${stdout}`);
             assert.match(stdout, /^\{"200":\d{3,}\}$/);
         } finally {
-            rmSync(going, { force: true });
+            rmSync(flagFile, { force: true });
             process.stderr.write((await writing).stderr);
             await kubectlOk(lab, "delete", "namespace", "written", "--wait=false");
         }

@@ -6,7 +6,7 @@ import { applicationHost } from "../../../lab/cluster/workloadsConfig";
 import { labCaPath } from "../../../lab/cluster/tls";
 import { findHost, labNetwork } from "../../../lab/topology";
 import { until } from "../../../lab/wait";
-import { ingressTargets } from "../../../maintenance/adapters/proofs/ingressProof";
+import { ingressTargets } from "../../../maintenance/adapters/proofs/ingressCheck";
 import { parseInventory } from "../../../model/inventory";
 import { ingressScript } from "../../../steps/proofs/ingressScripts";
 import { shellQuote } from "../../../steps/shellQuote";

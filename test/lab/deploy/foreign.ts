@@ -34,9 +34,9 @@ export class Offer {
         const { status, stdout, stderr } = await this.lab.pulumi("up", ...options);
         const said = stderr + stdout;
         assert.notEqual(status, 0, said);
-        for (const { name, objections } of FOREIGN) {
+        for (const { name, blockers } of FOREIGN) {
             const told = refusalOf(name, said);
-            for (const objection of objections) assert.match(told, objection, `${name} in:\n${said}`);
+            for (const finding of blockers) assert.match(told, finding, `${name} in:\n${said}`);
         }
         await this.untouched();
     }

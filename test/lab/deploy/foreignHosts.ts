@@ -7,7 +7,7 @@ export interface ForeignHost {
     /** The script that sets the host up, as root. */
     readonly made: string;
     /** The findings that the refusal must report, all at once. */
-    readonly objections: readonly RegExp[];
+    readonly blockers: readonly RegExp[];
 }
 
 const listening = (port: number) =>
@@ -37,7 +37,7 @@ export const FOREIGN: readonly ForeignHost[] = [
         name: "w4",
         made: `${NODE}${CONTAINER}echo 'kind: Pod' >/etc/kubernetes/manifests/theirs.yaml
 ${listening(10250)}`,
-        objections: [...OF_NODE, /manifests/, /container/i, /10250/],
+        blockers: [...OF_NODE, /manifests/, /container/i, /10250/],
     },
     {
         name: "cp4",
@@ -45,10 +45,10 @@ ${listening(10250)}`,
 echo 'kind: Pod' >/etc/kubernetes/manifests/etcd.yaml
 ${listening(10250)}
 ${listening(2379)}`,
-        objections: [...OF_NODE, /manifests/, /\/etc\/kubernetes\/pki/, /\/var\/lib\/etcd/, /10250/, /2379/],
+        blockers: [...OF_NODE, /manifests/, /\/etc\/kubernetes\/pki/, /\/var\/lib\/etcd/, /10250/, /2379/],
     },
-    { name: "cp5", made: `set -eu\n${ETCD_DATA}`, objections: [/\/var\/lib\/etcd/] },
-    { name: "lb3", made: `${NODE}${listening(8404)}`, objections: [/kubelet\.conf/, /8404/] },
+    { name: "cp5", made: `set -eu\n${ETCD_DATA}`, blockers: [/\/var\/lib\/etcd/] },
+    { name: "lb3", made: `${NODE}${listening(8404)}`, blockers: [/kubelet\.conf/, /8404/] },
 ];
 
 /** Sets up all these hosts, which must be running. */

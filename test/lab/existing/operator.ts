@@ -86,7 +86,7 @@ export class Operator {
     }
 
     quorate(...words: readonly string[]): Promise<Finished> {
-        return this.lab.inNamespace(this.quorateWords(words));
+        return this.lab.inNamespace(this.quorateArguments(words));
     }
 
     /** Runs a command that must succeed. */
@@ -97,14 +97,14 @@ export class Operator {
     }
 
     startQuorate(...words: readonly string[]): ChildProcess {
-        return this.lab.startProgram(...this.quorateWords(words));
+        return this.lab.startProgram(...this.quorateArguments(words));
     }
 
     async awaitHealthy(): Promise<void> {
         await untilPrinted("a healthy cluster", 300_000, () => this.quorate("status"), /./);
     }
 
-    private quorateWords(words: readonly string[]): string[] {
+    private quorateArguments(words: readonly string[]): string[] {
         return this.words("node_modules/.bin/quorate", ...words, "--cluster", FILE);
     }
 

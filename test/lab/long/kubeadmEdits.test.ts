@@ -150,7 +150,7 @@ describe("the upgrade of a control plane that the real kubeadm has created", fun
             "kube-controller-manager.yaml --bind-address",
             "config.yaml maxPods",
         ]);
-        assert.deepEqual([preview.objections, preview.warnings, preview.images.length], [[], [], 4]);
+        assert.deepEqual([preview.blockers, preview.warnings, preview.images.length], [[], [], 4]);
         const tags = await kubeadm.imageTags(CP, TO);
         assert.match(`${tags["kube-proxy"]} ${tags.etcd} ${tags.coredns}`, new RegExp(`^v${TO} 3\\S+-0 v1\\S+$`));
         assert.equal(await files(), before);

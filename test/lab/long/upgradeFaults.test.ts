@@ -74,13 +74,13 @@ describe("an upgrade with faults", function () {
         const { status, stderr } = await lab.quorate("upgrade", "--no-probe");
         console.log(stderr);
         assert.equal(status, 4);
-        for (const objection of [
+        for (const finding of [
             /kubelet on w2 is damaged/,
             /w3 lacks the image/,
             /orphan\.example\.org/,
             /--no-snapshot/,
         ])
-            assert.match(stderr, objection);
+            assert.match(stderr, finding);
         await unchanged(lab, before);
 
         await lab.on("cp1", `${KUBECTL} delete validatingwebhookconfiguration orphan`);

@@ -42,7 +42,7 @@ export class MachinesLab extends ClusterLab {
     }
 
     /** Reads the stack instead of a file of outputs. */
-    protected override quorateWords(words: readonly string[]): string[] {
+    protected override quorateArguments(words: readonly string[]): string[] {
         const stack = ["--stack", this.stack, "--cwd", __dirname];
         const identity = ["--identity", path.join(this.state, "keys/id_ed25519")];
         return ["node", "dist/maintenance/cli/main.js", ...words, ...stack, ...identity];

@@ -121,7 +121,7 @@ describe("a healthy cluster", () => {
         avoided: false,
         reserved: false,
     };
-    const view = { ...node, bootId: "", allocatable: resources, requested: resources, podRoom: 0 };
+    const view = { ...node, bootId: "", allocatable: resources, requested: resources, freePodSlots: 0 };
 
     it("has nodes that are Ready and uncordoned", () => {
         assert.deepEqual(missingOfNode(view), []);

@@ -47,7 +47,7 @@ class SharedClock implements Clock {
 export class HandHosts implements HandPorts {
     readonly done: string[] = [];
     readonly clock = new SharedClock();
-    readonly patientClock = this.clock;
+    readonly uninterruptibleClock = this.clock;
     private readonly ordered = new Map<string, number>();
     private failuresLeft: number;
 
@@ -96,7 +96,7 @@ export class HandHosts implements HandPorts {
                 bootId: isBack ? "second" : "first",
                 allocatable: nothing,
                 requested: nothing,
-                podRoom: 0,
+                freePodSlots: 0,
             });
         },
     };

@@ -108,7 +108,7 @@ describe("a manual reboot loop", () => {
                 reboot: (host) => hosts.hosts.reboot(host).finally(() => stop.abort()),
             },
             clock: abortableClock(stop.signal),
-            patientClock: hosts.clock,
+            uninterruptibleClock: hosts.clock,
         };
         const log = recordingLog(hosts.clock);
         await assert.rejects(handLoop(loop("a", ["w1"]), ports, log), { name: "AbortError" });

@@ -135,7 +135,7 @@ describe("the version of a stored format", () => {
             it(`stops every change, and is not mistaken for an unreachable host, when the host lock is ${what}`, async () => {
                 host().write("/var/lib/quorate/restore", text);
                 const control = openRestoreControl(remote(), { inventory, clock, timeout });
-                const read = async (name: string) => (await control.traces(name)).claim;
+                const read = async (name: string) => (await control.storedState(name)).claim;
                 await assert.rejects(refuseHostLock(["cp2", "cp1"], read), refused);
                 await assert.rejects(
                     runJob(defragJob(sshCluster(remote(), inventory), { force: true }), { takeOver: true }),
@@ -162,7 +162,7 @@ describe("the version of a stored format", () => {
                 assert.equal(code, 1);
             }
             assert.deepEqual(contents(host()), before);
-            const looks = { traces: openHostTeardown(remote()).traces, whyUnready: async () => "" };
+            const looks = { storedState: openHostTeardown(remote()).storedState, whyUnready: async () => "" };
             const progress = { report: () => undefined, warn: () => undefined };
             await assert.rejects(
                 awaitServing({ controlPlanes: [cp1] }, looks, { clock, progress }, () => true),

@@ -10,7 +10,7 @@ import { activePause } from "../../../maintenance/cluster/unattended";
 import { takeLocalLock } from "../../../maintenance/engine/lock/localLock";
 import { OwnRuns } from "../../../maintenance/engine/unattended/ownRuns";
 import { LOCAL_PODS_NOTE } from "../../../maintenance/phases/node/localPodsNote";
-import { REACHABLE_NOTE } from "../../../maintenance/phases/node/proveNetwork";
+import { REACHABLE_NOTE } from "../../../maintenance/phases/node/verifyNetwork";
 import { parseWorkloads, WORKLOADS_NOTE } from "../../../maintenance/phases/workloadRecord";
 import { rollBackScript, showProgressScript } from "../../../steps/kubeadmUpgrade/upgradeScripts";
 import { sampleInventory } from "../../fakes/sampleCluster";

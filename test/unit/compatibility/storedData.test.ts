@@ -189,7 +189,9 @@ describe("what the released version stored", () => {
                 renderHostScript({ step: "test", body: "", bringsLibrary: true }, { cluster: "lab", host: "cp1" }),
             );
             assert.equal(step.code, 0, step.stderr);
-            assert.deepEqual(ownership(cp1, await openHostTeardown(remote()).traces(cp1), cluster), { kind: "ours" });
+            assert.deepEqual(ownership(cp1, await openHostTeardown(remote()).storedState(cp1), cluster), {
+                kind: "ours",
+            });
         });
 
         it("is removed by a reset, with the files that it lists", () => {
@@ -211,7 +213,7 @@ describe("what the released version stored", () => {
 
         it("is read, taken over and released: the host lock", async () => {
             const stored = releasedJson("host/restore");
-            const { claim } = await control().traces("cp1");
+            const { claim } = await control().storedState("cp1");
             assert.deepEqual(claim, stored);
             assert.equal(lockedCommand(claim!), `quorate restore ${stored.snapshot}`);
             assert.equal(parseHolder(claim!.holder)?.runId, `restore-${stored.id}`);

@@ -15,12 +15,12 @@ import { renderNodes } from "../../../steps/cluster/nodesScript";
 import { renderVerify } from "../../../steps/cluster/verifyScript";
 import { renderImages, renderRuntime } from "../../../steps/containerRuntime/runtimeScript";
 import {
-    renderFound,
+    renderBootstrap,
     renderInitialise,
     renderMember,
     renderPki,
 } from "../../../steps/controlPlane/controlPlaneScripts";
-import { renderEtcdFound, renderEtcdTurn } from "../../../steps/etcd/etcdHostScripts";
+import { renderEtcdBootstrap, renderEtcdRollingUpdate } from "../../../steps/etcd/etcdHostScripts";
 import { renderAccept } from "../../../steps/host/acceptScript";
 import { renderPrepare } from "../../../steps/host/prepareScript";
 import type { HostScript } from "../../../steps/hostScript";
@@ -93,12 +93,12 @@ export const CLUSTER_STEPS: Readonly<Record<string, Render>> = {
     "kube-proxy's server": renderProxyServer,
     "kube-proxy's former server": renderFormerProxyServer,
     "end of the local balancer": renderEndLocalBalancer,
-    "founding of external etcd": firstAs("etcd", (host, config) => renderEtcdFound(config, host)),
+    "founding of external etcd": firstAs("etcd", (host, config) => renderEtcdBootstrap(config, host)),
     "membership of external etcd": firstAs("etcd", (host, config) =>
-        renderEtcdTurn({ ...config, etcd: { ...config.etcd, topology: "external" } }, host),
+        renderEtcdRollingUpdate({ ...config, etcd: { ...config.etcd, topology: "external" } }, host),
     ),
     pki: (config) => renderPki(config, one(config, "control-plane")),
-    founding: (config) => renderFound(config, one(config, "control-plane")),
+    founding: (config) => renderBootstrap(config, one(config, "control-plane")),
     membership: (config) => renderMember(config, one(config, "control-plane")),
     initialisation: (config) => renderInitialise(config, one(config, "control-plane")),
     join: (config) => renderWorkerJoin(config, one(config, "worker"), poolOf(config, one(config, "worker"))),

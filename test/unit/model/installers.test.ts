@@ -48,7 +48,7 @@ describe("advice on another installer's cluster", () => {
             const inventory = { ...sampleInventory(), installer, outOfService: ["w1"], balancerHook };
             const health = [{ check: { name: "ceph" }, object: "CephCluster a", failure: "is degraded" }];
             return {
-                findings: evaluate([outOfService, healthChecks], { inventory, health, going: [] }).map(
+                findings: evaluate([outOfService, healthChecks], { inventory, health, goingDown: [] }).map(
                     ({ next }) => next,
                 ),
                 refuse: () => refuseMissingHook("reboot", inventory),

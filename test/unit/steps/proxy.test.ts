@@ -3,7 +3,7 @@ import path from "node:path";
 import type { ClusterConfigInput } from "../../../model/clusterConfig";
 import { renderInstall } from "../../../steps/release/installScript";
 import { renderRuntime } from "../../../steps/containerRuntime/runtimeScript";
-import { renderFound, renderMember } from "../../../steps/controlPlane/controlPlaneScripts";
+import { renderBootstrap, renderMember } from "../../../steps/controlPlane/controlPlaneScripts";
 import { renderPrepare } from "../../../steps/host/prepareScript";
 import { proxyDropInPath, proxyEnvironment } from "../../../steps/proxy";
 import { problemsOf } from "../model/refusals";
@@ -40,7 +40,9 @@ describe("the site's proxy", () => {
         const [cp1] = configWith().hosts.filter(({ role }) => role === "control-plane");
         assert.ok(cp1);
         const configured = (change?: (input: ClusterConfigInput) => void) =>
-            [renderFound, renderMember].map((render) => render(configWith(change), cp1).settings?.["configuration"]);
+            [renderBootstrap, renderMember].map(
+                (render) => render(configWith(change), cp1).settings?.["configuration"],
+            );
         assert.notDeepEqual(configured(proxied), configured());
         assert.deepEqual(
             configured((input) => (input.proxy = {})),
@@ -99,7 +101,7 @@ describe("with_proxy", () => {
         for (const script of [
             renderPrepare(cp1, config),
             renderInstall("control-plane", config),
-            renderFound(config, cp1),
+            renderBootstrap(config, cp1),
             renderMember(config, cp1),
         ]) {
             assert.deepEqual(script.settings?.["proxy"], ENVIRONMENT, script.step);

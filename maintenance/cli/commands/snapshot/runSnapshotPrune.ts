@@ -21,14 +21,14 @@ export async function pruneSnapshots(
     const contents = await snapshots.contents();
     const skipped = contents.filter((found) => !mayPrune(found));
     const unread = skipped.flatMap((found) => unreadIn(found).map((why) => `${found.place.name}: ${why}`));
-    const judged = [];
+    const results = [];
     for (const { place } of contents.filter(mayPrune)) {
-        const judgements = await snapshots.judged(place);
+        const decisions = await snapshots.retentionDecisions(place);
         if (!options.dryRun) await snapshots.prune(place);
-        judged.push(...judgements.map((judgement) => ({ place: place.name, ...judgement })));
+        results.push(...decisions.map((decision) => ({ place: place.name, ...decision })));
     }
     const remove = options.dryRun ? "would remove" : "removed";
-    const lines = judged
+    const lines = results
         .filter(({ decision }) => options.dryRun || decision === "remove")
         .map(
             ({ place, decision, name, why }) =>
@@ -36,7 +36,7 @@ export async function pruneSnapshots(
         );
     const format = dataFormat(options);
     const text = lines.length === 0 ? "nothing to remove\n" : lines.join("");
-    io.stdout.write(format === undefined ? text : dataText({ snapshots: judged, unread }, format));
+    io.stdout.write(format === undefined ? text : dataText({ snapshots: results, unread }, format));
     unread.forEach((line) => io.stderr.write(`quorate: not pruned: ${line}\n`));
     const places = skipped.map(({ place }) => place.name);
     return (await areAllDrained(cluster, places)) ? EXIT.ok : EXIT.unhealthy;

@@ -35,7 +35,7 @@ export async function pullSnapshot(
     const partial = `${file}.part`;
     await mkdir(options.to, { recursive: true });
     try {
-        await withProgress(io, (tell) => fetch(snapshots, place, snapshot, { partial, tell }));
+        await withProgress(io, (report) => fetch(snapshots, place, snapshot, { partial, report }));
         // Write the manifest first, so that a snapshot file never exists without one.
         await writeFile(path.join(options.to, `${snapshot.name}.json`), `${JSON.stringify(snapshot)}\n`);
         await rename(partial, file);
@@ -49,14 +49,14 @@ export async function pullSnapshot(
 
 interface Target {
     readonly partial: string;
-    readonly tell: ProgressLine["tell"];
+    readonly report: ProgressLine["report"];
 }
 
 async function fetch(
     snapshots: Snapshots,
     place: SnapshotPlace,
     snapshot: SnapshotManifest,
-    { partial, tell }: Target,
+    { partial, report }: Target,
 ): Promise<void> {
     const begun = systemClock.monotonic();
     const hash = createHash("sha256");
@@ -70,7 +70,7 @@ async function fetch(
             await handle.writeFile(part);
             const seconds = Math.max(systemClock.monotonic() - begun, 1) / 1000;
             const [done, whole] = [(offset + bytes) / MEBI, snapshot.bytes / MEBI];
-            tell(
+            report(
                 `downloading the snapshot: ${done.toFixed(1)} of ${whole.toFixed(1)} MiB, ${(done / seconds).toFixed(1)} MiB/s`,
             );
         }

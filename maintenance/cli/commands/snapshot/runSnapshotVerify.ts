@@ -7,7 +7,7 @@ import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
 import { withProgress } from "../../../report/progressLine";
 import { dataText } from "../../../report/dataText";
-import { snapshotProof, type Copy, type Opened } from "../../../report/snapshotProof";
+import { snapshotVerificationText, type Copy, type Opened } from "../../../report/snapshotVerification";
 import { errorLine } from "../../../base/errorLine";
 import { findSnapshot, type SnapshotCluster, snapshotProblems } from "../../../cluster/findSnapshot";
 import { withSnapshots } from "../../hostsOfCluster";
@@ -40,9 +40,9 @@ export async function verifySnapshot(
         identities === undefined || whole === undefined
             ? undefined
             : await open(cluster, whole, snapshot, { identities, deep: options.deep }, io);
-    const proof = { name: snapshot.name, sha256: snapshot.sha256, copies, ...(opened && { opened }) };
+    const verification = { name: snapshot.name, sha256: snapshot.sha256, copies, ...(opened && { opened }) };
     const format = dataFormat(options);
-    io.stdout.write(format === undefined ? snapshotProof(proof) : dataText(proof, format));
+    io.stdout.write(format === undefined ? snapshotVerificationText(verification) : dataText(verification, format));
     const problems = [...copies, ...(opened ? [opened] : [])].filter(({ problem }) => problem !== undefined);
     return problems.length === 0 ? EXIT.ok : EXIT.unhealthy;
 }
@@ -62,7 +62,7 @@ async function readCopy(
     io: Io,
 ): Promise<Copy> {
     try {
-        const found = await withProgress(io, (tell) => snapshots.checksum(place, snapshot, tell));
+        const found = await withProgress(io, (report) => snapshots.checksum(place, snapshot, report));
         if (found === snapshot.sha256) return { place: place.name };
         const problem = `damaged: its sha256 is ${found}, expected ${snapshot.sha256}; take a new snapshot, and check the disks there`;
         return { place: place.name, problem };
@@ -79,7 +79,7 @@ async function open(
     io: Io,
 ): Promise<Opened> {
     try {
-        const opened = await withProgress(io, (tell) => snapshots.open(place, snapshot, how, tell));
+        const opened = await withProgress(io, (report) => snapshots.open(place, snapshot, how, report));
         const { objects } = opened;
         const wrong = snapshotProblems(opened, snapshot);
         return { objects, ...(wrong.length > 0 && { problem: wrong.join("; ") }) };

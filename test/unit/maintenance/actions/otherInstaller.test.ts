@@ -34,9 +34,9 @@ describe("another installer's cluster", () => {
         const ports = simPorts(world, random(1), () => undefined);
         const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: folder } });
         const cluster = simCluster(world, ports);
-        const wishes = { host: [], packages: "all", reboot: "required", snapshot: true } as const;
+        const choices = { host: [], packages: "all", reboot: "required", snapshot: true } as const;
         const reboot = () => rebootCluster(cluster, REBOOT_W1, io);
-        const upgrade = () => upgradeCluster(cluster, { ...REBOOT_W1, ...wishes }, io);
+        const upgrade = () => upgradeCluster(cluster, { ...REBOOT_W1, ...choices }, io);
         return { world, hosts, ports, printed, reboot, upgrade };
     }
 

@@ -30,27 +30,29 @@ const words = (name: string, why: string) =>
 describe("the direct check of API servers", () => {
     it("lets a control plane go down if all others are ready, whatever its own state", () => {
         const facts = external({ cp1: "connection refused" });
-        assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", going: ["cp1"] }), []);
+        assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", goingDown: ["cp1"] }), []);
     });
 
     it("names each unreachable server, and keeps a control plane up unless another is ready", () => {
         const facts = external({ cp2: "connection refused", cp3: "/readyz says 500: etcd failed" });
         const found = [words("cp2", "connection refused"), words("cp3", "/readyz says 500: etcd failed")];
         const none = "without cp1, no API server would be available: make sure that another control plane is ready";
-        assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", going: ["cp1"] }), [...found, none]);
-        assert.deepEqual(reasons(GATE, { ...facts, runId: "r", going: ["cp1"] }), [...found, none]);
-        assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", going: ["w1"] }), found);
-        assert.deepEqual(reasons(HEALTH, { ...facts, runId: "r", going: [] }), found);
+        assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", goingDown: ["cp1"] }), [...found, none]);
+        assert.deepEqual(reasons(GATE, { ...facts, runId: "r", goingDown: ["cp1"] }), [...found, none]);
+        assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", goingDown: ["w1"] }), found);
+        assert.deepEqual(reasons(HEALTH, { ...facts, runId: "r", goingDown: [] }), found);
     });
 
     it("also applies with managed load balancers", () => {
         const facts = sampleDisruptionFacts({ apiServers: { cp1: "", cp2: "", cp3: "no answer" } });
-        assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", going: ["cp1"] }), [words("cp3", "no answer")]);
+        assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", goingDown: ["cp1"] }), [
+            words("cp3", "no answer"),
+        ]);
     });
 
     it("reports only the SSH failure for a host that is down", () => {
         const facts = external({ cp3: "no SSH" }, { unreachable: { cp3: "no SSH" } });
-        const found = reasons(DISRUPTION, { ...facts, runId: "r", going: ["cp1"] });
+        const found = reasons(DISRUPTION, { ...facts, runId: "r", goingDown: ["cp1"] });
         assert.deepEqual(found, [
             "cp3: no SSH: check its power, console and network; if it is dead, turn it off by hand, then run `quorate fence cp3 --is-off` to continue without it",
         ]);

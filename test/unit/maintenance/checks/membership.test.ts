@@ -16,7 +16,7 @@ function etcd(count: number, change: Readonly<Record<string, Partial<EtcdMemberV
 /** The findings that block a host's removal from the sample cluster, which declares cp1, cp2 and cp3. */
 function against(view: EtcdView | string, host: string): string[] {
     const facts = { inventory: sampleInventory(), etcd: view };
-    return reasons(MEMBERSHIP, { ...facts, runId: "r", going: [host], forGood: true });
+    return reasons(MEMBERSHIP, { ...facts, runId: "r", goingDown: [host], forGood: true });
 }
 
 const DEAD = { unhealthy: "no route to host" };

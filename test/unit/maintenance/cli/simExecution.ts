@@ -33,7 +33,7 @@ export function simCluster(world: World, ports: ClusterPorts): MaintenanceCluste
         ports: () => ports,
         laneSources: () => simLaneSources(world),
         ownCertificates: () => [],
-        recovery: { survey: () => Promise.resolve({ traces: new Map(), failures: new Map() }) },
+        recovery: { survey: () => Promise.resolve({ storedState: new Map(), failures: new Map() }) },
     };
 }
 

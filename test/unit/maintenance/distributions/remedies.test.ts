@@ -34,7 +34,7 @@ describe("users' text on an existing cluster", () => {
 
     it("is unchanged in a finding", () => {
         const health = [{ check: { name: "stacks" }, object: "Stack dns", failure: `reports: ${TEXT}` }];
-        const [{ found }] = evaluate([healthChecks], { inventory, health, going: [] });
+        const [{ found }] = evaluate([healthChecks], { inventory, health, goingDown: [] });
         assert.equal(found, `Stack dns reports: ${TEXT}`);
     });
 });
@@ -78,13 +78,13 @@ describe("advice on an existing cluster", () => {
         const facts = healthyFacts(inventory);
         const cp1 = querySucceeded({ ...facts.etcd.status.cp1.value, databaseBytes: 90, databaseQuotaBytes: 100 });
         const etcd = { ...facts.etcd, status: { ...facts.etcd.status, cp1 } };
-        const [{ next }] = evaluate([etcdDatabase], { inventory, facts: { ...facts, etcd }, going: [] });
+        const [{ next }] = evaluate([etcdDatabase], { inventory, facts: { ...facts, etcd }, goingDown: [] });
         assert.match(next, /`quorate etcd defrag`/);
     });
 
     it("names the command that clears the alarm NOSPACE", () => {
         const etcd = { members: [{ host: "cp1", id: "a" }], alarms: [{ host: "cp1", alarm: "NOSPACE" }] };
-        const [{ next }] = evaluate([etcdAlarms], { inventory, etcd, going: [] });
+        const [{ next }] = evaluate([etcdAlarms], { inventory, etcd, goingDown: [] });
         assert.match(next, /`quorate etcd repair`/);
     });
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
-import { TurnFailed } from "../../../../maintenance/engine/hostTurn";
+import { HostRunFailed } from "../../../../maintenance/engine/hostRun";
 import type { RunPlan } from "../../../../maintenance/engine/plan";
 import type { JournalEntry } from "../../../../maintenance/engine/journal/journal";
 import { holderText } from "../../../../maintenance/cluster/lockHolder";
@@ -31,7 +31,7 @@ describe("a run with a permanently lost host", () => {
     let entries: JournalEntry[];
     let pid = 100;
     const open = (fate: Fate = {}) => openSession(world, random(1), entries, { pid: pid++, fate });
-    const failsAt = (host: string) => (error: unknown) => error instanceof TurnFailed && error.host === host;
+    const failsAt = (host: string) => (error: unknown) => error instanceof HostRunFailed && error.host === host;
 
     /** A fault: both hosts have received the reboot command, and the run stops before w2 is back in service. */
     const apiFailsAtTheEnd = (entry: JournalEntry) => {

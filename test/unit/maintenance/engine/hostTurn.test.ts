@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { RunPlan } from "../../../../maintenance/engine/plan";
-import { TurnFailed } from "../../../../maintenance/engine/hostTurn";
+import { HostRunFailed } from "../../../../maintenance/engine/hostRun";
 import type { JournalEntry } from "../../../../maintenance/engine/journal/journal";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { repairHosts } from "./simulation/drive";
@@ -72,7 +72,7 @@ describe("a host whose run was killed right before the reboot request", () => {
         await turn.killedAfter(isBack);
         turn.world.hosts.get("cp3")!.upAt = Infinity;
         const stuck = (error: unknown) =>
-            error instanceof TurnFailed &&
+            error instanceof HostRunFailed &&
             !/was put back/.test(error.message) &&
             /^cp1 failed in phase gate: cp3: no answer: .*; it stays out of service: fix this, then run `quorate resume`$/.test(
                 error.message,
@@ -106,7 +106,7 @@ describe("a host whose run was killed after the reboot request", () => {
         const session = await turn.session();
         const orders = turn.world.hosts.get("cp1")!;
         orders.trouble = "never-back";
-        await assert.rejects(session.run(turn.plan), TurnFailed);
+        await assert.rejects(session.run(turn.plan), HostRunFailed);
         orders.trouble = "none";
         orders.upAt = turn.world.now + 5000;
         orders.readyAt = orders.ingressReadyAt = turn.world.now + 8000;
@@ -193,7 +193,7 @@ describe("a host whose rollback fails", () => {
         session.ports.nodes.uncordon = () => Promise.reject(new Error("denied"));
         await assert.rejects(
             session.run(turn.plan),
-            /^TurnFailed: cp1 failed in phase undo-cordon: timed out after 60s waiting for cp1 to be uncordoned; last seen: denied; it was being rolled back, because .*Ctrl-C/,
+            /^HostRunFailed: cp1 failed in phase undo-cordon: timed out after 60s waiting for cp1 to be uncordoned; last seen: denied; it was being rolled back, because .*Ctrl-C/,
         );
     });
 });
@@ -218,7 +218,7 @@ describe("a host whose run stalls for minutes between the last gate and the rebo
         it(`is not rebooted when ${other} has failed during the stall, but is when the run is resumed`, async () => {
             const turn = new Turn(name);
             const session = await pausing(turn, () => (turn.world.hosts.get(other)!.upAt = Infinity));
-            const stuck = new RegExp(`^TurnFailed: ${name} failed in phase gate: ${other}: .*it stays out`);
+            const stuck = new RegExp(`^HostRunFailed: ${name} failed in phase gate: ${other}: .*it stays out`);
             await assert.rejects(session.run(turn.plan), stuck);
             assert.equal(turn.host.boots, 0);
             repairHosts(turn.world);
@@ -237,7 +237,7 @@ describe("a host whose run stalls for minutes between the last gate and the rebo
             const turn = new Turn(name);
             const fail = () => (turn.world.hosts.get(other)!.upAt = Infinity);
             const session = await pausing(turn, fail, (entry) => isFinished(entry, phase));
-            await session.run(turn.plan).catch((error: unknown) => assert.ok(error instanceof TurnFailed));
+            await session.run(turn.plan).catch((error: unknown) => assert.ok(error instanceof HostRunFailed));
             assert.equal(turn.host.boots, 0);
         });
     }

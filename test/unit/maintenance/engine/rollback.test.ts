@@ -66,7 +66,7 @@ describe("a sequence", () => {
         const late = await runWith({ verify: fails() }, { rollback: "before-change" });
         assert.deepEqual(
             [late.log, late.end],
-            [["a", "b", "change"], "TurnFailed: cluster failed in phase verify: broken"],
+            [["a", "b", "change"], "HostRunFailed: cluster failed in phase verify: broken"],
         );
     });
 

@@ -9,7 +9,7 @@ import { parseWindow } from "../../../../maintenance/base/window";
 import type { ClusterPorts } from "../../../../maintenance/cluster/clusterPorts";
 import { fencedPorts } from "../../../../maintenance/rolling/fencedPorts";
 import { withHooks } from "../../../../maintenance/rolling/hooks";
-import { TurnFailed } from "../../../../maintenance/engine/hostTurn";
+import { HostRunFailed } from "../../../../maintenance/engine/hostRun";
 import type { Journal, JournalEntry } from "../../../../maintenance/engine/journal/journal";
 import { mirroredJournal } from "../../../../maintenance/engine/journal/mirroredJournal";
 import type { RunPlan } from "../../../../maintenance/engine/plan";
@@ -82,7 +82,7 @@ describe("a run of a reboot plan", () => {
     it("continues without that host with policy skip, and reports that", async () => {
         const world = block(smallWorld(), "w1");
         const { run } = runOf(world, { plan: plan("w1", "w2"), settings: { ...SETTINGS, policy: "skip" } });
-        assert.deepEqual(await runPlan(run), { kind: "finished", skipped: ["w1"], unwell: "" });
+        assert.deepEqual(await runPlan(run), { kind: "finished", skipped: ["w1"], unhealthy: "" });
         assert.deepEqual([world.hosts.get("w1")!.boots, world.hosts.get("w2")!.boots], [0, 1]);
         assertNothingLeft(world);
     });
@@ -217,7 +217,8 @@ describe("a run of a reboot plan", () => {
         await assert.rejects(
             runPlan(run),
             (error) =>
-                error instanceof TurnFailed && /^w1 failed in phase hook-after: .*exit status 3$/.test(error.message),
+                error instanceof HostRunFailed &&
+                /^w1 failed in phase hook-after: .*exit status 3$/.test(error.message),
         );
     });
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { StopRequest } from "../../../../maintenance/base/stopRequest";
-import type { TurnContext } from "../../../../maintenance/engine/action";
+import type { HostRunContext } from "../../../../maintenance/engine/action";
 import { settleAfter } from "../../../../maintenance/rolling/settle";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { random } from "./simulation/random";
@@ -10,7 +10,7 @@ import { quietWorld } from "./simulation/world";
 
 describe("the final wait of a reboot run", () => {
     /** A cluster whose node w2 is not Ready at the first polls. */
-    function context(unreadyLooks: number, change: Partial<TurnContext> = {}) {
+    function context(unreadyLooks: number, change: Partial<HostRunContext> = {}) {
         const world = quietWorld(sampleInventory());
         const ports = simPorts(world, random(1), () => undefined);
         const list = ports.nodes.list;
@@ -23,7 +23,7 @@ describe("the final wait of a reboot run", () => {
         const lines: string[] = [];
         const reporter = { line: (text: string) => void lines.push(text) };
         const run = { inventory, ports, runId: RUN_ID, stop: new StopRequest(), settings: {}, reporter, ...change };
-        return { world, looks, lines, context: run as unknown as TurnContext };
+        return { world, looks, lines, context: run as unknown as HostRunContext };
     }
 
     it("waits until the cluster is healthy", async () => {

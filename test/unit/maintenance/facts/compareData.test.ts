@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { MemberHash } from "../../../../maintenance/cluster/etcdUpkeep";
+import type { MemberHash } from "../../../../maintenance/cluster/etcdMaintenance";
 import { compareData } from "../../../../maintenance/facts/compareData";
 import { fakeClock } from "../../../fakes/fakeClock";
 
@@ -19,8 +19,8 @@ function compareOn(hosts: readonly string[], rounds: readonly (readonly Answer[]
         const answer = rounds[Math.floor(asked++ / hosts.length)]?.[hosts.indexOf(host)];
         return answer === "silent" ? Promise.reject(new Error("no SSH")) : Promise.resolve(answer);
     };
-    const upkeep = { database, hash } as unknown as Parameters<typeof compareData>[1]["upkeep"];
-    return compareData(hosts, { upkeep, clock: fakeClock(), report: () => undefined });
+    const etcdMaintenance = { database, hash } as unknown as Parameters<typeof compareData>[1]["etcdMaintenance"];
+    return compareData(hosts, { etcdMaintenance, clock: fakeClock(), report: () => undefined });
 }
 
 describe("comparing the database hashes of etcd members", () => {

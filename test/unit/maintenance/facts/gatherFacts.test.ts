@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { parseTraces } from "../../../../maintenance/adapters/host/restoreOutput";
+import { parseStoredState } from "../../../../maintenance/adapters/host/restoreOutput";
 import { balancerServers } from "../../../../maintenance/checks/balancerServers";
 import { hostsReachable } from "../../../../maintenance/checks/hostsReachable";
 import { sharedFacts } from "../../../../maintenance/facts/sharedFacts";
@@ -41,7 +41,7 @@ describe("gathering facts", () => {
         const problems = async (movableIngress) => {
             ports.services = { movableIngress };
             const facts = await gather(ports, Duration.seconds(30));
-            return balancerServers.findings({ ...sharedFacts({ inventory, facts }), going: [] }).length;
+            return balancerServers.findings({ ...sharedFacts({ inventory, facts }), goingDown: [] }).length;
         };
         const podOn = (node) => async () => [{ backend: "ingress-http", pods: [{ node, ready: true }] }];
         assert.equal(await problems(podOn("cp1")), 0);
@@ -60,7 +60,7 @@ describe("gathering facts", () => {
 
     it("reports why a damaged host lock cannot be parsed", async () => {
         const ports = observationPorts(inventory, healthyFacts(inventory));
-        ports.hosts.hostLock = async (host) => parseTraces('claim {"id":\n', host).claim;
+        ports.hosts.hostLock = async (host) => parseStoredState('claim {"id":\n', host).claim;
         assert.match((await gather(ports)).hostLocks.cp1.value, /is damaged/);
     });
 

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
-import { awaitProof } from "../../../../maintenance/phases/verify";
+import { awaitCheck } from "../../../../maintenance/phases/verify";
 import { RebootingHost } from "./rebootingHost";
 
 describe("waiting for a connectivity check", () => {
     it("warns if it was inconclusive", async () => {
         const host = new RebootingHost("cp1");
         const proofs = [
-            { passed: false, seen: "404", doubt: "of a moment ago" },
-            { passed: true, seen: "404", doubt: "all say 404" },
+            { passed: false, seen: "404", whyInconclusive: "of a moment ago" },
+            { passed: true, seen: "404", whyInconclusive: "all say 404" },
         ];
-        await awaitProof(host.scope, "ingress", "successful responses", () => Promise.resolve(proofs.shift()!));
+        await awaitCheck(host.scope, "ingress", "successful responses", () => Promise.resolve(proofs.shift()!));
         assert.deepEqual(host.warnings, [
             "the check for successful responses passed, but is inconclusive: all say 404",
         ]);
@@ -17,7 +17,7 @@ describe("waiting for a connectivity check", () => {
 
     it("does not warn if it was conclusive", async () => {
         const host = new RebootingHost("cp1");
-        await awaitProof(host.scope, "ingress", "successful responses", () =>
+        await awaitCheck(host.scope, "ingress", "successful responses", () =>
             Promise.resolve({ passed: true, seen: "200" }),
         );
         assert.deepEqual(host.warnings, []);

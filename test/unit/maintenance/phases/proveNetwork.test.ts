@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { ApiError, NOT_FOUND } from "../../../../maintenance/adapters/kubernetes/apiCaller";
-import { podNetworkProof, reachable } from "../../../../maintenance/adapters/proofs/podNetworkProof";
+import { podNetworkCheck, reachable } from "../../../../maintenance/adapters/proofs/podNetworkCheck";
 import { tryVerification } from "../../../../maintenance/preflight/verification";
-import { networkProof } from "../../../../maintenance/phases/node/proveNetwork";
+import { networkCheck } from "../../../../maintenance/phases/node/verifyNetwork";
 import { Duration } from "../../../../model/duration";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { fakeClock } from "../../../fakes/fakeClock";
@@ -46,7 +46,7 @@ function cluster(mode, silent) {
     const notes = new Map();
     const hosts = {
         reachable: (host) => reachable(remote, inventory, api, host),
-        podNetworkProof: (host, before) => podNetworkProof(remote, inventory, api, host, before),
+        podNetworkCheck: (host, before) => podNetworkCheck(remote, inventory, api, host, before),
     };
     const scope = {
         inventory,
@@ -73,10 +73,10 @@ describe("the network check with the operator's CNI plugin", () => {
     it("requires what responded before the run, and no pod that a policy isolates", async () => {
         const { state, scope } = cluster("none", ["db"]);
         await recordReachable(scope);
-        assert.equal((await networkProof(scope)).passed, true);
+        assert.equal((await networkCheck(scope)).passed, true);
         for (const broken of ["web", "dns"]) {
             state.silent = ["db", broken];
-            assert.equal((await networkProof(scope)).passed, false, broken);
+            assert.equal((await networkCheck(scope)).passed, false, broken);
         }
     });
 
@@ -84,7 +84,7 @@ describe("the network check with the operator's CNI plugin", () => {
         const { state, scope } = cluster("none", ["new"]);
         await recordReachable(scope);
         state.pods = [pod("new", "w2")];
-        assert.deepEqual(await networkProof(scope), { passed: true, seen: "DNS responded 5 times in a row" });
+        assert.deepEqual(await networkCheck(scope), { passed: true, seen: "DNS responded 5 times in a row" });
     });
 
     it("requires the replacement of a pod that an earlier drain has evicted", async () => {
@@ -92,9 +92,9 @@ describe("the network check with the operator's CNI plugin", () => {
         state.pods = [replica("bcdfg", "w2")];
         await recordReachable(scope);
         state.pods = [replica("hjklm", "w3")];
-        assert.equal((await networkProof(scope)).passed, true);
+        assert.equal((await networkCheck(scope)).passed, true);
         state.silent = ["web-5d9f-hjklm"];
-        assert.equal((await networkProof(scope)).passed, false);
+        assert.equal((await networkCheck(scope)).passed, false);
     });
 
     for (const outOfService of [[], ["w3"]])
@@ -104,27 +104,27 @@ describe("the network check with the operator's CNI plugin", () => {
             state.pods = [replica("bcdfg", "w2"), replica("npqrs", "w3")];
             await recordReachable(scope);
             state.pods = [replica("hjklm", "w2"), replica("npqrs", "w3")];
-            assert.equal((await networkProof(scope)).seen, "1 pods on other nodes and DNS responded 5 times in a row");
+            assert.equal((await networkCheck(scope)).seen, "1 pods on other nodes and DNS responded 5 times in a row");
         });
 
     it("uses the targets that an older journal has recorded for the host", async () => {
         const { scope } = cluster("none", ["db"]);
         await scope.notes.write("reachable", JSON.stringify({ pods: ["shop/web"], dns: true }));
-        assert.equal((await networkProof(scope)).passed, true);
+        assert.equal((await networkCheck(scope)).passed, true);
     });
 
     it("is inconclusive if nothing responded before", async () => {
         const { scope } = cluster("none", ["db", "web", "dns"]);
         await recordReachable(scope);
-        const { passed, doubt } = await networkProof(scope);
+        const { passed, whyInconclusive } = await networkCheck(scope);
         assert.equal(passed, true);
-        assert.match(doubt ?? "", /allow nodes to query CoreDNS/);
+        assert.match(whyInconclusive ?? "", /allow nodes to query CoreDNS/);
     });
 
     it("excuses nothing with flannel in a strict run", async () => {
         const { scope } = cluster("host-gw", ["db"]);
         scope.settings.strict = true;
         await recordReachable(scope);
-        assert.equal((await networkProof(scope)).passed, false);
+        assert.equal((await networkCheck(scope)).passed, false);
     });
 });

@@ -78,7 +78,7 @@ export class RebootingHost {
         const limit = Duration.seconds(60);
         return {
             host: inventory.hosts.find(({ name }) => name === this.name)!,
-            together: [this.name],
+            batch: [this.name],
             owners: this.ownerTurns,
             gates: {},
             inventory,
@@ -248,8 +248,8 @@ export class RebootingHost {
                 },
                 stopApiServer: (host: string, { report }: StopOptions) => this.tell(report, `stop API server ${host}`),
                 startApiServer: (host: string, report?: Report) => this.tell(report, `start API server ${host}`),
-                podNetworkProof: proof,
-                ingressProof: proof,
+                podNetworkCheck: proof,
+                ingressCheck: proof,
             },
             virtualAddress: {
                 owners: () => Promise.resolve([next(this.owners) ?? []].flat()),

@@ -232,7 +232,7 @@ describe("the preflight", () => {
         operator = new Operator(undefined, { network: { mode: "none" } });
         firingAlert(operator);
         const probed: string[] = [];
-        operator.inject(({ hosts }) => (hosts.reachable = hosts.podNetworkProof = (host) => probed.push(host)));
+        operator.inject(({ hosts }) => (hosts.reachable = hosts.podNetworkCheck = (host) => probed.push(host)));
         await refusalOf("reboot --host w1");
         assert.deepEqual(probed, []);
     });

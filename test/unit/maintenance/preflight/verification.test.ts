@@ -18,7 +18,7 @@ const FAULTS = [
         name: "an ingress port that does not respond",
         host: "w1",
         text: /through w1:443 returns 000/,
-        plant: ({ hosts }, isBroken) => alter(hosts, "ingressProof", (proof) => (isBroken() ? failing(HTTPS) : proof)),
+        plant: ({ hosts }, isBroken) => alter(hosts, "ingressCheck", (proof) => (isBroken() ? failing(HTTPS) : proof)),
     },
     {
         name: "an ingress server that one load balancer has down",
@@ -35,7 +35,7 @@ const FAULTS = [
         host: "w1",
         text: /its pod does not/,
         plant: ({ hosts }, isBroken) =>
-            alter(hosts, "podNetworkProof", (proof) => (isBroken() ? failing({ pod: "its pod does not" }) : proof)),
+            alter(hosts, "podNetworkCheck", (proof) => (isBroken() ? failing({ pod: "its pod does not" }) : proof)),
     },
     {
         name: "a taint of an unready network",
@@ -140,7 +140,7 @@ describe("the verification after a host's change", () => {
     it("is still required of the port that worked before", async () => {
         operator = new Operator();
         operator.inject(
-            ({ hosts }) => (hosts.ingressProof = async () => failing({ ...HTTPS, ...(hasBooted("w1") && HTTP) })),
+            ({ hosts }) => (hosts.ingressCheck = async () => failing({ ...HTTPS, ...(hasBooted("w1") && HTTP) })),
         );
         assert.match((await exits(1, "reboot --host w1")).error, /through w1:80 returns 404/);
     });
@@ -159,7 +159,7 @@ describe("the verification after a host's change", () => {
         const required = [];
         operator.inject(({ hosts }) => {
             hosts.reachable = async () => before;
-            alter(hosts, "podNetworkProof", (proof, _, limit) => (required.push(limit), proof));
+            alter(hosts, "podNetworkCheck", (proof, _, limit) => (required.push(limit), proof));
         });
         assert.match((await exits(0, "reboot --host w1")).text, /warning: pods on w3 do not respond to w1/);
         assert.deepEqual(required.at(-1), before);
@@ -187,7 +187,7 @@ describe("the verification after a host's change", () => {
 
     it("is still required if it could not be tried", async () => {
         operator = new Operator();
-        operator.inject(({ hosts }) => (hosts.ingressProof = () => Promise.reject(new Error("connection reset"))));
+        operator.inject(({ hosts }) => (hosts.ingressCheck = () => Promise.reject(new Error("connection reset"))));
         const { text } = await exits(1, "reboot --host w1");
         assert.match(text, /warning: .*connection reset; it could not be tried, and is still required/);
     });

@@ -7,7 +7,7 @@ import type { Sample } from "../../../../maintenance/probe/sample";
 import { bursts } from "../../../../maintenance/report/availability/bursts";
 import { SCRIPT } from "../../../../maintenance/report/availability/script";
 import { timeScale } from "../../../../maintenance/report/availability/timeScale";
-import { elapsed, lengthInWords } from "../../../../maintenance/report/availability/words";
+import { elapsed, formatLength } from "../../../../maintenance/report/availability/words";
 import { availabilityPage } from "../../../../maintenance/report/availabilityPage";
 import { availabilityTable } from "../../../../maintenance/report/availabilityTable";
 import { noColours } from "../../../../maintenance/report/paint";
@@ -130,7 +130,7 @@ describe("words and scales of the page", () => {
         [270_000, "4 min 30 s"],
         [7_500_000, "2 h 5 min"],
     ] as const) {
-        it(`says ${words}`, () => assert.equal(lengthInWords(milliseconds), words));
+        it(`says ${words}`, () => assert.equal(formatLength(milliseconds), words));
     }
 
     it("counts elapsed time in minutes, and in hours where there are any", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { restorePlan, restorePlanText } from "../../../../maintenance/report/restoreText";
-import { snapshotProof } from "../../../../maintenance/report/snapshotProof";
+import { snapshotVerificationText } from "../../../../maintenance/report/snapshotVerification";
 import { releasedJson } from "../../compatibility/released";
 
 const INTERNAL = /minions|masterleases|peerserverleases|ranges|\bingress\b| controllers/;
@@ -10,7 +10,7 @@ describe("the objects of a snapshot", () => {
     const objects = { ...verified.opened.objects, controllers: 2 };
 
     it("have the names of Kubernetes resources in a verification", () => {
-        const text = snapshotProof({ ...verified, opened: { objects } });
+        const text = snapshotVerificationText({ ...verified, opened: { objects } });
         for (const line of ["6 nodes", "3 services", "1 ingresses", "2 replicationcontrollers"])
             assert.ok(text.includes(` ${line}\n`), line);
         assert.doesNotMatch(text, INTERNAL);

@@ -6,7 +6,7 @@ import { deleteWithTriggers } from "../../../../policies/rules/deleteWithTrigger
 import { etcdProtected } from "../../../../policies/rules/etcdProtected";
 import { hostKeyPinned } from "../../../../policies/rules/hostKeyPinned";
 import { findingsOf } from "../../../../policies/rules/rule";
-import { renderFound } from "../../../../steps/controlPlane/controlPlaneScripts";
+import { renderBootstrap } from "../../../../steps/controlPlane/controlPlaneScripts";
 import { renderHostScript } from "../../../../steps/hostScript";
 import { remoteCommand, remoteInput } from "../../../../steps/remoteCommand";
 import { configWith } from "../../model/sampleConfig";
@@ -73,7 +73,7 @@ describe("no-secret-in-command-text", () => {
 
     it("accepts a component's files, whose step is a secret, and other rules still read that step", () => {
         const config = configWith((input) => (input.apiServer = { files: { a: "password=hunter2hunter2" } }));
-        const script = renderHostScript(renderFound(config, config.hosts[2]!));
+        const script = renderHostScript(renderBootstrap(config, config.hosts[2]!));
         const step = command("cp1", { create: remoteCommand("root"), stdin: remoteInput(script) });
         assertFindings(commandSecrets, [step], []);
         assert.ok(hostTexts(step).some(({ text }) => text === script));

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { renderFound, renderMember } from "../../../../steps/controlPlane/controlPlaneScripts";
+import { renderBootstrap, renderMember } from "../../../../steps/controlPlane/controlPlaneScripts";
 import { type BashHost, bashHost } from "../bashHost";
 import { fakeCluster } from "../fakeCluster";
 import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
@@ -100,16 +100,16 @@ describe("changed settings of a member @slow", () => {
         for (const directory of [MANIFESTS, "/var/lib/quorate/manifests"])
             host().write(`${directory}/kube-apiserver.yaml`, "wrong\n");
         host().write("/etc/kubernetes/quorate/applying", "");
-        host().changes(renderFound(config, cp1));
+        host().changes(renderBootstrap(config, cp1));
         assert.equal(host().read(`${MANIFESTS}/kube-apiserver.yaml`), "old\n");
     });
 
     it("reach an etcd member that has never started, before the cluster is formed", () => {
         prepare(host(), {});
         host().run("cd /etc/kubernetes/quorate; rm formed; echo cp1=x >founding; echo token >etcd-token");
-        assert.ok(host().changes(renderFound(config, cp1)).includes("etcd settings"));
+        assert.ok(host().changes(renderBootstrap(config, cp1)).includes("etcd settings"));
         host().write("/var/lib/etcd/member/snap/db", "");
-        assert.deepEqual(host().changes(renderFound(config, cp1)), []);
+        assert.deepEqual(host().changes(renderBootstrap(config, cp1)), []);
     });
 
     describe("while the other API servers are down", () => {

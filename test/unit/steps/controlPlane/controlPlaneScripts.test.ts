@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { type ClusterConfig, type ClusterConfigInput, hostsWithRole } from "../../../../model/clusterConfig";
 import {
     renderFinalize,
-    renderFound,
+    renderBootstrap,
     renderInitialise,
     renderMember,
     renderPki,
@@ -16,7 +16,7 @@ const first = (config: ClusterConfig) => {
 };
 const found = (change?: (input: ClusterConfigInput) => void) => {
     const config = configWith(change);
-    return renderFound(config, first(config));
+    return renderBootstrap(config, first(config));
 };
 const member = (change?: (input: ClusterConfigInput) => void) => {
     const config = configWith(change);
@@ -94,7 +94,7 @@ describe("the steps of a control plane", () => {
         const config = configWith();
         assert.equal(renderPki(config, first(config)).output, "own");
         assert.equal(renderInitialise(config, first(config)).output, "own");
-        assert.equal(renderFound(config, first(config)).output, undefined);
+        assert.equal(renderBootstrap(config, first(config)).output, undefined);
         assert.equal(renderFinalize(configWith()).output, undefined);
     });
 

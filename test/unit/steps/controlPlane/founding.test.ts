@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import {
     renderFinalize,
-    renderFound,
+    renderBootstrap,
     renderIdentity,
     renderInitialise,
 } from "../../../../steps/controlPlane/controlPlaneScripts";
@@ -89,7 +89,7 @@ describe("installing the cluster's identity on a control plane @slow", () => {
 
 describe("bootstrapping a member @slow", () => {
     const host = bashHost();
-    const found = () => run(host(), renderFound(config, cp1));
+    const found = () => run(host(), renderBootstrap(config, cp1));
     const given = (founding?: string) => run(host(), renderIdentity(), handedOut(host(), founding));
 
     it("starts it once, with the recorded members and this bootstrap's token", () => {
@@ -142,7 +142,7 @@ describe("bootstrapping a member @slow", () => {
     it("reaches the same end state when it is killed @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
         given();
-        assertSameEndWhenKilled(host(), renderFound(config, cp1));
+        assertSameEndWhenKilled(host(), renderBootstrap(config, cp1));
     });
 });
 

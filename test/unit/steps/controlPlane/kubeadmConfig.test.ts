@@ -3,7 +3,7 @@ import { parseAllDocuments } from "yaml";
 import type { ClusterConfig, ClusterConfigInput, HostConfig } from "../../../../model/clusterConfig";
 import {
     renderClusterConfig,
-    renderFoundingConfig,
+    renderBootstrapConfig,
     renderInitialiseConfig,
     renderJoinConfig,
 } from "../../../../steps/controlPlane/kubeadmConfig";
@@ -222,7 +222,7 @@ describe("the bootstrap configuration", () => {
     it("is the only one with the member list and token, which are filled in on the host", () => {
         const config = configWith();
         const cp2 = host(config, "cp2");
-        const founding = flags(kind(renderFoundingConfig(config, cp2), "ClusterConfiguration"), "etcd", "local");
+        const founding = flags(kind(renderBootstrapConfig(config, cp2), "ClusterConfiguration"), "etcd", "local");
         assert.equal(founding["initial-cluster"], "@INITIAL_CLUSTER@");
         assert.equal(founding["initial-cluster-state"], "new");
         assert.equal(founding["initial-cluster-token"], "@ETCD_TOKEN@");
@@ -233,14 +233,15 @@ describe("the bootstrap configuration", () => {
 
     it("advertises the host's own address under its own name", () => {
         const config = configWith();
-        const init = kind(renderFoundingConfig(config, host(config, "cp2")), "InitConfiguration");
+        const init = kind(renderBootstrapConfig(config, host(config, "cp2")), "InitConfiguration");
         assert.deepEqual(init["localAPIEndpoint"], { advertiseAddress: "10.89.0.22", bindPort: 6443 });
         assert.equal(at(init, "nodeRegistration", "name"), "cp2");
     });
 
     it("differs between hosts in nothing that the cluster shares", () => {
         const config = configWith();
-        const shared = (name: string) => kind(renderFoundingConfig(config, host(config, name)), "ClusterConfiguration");
+        const shared = (name: string) =>
+            kind(renderBootstrapConfig(config, host(config, name)), "ClusterConfiguration");
         assert.deepEqual(shared("cp1"), shared("cp3"));
     });
 

@@ -79,7 +79,7 @@ describe("a host that is already in use @slow", () => {
         ]);
     });
 
-    const single: readonly (readonly [what: string, path: string, objection: RegExp])[] = [
+    const single: readonly (readonly [what: string, path: string, finding: RegExp])[] = [
         ["a node", "/etc/kubernetes/kubelet.conf", /kubelet\.conf/],
         ["a static pod", "/etc/kubernetes/manifests/app.yaml", /app\.yaml/],
         ["a CA's key", "/etc/kubernetes/pki/ca.key", /ca\.key/],
@@ -87,11 +87,11 @@ describe("a host that is already in use @slow", () => {
         ["data of etcd", "/var/lib/etcd/member/wal/0.wal", /\/var\/lib\/etcd\/member/],
         ["a pod network", "/etc/cni/net.d/87-podman.conf", /87-podman\.conf/],
     ];
-    for (const [index, [what, path, objection]] of single.entries()) {
+    for (const [index, [what, path, finding]] of single.entries()) {
         const name = ["cp1", "lb1", "w1"][index % 3] ?? "";
         it(`is refused for ${what} alone, offered as ${name}`, () => {
             acceptable(host()).write(path, "theirs");
-            assertRefused(host(), [objection], { name });
+            assertRefused(host(), [finding], { name });
         });
     }
 
@@ -107,7 +107,7 @@ describe("a host that is already in use @slow", () => {
         assertRefused(host(), [/\/var\/lib\/kubelet is a link to \/var\/data, which contains photos: the directory/]);
     });
 
-    const emptied: readonly (readonly [what: string, path: string, objection: RegExp])[] = [
+    const emptied: readonly (readonly [what: string, path: string, finding: RegExp])[] = [
         ["etcd's folder", "/var/lib/etcd/backup/db", /\/var\/lib\/etcd contains backup: /],
         ["kubelet's folder", "/var/lib/kubelet/.theirs", /\/var\/lib\/kubelet contains \.theirs: /],
         [
@@ -127,11 +127,11 @@ describe("a host that is already in use @slow", () => {
             /\/etc\/kubernetes contains manifests\/\.x: /,
         ],
     ];
-    for (const [index, [what, path, objection]] of emptied.entries()) {
+    for (const [index, [what, path, finding]] of emptied.entries()) {
         const name = ["cp1", "lb1", "w1"][index % 3] ?? "";
         it(`is refused for anything that a reset would delete in ${what}, offered as ${name}`, () => {
             acceptable(host()).write(path, "theirs");
-            assertRefused(host(), [objection], { name });
+            assertRefused(host(), [finding], { name });
         });
     }
 
@@ -170,8 +170,8 @@ describe("a host that is already in use @slow", () => {
         it(`is refused for every port that ${name} needs and another process has, ${ports.join(", ")}`, () => {
             const lines = ports.map((port) => `echo 'LISTEN 0 128 *:${port} *:* users:(("nginx",pid=7,fd=3))'`);
             acceptable(host(), { ss: lines.join("\n") });
-            const objections = ports.map((port) => new RegExp(`port ${port} is in use by nginx`));
-            assertRefused(host(), objections, { name });
+            const blockers = ports.map((port) => new RegExp(`port ${port} is in use by nginx`));
+            assertRefused(host(), blockers, { name });
         });
     }
 

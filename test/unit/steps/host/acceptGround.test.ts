@@ -11,7 +11,7 @@ describe("the preflight checks of a host's operating system @slow", () => {
         what: string,
         name: string,
         answers: Readonly<Record<string, string>>,
-        objection: RegExp,
+        finding: RegExp,
     ])[] = [
         ["not as root", "w1", { id: "echo 1000" }, /not root; set ssh\.user to root/],
         [
@@ -69,10 +69,10 @@ describe("the preflight checks of a host's operating system @slow", () => {
             /another machine has 10\.89\.0\.10, which is configured as the virtual IP; set/,
         ],
     ];
-    for (const [what, name, answers, objection] of refusals) {
+    for (const [what, name, answers, finding] of refusals) {
         it(`refuse it ${what}`, () => {
             acceptable(host(), answers);
-            assertRefused(host(), [objection], { name });
+            assertRefused(host(), [finding], { name });
         });
     }
 

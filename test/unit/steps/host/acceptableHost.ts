@@ -80,17 +80,17 @@ export function contents(host: BashHost): Readonly<Record<string, string>> {
 }
 
 /** Asserts a refusal with exactly these findings, and that the host is unchanged. */
-export function assertRefused(host: BashHost, objections: readonly RegExp[], asked: Asked = {}): void {
+export function assertRefused(host: BashHost, blockers: readonly RegExp[], asked: Asked = {}): void {
     const before = contents(host);
     const { code, stdout, stderr } = accept(host, asked);
     const said = stderr.split("\n").filter((line) => line.startsWith("  - "));
     assert.equal(code, 1, stderr);
     assert.equal(stdout, "");
-    for (const objection of objections)
+    for (const finding of blockers)
         assert.ok(
-            said.some((line) => objection.test(line)),
-            `${objection}: ${stderr}`,
+            said.some((line) => finding.test(line)),
+            `${finding}: ${stderr}`,
         );
-    assert.equal(said.length, objections.length, stderr);
+    assert.equal(said.length, blockers.length, stderr);
     assert.deepEqual(contents(host), before);
 }

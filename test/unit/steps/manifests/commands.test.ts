@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { parseComparison } from "../../../../maintenance/adapters/host/driftControl";
 import { clusterInventory } from "../../../../steps/cluster/inventory";
-import { renderFound, renderMember } from "../../../../steps/controlPlane/controlPlaneScripts";
+import { renderBootstrap, renderMember } from "../../../../steps/controlPlane/controlPlaneScripts";
 import { COMPARE, reconcileScript } from "../../../../steps/drift/driftScripts";
 import { renderHostScript } from "../../../../steps/hostScript";
 import { WRITE_MANIFESTS } from "../../../../steps/manifests/manifestScripts";
-import { askMembersScript } from "../../../../steps/recover/recoverScripts";
+import { setEtcdServersScript } from "../../../../steps/recover/recoverScripts";
 import * as release from "../../../../steps/release/releaseScripts";
 import { BashHost } from "../bashHost";
 import { KILL_TIMEOUT_MS, reboot } from "../killedAtEachLine";
@@ -33,13 +33,13 @@ const cp1 = inventory.hosts.find(({ name }) => name === "cp1");
 const change = { runId: "run-1", from: releaseOf(OLD), to: releaseOf(NEW), restarts: ["control-plane"] };
 
 const up = (config) =>
-    [renderFound, renderMember].map((render) =>
+    [renderBootstrap, renderMember].map((render) =>
         renderHostScript({ ...render(config, config.hosts[2]), bringsLibrary: true }),
     );
 const PREPARE = release.prepareScript(inventory, cp1, change);
 const ACTIVATE = release.activateScript(inventory, cp1, change);
 const ABORT = release.rollBackScript(change.runId, []);
-const RECOVER = askMembersScript(SURVIVOR);
+const RECOVER = setEtcdServersScript(SURVIVOR);
 const RECONCILE = reconcileScript(["found"], []);
 
 const manifest = ({ days = 30, version = "v1.35.8", servers = ALL } = {}) =>

@@ -5,7 +5,7 @@ import { inventoryHost } from "../../../../maintenance/adapters/ssh/inventoryHos
 import {
     beginMemberScript,
     finishJoinScript,
-    layAsideScript,
+    setDataAsideScript,
     showReplacementScript,
 } from "../../../../steps/members/memberScripts";
 import { uninstalledCall } from "../../../../steps/snapshot/uninstalledProgram";
@@ -79,7 +79,7 @@ for (const { kind, layout, file, content, firstStart, problems } of LAYOUTS)
             const etc = () => new Map([...host().tree()].filter(([path]) => path.startsWith("/etc")));
             const before = etc();
             const stage = () => host().run(showReplacementScript(inventory, "0a", cp1)).stdout;
-            assertSameEndWhenKilled(host(), layAsideScript(inventory, "0a", cp1), {
+            assertSameEndWhenKilled(host(), setDataAsideScript(inventory, "0a", cp1), {
                 check: () => assert.equal(stage(), "aside\n"),
             });
             assertSameEndWhenKilled(host(), beginMemberScript(inventory, MEMBERS, cp1), {
@@ -128,6 +128,6 @@ for (const { kind, layout, file, content, firstStart, problems } of LAYOUTS)
 
         it("fails before a recovery stops it, if no tool can restore its data", async () => {
             for (const name of ["ctr", "etcdctl", "etcdutl"]) host().fake(name, "exit 1");
-            await assert.rejects(recovery().keepProgram("cp1", "0a"), /no etcdutl 3\.5\.10 or later; install/);
+            await assert.rejects(recovery().saveBinary("cp1", "0a"), /no etcdutl 3\.5\.10 or later; install/);
         });
     });

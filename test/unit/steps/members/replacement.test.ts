@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import {
     beginMemberScript,
-    checkRoomScript,
-    layAsideScript,
+    checkDiskSpaceScript,
+    setDataAsideScript,
     showReplacementScript,
 } from "../../../../steps/members/memberScripts";
 import { sampleInventory } from "../../../fakes/sampleCluster";
@@ -29,7 +29,7 @@ describe("the host of a member that is being replaced", function () {
 
     it("keeps its data, and starts no member until a new one is expected, wherever it was interrupted @simulation", () => {
         assert.deepEqual(stage(), []);
-        assertSameEndWhenKilled(host(), layAsideScript(sampleInventory(), "0a"), {
+        assertSameEndWhenKilled(host(), setDataAsideScript(sampleInventory(), "0a"), {
             check: () => {
                 assert.equal(host().read(`${DATA}/replaced-0a/snap/db`), "damaged");
                 assert.ok(!host().exists(`${DATA}/member`) && !host().exists(MANIFEST));
@@ -42,7 +42,7 @@ describe("the host of a member that is being replaced", function () {
         host().write(`${DATA}/member/snap/db`, "x".repeat(100));
         const withFree = (bytes: number) => {
             host().fake("df", `printf 'Avail 1B-blocks\\n${bytes} 1000\\n'`);
-            return host().run(checkRoomScript(0));
+            return host().run(checkDiskSpaceScript(0));
         };
         assert.equal(withFree(251).code, 0);
         assert.match(
@@ -52,7 +52,7 @@ describe("the host of a member that is being replaced", function () {
     });
 
     it("starts the new member with the existing ones, wherever it was interrupted @simulation", () => {
-        assert.equal(host().run(layAsideScript(sampleInventory(), "0a")).code, 0);
+        assert.equal(host().run(setDataAsideScript(sampleInventory(), "0a")).code, 0);
         const members = "cp1=https://a,cp2=https://b";
         assertSameEndWhenKilled(host(), beginMemberScript(sampleInventory(), members), {
             check: () => {
@@ -67,7 +67,7 @@ describe("the host of a member that is being replaced", function () {
         host().fake("pgrep", "echo 7");
         host().fake("ps", "echo 0::/kubepods.slice/kubepods-pod0b1c2d3e4f5061728394a5b6c7d8e9f0.slice/x");
         assert.match(
-            host().run(layAsideScript(sampleInventory(), "0a")).stderr,
+            host().run(setDataAsideScript(sampleInventory(), "0a")).stderr,
             /etcd is running; expected it to be stopped/,
         );
         assert.deepEqual([host().exists(MANIFEST), stage()], [true, []]);

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import {
-    askMembersScript,
+    setEtcdServersScript,
     LAST_ENTRY_TIMEOUT,
-    lookForDataScript,
+    inspectDataScript,
     recoverDataScript,
     showLastEntryScript,
-    wakeMemberScript,
+    startStoppedMemberScript,
 } from "../../../../steps/recover/recoverScripts";
 import { inventoryWithExternalEtcd, sampleInventory } from "../../../fakes/sampleCluster";
 import { bashHost } from "../bashHost";
@@ -67,7 +67,7 @@ describe("the host of the surviving member", function () {
     });
 
     it("reports what is left of the member, and nothing if the host was reinstalled", () => {
-        const look = () => host().run(lookForDataScript(sampleInventory())).stdout;
+        const look = () => host().run(inspectDataScript(sampleInventory())).stdout;
         assert.equal(look(), "");
         host().write("/etc/kubernetes/manifests/etcd.yaml", "");
         assert.match(look(), /^member\ndata \d+ +\d+\n$/);
@@ -123,7 +123,7 @@ describe("the wait for the last entry of a member's log", () => {
 describe("an external etcd host whose member an interrupted recovery has stopped", () => {
     const host = bashHost();
     const held = "/etc/kubernetes/quorate/etcd-held";
-    const wake = () => host().run(wakeMemberScript(inventoryWithExternalEtcd()));
+    const wake = () => host().run(startStoppedMemberScript(inventoryWithExternalEtcd()));
 
     beforeEach(() => {
         host().fake("systemctl");
@@ -154,7 +154,7 @@ describe("an API server with external etcd", function () {
     it("loses the lost members as endpoints, and records that, wherever that was interrupted @simulation", () => {
         host().write(server, manifest("https://e1:2379,https://e2:2379,https://e3:2379"));
         host().write("/etc/kubernetes/quorate/applied", "0f1e");
-        assertSameEndWhenKilled(host(), askMembersScript(["https://e1:2379", "https://e3:2379"]), {
+        assertSameEndWhenKilled(host(), setEtcdServersScript(["https://e1:2379", "https://e3:2379"]), {
             check: () => {
                 assert.equal(host().read(server), manifest("https://e1:2379,https://e3:2379"));
                 assert.equal(

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { renderEtcdFound } from "../../../../steps/etcd/etcdHostScripts";
+import { renderEtcdBootstrap } from "../../../../steps/etcd/etcdHostScripts";
 import { bashHost } from "../bashHost";
 import { configOf, installStep, NEW, stagedPath, withoutSync } from "./releaseHost";
 
@@ -12,7 +12,7 @@ describe("a changed flag of external etcd", () => {
         const change = (input) => (input.etcd = { extraArgs });
         const config = configOf(NEW, change);
         host().changes(installStep(host(), NEW, { role: "etcd", change }));
-        host().changes(renderEtcdFound(config, config.hosts[2]!));
+        host().changes(renderEtcdBootstrap(config, config.hosts[2]!));
     }
 
     beforeEach(() => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { ClusterConfig } from "../../../../model/clusterConfig";
 import { renderRuntime } from "../../../../steps/containerRuntime/runtimeScript";
-import { renderFound } from "../../../../steps/controlPlane/controlPlaneScripts";
+import { renderBootstrap } from "../../../../steps/controlPlane/controlPlaneScripts";
 import { renderHostScript } from "../../../../steps/hostScript";
 import { renderAddons } from "../../../../steps/network/addonsScript";
 import { rollBackScript } from "../../../../steps/release/releaseScripts";
@@ -12,7 +12,7 @@ import { ACTIVE, configOf, NEW, OLD, releaseFile, type Versions, withoutSync } f
 
 function versionedFiles(config: ClusterConfig) {
     const cp1 = config.hosts.find(({ name }) => name === "cp1")!;
-    return [renderRuntime("control-plane", config), renderFound(config, cp1), renderAddons(config)]
+    return [renderRuntime("control-plane", config), renderBootstrap(config, cp1), renderAddons(config)]
         .flatMap(({ files = [] }) => files)
         .filter(({ isVersioned }) => isVersioned);
 }

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import {
-    claimScript,
+    acquireLockScript,
     exchangeDataScript,
-    giveDataBackScript,
+    rollBackDataScript,
     releaseScript,
 } from "../../../../steps/restore/restoreScripts";
 import { FORGET_KEYS } from "../../../../steps/restore/otherClusterScripts";
@@ -41,7 +41,7 @@ describe("a member whose data is swapped", function () {
 
     it("gets its previous data back, wherever the rollback was interrupted @simulation", () => {
         assert.equal(host().run(exchangeDataScript(sampleInventory(), "0a")).code, 0);
-        assertSameEndWhenKilled(host(), giveDataBackScript(sampleInventory(), "0a"), {
+        assertSameEndWhenKilled(host(), rollBackDataScript(sampleInventory(), "0a"), {
             check: () => assert.equal(serves(), "today"),
         });
         assert.ok(!host().exists(`${DATA}/restored-0a`));
@@ -51,7 +51,7 @@ describe("a member whose data is swapped", function () {
     it("gets its previous data back, wherever the swap was interrupted @simulation", () => {
         assertSameEndWhenKilled(host(), exchangeDataScript(sampleInventory(), "0a"), {
             between: () => {
-                assert.equal(host().run(giveDataBackScript(sampleInventory(), "0a")).code, 0);
+                assert.equal(host().run(rollBackDataScript(sampleInventory(), "0a")).code, 0);
                 assert.equal(serves(), "today");
                 assert.equal(host().read(MANIFEST), "kind: Pod\n");
                 host().write(`${DATA}/restored-0a/member/snap/db`, "then");
@@ -61,7 +61,7 @@ describe("a member whose data is swapped", function () {
 
     it("lets API servers read another cluster's Secrets, until its keys are removed or the swap is rolled back @simulation", () => {
         const restore = host().save();
-        for (const end of [FORGET_KEYS, giveDataBackScript(sampleInventory(), "0a")]) {
+        for (const end of [FORGET_KEYS, rollBackDataScript(sampleInventory(), "0a")]) {
             restore();
             host().write(KEYS, "own");
             host().write(API_SERVER, "kind: Pod\n");
@@ -94,7 +94,7 @@ describe("a member whose data is swapped", function () {
         const first =
             'for each in "$@"; do [ ! -d "$each/member/wal" ] || { /bin/rm -r "$each/member/wal"; kill -KILL $PPID; exit; }; done';
         host().fake("rm", `${first}\nexec /bin/rm "$@"`);
-        host().run(giveDataBackScript(sampleInventory(), "0a"));
+        host().run(rollBackDataScript(sampleInventory(), "0a"));
         assert.ok(!host().exists(`${DATA}/restored-0a`) || host().exists(`${DATA}/restored-0a/member/wal`));
     });
 
@@ -112,7 +112,7 @@ describe("a member whose data is swapped", function () {
         it(`may not start after a rollback ${isSwapped ? "after" : "before"} the swap if it had no data`, () => {
             rmSync(host().at(`${DATA}/member`), { recursive: true });
             if (isSwapped) assert.equal(host().run(exchangeDataScript(sampleInventory(), "0a")).code, 0);
-            assert.equal(host().run(giveDataBackScript(sampleInventory(), "0a")).code, 0);
+            assert.equal(host().run(rollBackDataScript(sampleInventory(), "0a")).code, 0);
             assert.ok(!host().exists(MANIFEST));
             assert.equal(host().read("/etc/kubernetes/quorate/etcd-manifest.yaml"), "kind: Pod\n");
         });
@@ -120,7 +120,7 @@ describe("a member whose data is swapped", function () {
     it("keeps its data while it runs", () => {
         host().fake("pgrep", "echo 7");
         host().fake("ps", "echo 0::/kubepods.slice/kubepods-pod0b1c2d3e4f5061728394a5b6c7d8e9f0.slice/x");
-        for (const script of [exchangeDataScript(sampleInventory(), "0a"), giveDataBackScript(sampleInventory(), "0a")])
+        for (const script of [exchangeDataScript(sampleInventory(), "0a"), rollBackDataScript(sampleInventory(), "0a")])
             host().run(script);
         assert.match(
             host().run(exchangeDataScript(sampleInventory(), "0a")).stderr,
@@ -133,13 +133,13 @@ describe("a member whose data is swapped", function () {
     it("is checked once nothing can start it any more", () => {
         host().fake("pgrep", `[ ! -e ${host().at(MANIFEST)} ] || echo "the kubelet may still start it" >&2; exit 1`);
         assert.doesNotMatch(host().run(exchangeDataScript(sampleInventory(), "0a")).stderr, /may still start it/);
-        assert.doesNotMatch(host().run(giveDataBackScript(sampleInventory(), "0a")).stderr, /may still start it/);
+        assert.doesNotMatch(host().run(rollBackDataScript(sampleInventory(), "0a")).stderr, /may still start it/);
     });
 });
 
 describe("the host lock of a restore on a control plane", () => {
     const host = bashHost();
-    const claim = (text: string, instead = "") => host().run(claimScript(text, instead)).stdout;
+    const claim = (text: string, instead = "") => host().run(acquireLockScript(text, instead)).stdout;
 
     it("stays with the first holder until it is released, or taken over by name", () => {
         assert.equal(claim("one"), "one");

@@ -3,7 +3,7 @@ import { openRestoreControl } from "../../../../maintenance/adapters/host/restor
 import { inventoryHost } from "../../../../maintenance/adapters/ssh/inventoryHost";
 import { distributionOf } from "../../../../maintenance/distributions/distribution";
 import { Duration } from "../../../../model/duration";
-import { exchangeDataScript, giveDataBackScript } from "../../../../steps/restore/restoreScripts";
+import { exchangeDataScript, rollBackDataScript } from "../../../../steps/restore/restoreScripts";
 import { fakeClock } from "../../../fakes/fakeClock";
 import { kubeadmInventory } from "../../../fakes/kubeadmCluster";
 import { bashRemote } from "../../maintenance/adapters/bashRemote";
@@ -19,7 +19,7 @@ describe("a restore on another installer's control plane", function () {
     const host = bashHost();
     const inventory = kubeadmInventory({ etcdDataDirectory: DATA, apiPort: 8443 });
     const cp1 = inventoryHost(inventory, "cp1");
-    const [exchange, giveBack] = [exchangeDataScript(inventory, "0a", cp1), giveDataBackScript(inventory, "0a", cp1)];
+    const [exchange, giveBack] = [exchangeDataScript(inventory, "0a", cp1), rollBackDataScript(inventory, "0a", cp1)];
     const ports = () =>
         openRestoreControl(bashRemote(host), { inventory, clock: fakeClock(), timeout: Duration.seconds(9) });
     const etc = () => [...host().tree()].filter(([path]) => path.startsWith("/etc"));
@@ -36,8 +36,8 @@ describe("a restore on another installer's control plane", function () {
     it("swaps the data in its directory, and leaves /etc unchanged", async () => {
         const before = etc();
         await ports().exchangeData("cp1", "0a");
-        assert.deepEqual([serves(), (await ports().traces("cp1")).kept, etc()], ["then", ["0a"], before]);
-        await ports().giveDataBack("cp1", "0a");
+        assert.deepEqual([serves(), (await ports().storedState("cp1")).kept, etc()], ["then", ["0a"], before]);
+        await ports().rollBackData("cp1", "0a");
         assert.deepEqual([serves(), etc()], ["today", before]);
     });
 

@@ -28,7 +28,7 @@ function kept(host: BashHost, names: readonly string[], keep: Keep, pruning = "s
 const histories = fc
     .array(fc.integer({ min: 1, max: 60 }), { minLength: 1, maxLength: 25 })
     .map((gaps) => gaps.map((_, index) => START + gaps.slice(0, index + 1).reduce((sum, gap) => sum + gap, 0) * HOUR));
-const wishes = fc.record({
+const choices = fc.record({
     last: fc.integer({ min: 1, max: 4 }),
     hourly: fc.integer({ min: 0, max: 4 }),
     daily: fc.integer({ min: 0, max: 4 }),
@@ -83,7 +83,7 @@ describe("the retention of snapshots @slow", function () {
     });
 
     it("never deletes the newest", () => {
-        const check = fc.property(histories, wishes, (times, keep) => {
+        const check = fc.property(histories, choices, (times, keep) => {
             const names = times.map(nameAt);
             assert.equal(kept(host(), names, keep)[0], names.at(-1));
         });
@@ -93,7 +93,7 @@ describe("the retention of snapshots @slow", function () {
     it("keeps no fewer snapshots when the retention is increased", () => {
         const check = fc.property(
             histories,
-            wishes,
+            choices,
             fc.constantFrom("last", "hourly", "daily", "weekly"),
             (times, keep, key) => {
                 const names = times.map(nameAt);
@@ -110,7 +110,7 @@ describe("the retention of snapshots @slow", function () {
     it("gives the same result whether it runs after each snapshot or once at the end", () => {
         const eachTime =
             '{ all=; while read -r new; do all=$(printf "%s\\n" "$new" $all | stay); done; printf "%s\\n" "$all"; }';
-        const check = fc.property(histories, wishes, (times, keep) => {
+        const check = fc.property(histories, choices, (times, keep) => {
             const names = times.map(nameAt);
             assert.deepEqual(kept(host(), names, keep, eachTime), kept(host(), names, keep));
         });

@@ -32,7 +32,7 @@ function plan(
 }
 
 const steps = (planned: ReturnType<typeof plan>) =>
-    planned.kind === "plan" ? planned.plan.steps.flatMap(({ hosts }) => hosts) : planned.objections;
+    planned.kind === "plan" ? planned.plan.steps.flatMap(({ hosts }) => hosts) : planned.blockers;
 
 describe("the plan of a certificate renewal", () => {
     it("has every control plane, etcd's leader last, then every worker, one at a time", () => {

@@ -186,7 +186,7 @@ describe("quorate drain and undrain", function () {
             const cluster = {
                 ...simCluster(world, ports()),
                 ports,
-                recovery: { drift, restore: { traces: async () => ({}) } },
+                recovery: { drift, restore: { storedState: async () => ({}) } },
             };
             const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: home } });
             const code = await run(reconcileJob(cluster, io, { host: [host] }, world.drains), sessionOf({}, io));
@@ -342,7 +342,7 @@ describe("quorate drain and undrain", function () {
 
     it("leaves a broken host drained, and the cluster unlocked", async () => {
         await succeeds("drain w1");
-        tamper = ({ hosts }) => (hosts.podNetworkProof = async () => ({ passed: false, seen: "no route" }));
+        tamper = ({ hosts }) => (hosts.podNetworkCheck = async () => ({ passed: false, seen: "no route" }));
         const { code, text } = await quorate("undrain w1");
         assert.notEqual(code, 0);
         assert.match(text, /no route.*still drained: w1; fix the cause, then run `quorate undrain w1` again/);

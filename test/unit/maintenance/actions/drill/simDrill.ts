@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { drillJob } from "../../../../../maintenance/actions/drill/drill";
-import { judgeTrial } from "../../../../../maintenance/actions/drill/verdict";
+import { evaluateTrial } from "../../../../../maintenance/actions/drill/verdict";
 import { StopRequest } from "../../../../../maintenance/base/stopRequest";
 import { run } from "../../../../../maintenance/engine/run";
 import { Duration } from "../../../../../model/duration";
@@ -51,7 +51,9 @@ export function simDrill(inventory = { ...sampleInventory(), allowDrills: true }
     const results = () =>
         job.trials.map((trial) => {
             const start = trial.injectedAt;
-            return judgeTrial(trial, [{ kind: "api-read", planned: start, start, end: start, ok: true, judged: true }]);
+            return evaluateTrial(trial, [
+                { kind: "api-read", planned: start, start, end: start, ok: true, judged: true },
+            ]);
         });
     return { drill, results, calls, injected, faults, sources, ports, world, stop, printed };
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { DRILLS, scenarioOf } from "../../../../../maintenance/actions/drill/drills";
-import { judgeTrial } from "../../../../../maintenance/actions/drill/verdict";
+import { evaluateTrial } from "../../../../../maintenance/actions/drill/verdict";
 import { impactOf } from "../../../../../maintenance/probe/impact";
 import { drillHeader, drillJunit, drillTable } from "../../../../../maintenance/report/drillReport";
 import { noColours } from "../../../../../maintenance/report/paint";
@@ -50,7 +50,7 @@ function judged(name, samples, change = {}, facts = {}) {
     const drill = DRILLS.find((each) => each.name === name)!;
     const times = { injectedAt: 10_000, detectedAt: 12_000, clearedAt: 45_000, healthyAt: 50_000 };
     const { detectedAt, ...trial } = { scenario: scenarioOf([drill]), round: 1, gaps: [], before, ...times, ...change };
-    return judgeTrial({ ...trial, faults: [{ drill, hosts: ["w1"], detectedAt }] }, samples);
+    return evaluateTrial({ ...trial, faults: [{ drill, hosts: ["w1"], detectedAt }] }, samples);
 }
 
 describe("a drill's verdict", () => {

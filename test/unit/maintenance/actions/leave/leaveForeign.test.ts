@@ -1,20 +1,24 @@
 import assert from "node:assert/strict";
-import type { HostTraces } from "../../../../../maintenance/adapters/host/hostTraces";
+import type { StoredHostState } from "../../../../../maintenance/adapters/host/storedHostState";
 import { LeaveCluster } from "../../../../fakes/leaveCluster";
 import { leaving } from "../../../../fakes/leaving";
 
 /** A foreign host that was added to the configuration by mistake, and never joined this cluster. */
-function never(name: string, traces: Partial<HostTraces>): LeaveCluster {
+function never(name: string, storedState: Partial<StoredHostState>): LeaveCluster {
     const cluster = new LeaveCluster();
     cluster.nodes.delete(name);
     cluster.members?.delete(name);
     cluster.installed.delete(name);
-    cluster.otherTraces.set(name, { found: ["/etc/kubernetes/kubelet.conf", "/var/lib/etcd/member"], ...traces });
+    cluster.otherTraces.set(name, { found: ["/etc/kubernetes/kubelet.conf", "/var/lib/etcd/member"], ...storedState });
     return cluster;
 }
 
 describe("the removal of a host that does not belong to this cluster", () => {
-    const foreign: readonly (readonly [what: string, traces: (name: string) => Partial<HostTraces>, said: RegExp])[] = [
+    const foreign: readonly (readonly [
+        what: string,
+        storedState: (name: string) => Partial<StoredHostState>,
+        said: RegExp,
+    ])[] = [
         [
             "without a mark",
             () => ({}),
@@ -31,10 +35,10 @@ describe("the removal of a host that does not belong to this cluster", () => {
             /founded as ff and not as this one; nothing was done/,
         ],
     ];
-    for (const [what, traces, said] of foreign) {
+    for (const [what, storedState, said] of foreign) {
         for (const name of ["w3", "cp3", "lb2"]) {
             it(`leaves it untouched ${what}, and reports that: ${name}`, async () => {
-                const cluster = never(name, traces(name));
+                const cluster = never(name, storedState(name));
                 assert.deepEqual(await leaving(cluster, name), []);
                 assert.equal(cluster.warnings.length, 1);
                 assert.match(cluster.warnings[0] ?? "", said);
@@ -90,14 +94,14 @@ describe("a host whose cluster has a new ID because its state was recreated", ()
 
 describe("a control plane in the request that does not belong to this cluster", () => {
     const THEIRS = { cluster: "sample", host: "cp1", founding: "ff" };
-    const marks: readonly (readonly [what: string, traces: Partial<HostTraces>])[] = [
+    const marks: readonly (readonly [what: string, storedState: Partial<StoredHostState>])[] = [
         ["with another cluster's mark", { mark: THEIRS }],
         ["without a mark", { mark: undefined }],
     ];
-    for (const [what, traces] of marks) {
+    for (const [what, storedState] of marks) {
         it(`is not used, although it responds first: ${what}`, async () => {
             const cluster = new LeaveCluster();
-            cluster.otherTraces.set("cp1", traces);
+            cluster.otherTraces.set("cp1", storedState);
             await leaving(cluster, "cp3");
             assert.deepEqual(cluster.reached?.through, ["cp2"]);
         });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { replaceHosts } from "../../../../../maintenance/actions/leave/replaceHosts";
-import type { HostTraces } from "../../../../../maintenance/adapters/host/hostTraces";
+import type { StoredHostState } from "../../../../../maintenance/adapters/host/storedHostState";
 import type { HostLeaveRequest, LeavingHost } from "../../../../../model/leaveRequest";
 import { LeaveCluster } from "../../../../fakes/leaveCluster";
 
@@ -19,14 +19,14 @@ describe("the removal of replaced machines", () => {
     const inPlace = (name: string) => ({ host: cluster.host(name), successor: cluster.host(name) });
 
     /** @param state the state of each successor, apart from its ownership marker */
-    function replace(replacements: ReturnType<typeof moved>[], state: Partial<HostTraces> = {}, status = 0) {
-        const traces = async (host: LeavingHost): Promise<HostTraces> => {
-            if (!replacements.some(({ successor }) => successor === host)) return cluster.looks.traces(host);
+    function replace(replacements: ReturnType<typeof moved>[], state: Partial<StoredHostState> = {}, status = 0) {
+        const storedState = async (host: LeavingHost): Promise<StoredHostState> => {
+            if (!replacements.some(({ successor }) => successor === host)) return cluster.looks.storedState(host);
             const mark = { cluster: "sample", host: host.name, founding: cluster.identity.foundingId };
             return { mark, caHash: "", servers: [], joinedAs: [], isFormed: false, found: [], ...state };
         };
         const request = { purpose: "replace" as const, cluster: cluster.identity, controlPlanes: [], replacements };
-        return replaceHosts(request, traces, async (departure) => {
+        return replaceHosts(request, storedState, async (departure) => {
             removed.push(departure);
             return status;
         });

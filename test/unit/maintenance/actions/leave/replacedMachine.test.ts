@@ -48,8 +48,8 @@ describe("a removed host whose address now belongs to another machine", () => {
     it("is not inferred from a changed host key of the bastion", async () => {
         const cluster = new LeaveCluster();
         const request = { purpose: "leave" as const, host: cluster.host("lb2"), controlPlanes: [], gone: false };
-        const traces = () => Promise.reject(new HostKeyError("bastion jump", "host key mismatch"));
-        await assert.rejects(hostState(request, undefined, traces, cluster.progress), HostKeyError);
+        const storedState = () => Promise.reject(new HostKeyError("bastion jump", "host key mismatch"));
+        await assert.rejects(hostState(request, undefined, storedState, cluster.progress), HostKeyError);
     });
 });
 

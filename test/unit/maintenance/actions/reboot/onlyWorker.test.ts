@@ -24,6 +24,6 @@ describe("the plan for the only worker", () => {
         const nodes = facts.nodes.map((node) => ({ ...node, requested: full }));
         const planned = checkedReboot({ ...facts, nodes }, options);
         assert.ok(planned.kind === "refused");
-        assert.match(planned.objections.join(), /coredns-1 of w1 fits onto no other node/);
+        assert.match(planned.blockers.join(), /coredns-1 of w1 fits onto no other node/);
     });
 });

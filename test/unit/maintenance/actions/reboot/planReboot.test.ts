@@ -22,7 +22,7 @@ const options = (
 
 function plan(facts: DisruptionFacts, given = options()): RunPlan {
     const planned = checkedReboot(facts, given);
-    assert.ok(planned.kind === "plan", planned.kind === "refused" ? planned.objections.join("\n") : "");
+    assert.ok(planned.kind === "plan", planned.kind === "refused" ? planned.blockers.join("\n") : "");
     return planned.plan;
 }
 
@@ -54,7 +54,7 @@ describe("the plan of a rolling reboot", () => {
         const facts = sampleDisruptionFacts({ unreachable: { w2: "no SSH" } });
         const planned = checkedReboot(facts, options({}, { onlyRequired: true }));
         assert.ok(planned.kind === "refused");
-        assert.match(planned.objections.join("; "), /^w2: no SSH: check its power/);
+        assert.match(planned.blockers.join("; "), /^w2: no SSH: check its power/);
         const others = plan(facts, options({}, { onlyRequired: true, hosts: ["w1", "w3"] }));
         assert.deepEqual([plannedHosts(others), others.skipped.length], [[], 2]);
     });
@@ -63,10 +63,7 @@ describe("the plan of a rolling reboot", () => {
         const facts = sampleDisruptionFacts({ rebootRequired: ["w1"], rebootUnknown: ["w2"] });
         const planned = checkedReboot(facts, options({}, { onlyRequired: true }));
         assert.ok(planned.kind === "refused");
-        assert.match(
-            planned.objections.join("; "),
-            /^w2 cannot report whether it needs a reboot .*with --host, without/,
-        );
+        assert.match(planned.blockers.join("; "), /^w2 cannot report whether it needs a reboot .*with --host, without/);
         const others = plan(facts, options({}, { onlyRequired: true, hosts: ["w1", "w3"] }));
         assert.deepEqual(plannedHosts(others), ["w1"]);
     });
@@ -128,7 +125,7 @@ describe("the plan of a rolling reboot", () => {
         const planned = checkedReboot(facts, options());
         assert.deepEqual(planned, {
             kind: "refused",
-            objections: ["kube-system/flannel-1 is not ready, and w1 would wait for that: fix it first"],
+            blockers: ["kube-system/flannel-1 is not ready, and w1 would wait for that: fix it first"],
         });
         assert.deepEqual(steps(facts, options({}, { hosts: ["w2"] })), ["w2"]);
         const { skipped } = plan(facts, options({ policy: "skip" }));
@@ -153,7 +150,7 @@ describe("the plan of a rolling reboot", () => {
                     assert.deepEqual(plannedHosts(made).toSorted(), names.toSorted());
                     for (const { role, hosts } of made.steps) {
                         assert.ok(hosts.length <= (role === "worker" ? maxParallelWorkers : 1));
-                        assert.deepEqual(oneIngress.findings({ ...facts, runId: "", going: hosts }), []);
+                        assert.deepEqual(oneIngress.findings({ ...facts, runId: "", goingDown: hosts }), []);
                     }
                 },
             ),

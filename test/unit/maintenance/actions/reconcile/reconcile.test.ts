@@ -37,7 +37,7 @@ describe("quorate reconcile", () => {
         const sources = { balancers: never, addressOwner: never, etcdLeader: never, nodeStates: never };
         const marked = new Set<string>();
         const restore = {
-            traces: async (host) => ({ isDrained: marked.has(host) }),
+            storedState: async (host) => ({ isDrained: marked.has(host) }),
             markDrained: async (host, isDrained) => (isDrained ? marked.add(host) : marked.delete(host)),
         };
         const recovery = { drift, restore, balancers: ports.balancers, clock: ports.clock };

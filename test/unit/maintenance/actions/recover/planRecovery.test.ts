@@ -1,16 +1,20 @@
 import assert from "node:assert/strict";
-import { planRecovery as planWith, type Remnant } from "../../../../../maintenance/actions/recover/planRecovery";
+import { planRecovery as planWith, type SurvivingData } from "../../../../../maintenance/actions/recover/planRecovery";
 
-const left = (host: string, last?: readonly [term: number, index: number], change: Partial<Remnant> = {}): Remnant => ({
+const left = (
+    host: string,
+    last?: readonly [term: number, index: number],
+    change: Partial<SurvivingData> = {},
+): SurvivingData => ({
     host,
     isGone: false,
     data: { size: 100, free: 1000 },
     last: last && { term: last[0], index: last[1] },
     ...change,
 });
-const gone = (host: string): Remnant => ({ host, isGone: true, data: undefined });
+const gone = (host: string): SurvivingData => ({ host, isGone: true, data: undefined });
 
-const planRecovery = (remnants: readonly Remnant[]) => planWith(remnants, "read its log");
+const planRecovery = (remnants: readonly SurvivingData[]) => planWith(remnants, "read its log");
 
 describe("the plan of a recovery from quorum loss", () => {
     it("starts from the only survivor", () => {

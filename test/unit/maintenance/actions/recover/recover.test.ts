@@ -122,8 +122,11 @@ describe("quorate recover", () => {
         world.lose("cp2", "cp3");
         const withBadDisk = (gone: string[]) => (cluster: SshCluster) => {
             const survey = async () => {
-                const { traces, failures } = await cluster.recovery.survey();
-                return { traces, failures: new Map([...failures, ["cp2", new RemoteError("cp2", "I/O error", 126)]]) };
+                const { storedState, failures } = await cluster.recovery.survey();
+                return {
+                    storedState,
+                    failures: new Map([...failures, ["cp2", new RemoteError("cp2", "I/O error", 126)]]),
+                };
             };
             return recoverJob({ ...cluster, recovery: { ...cluster.recovery, survey } }, { gone });
         };
@@ -202,8 +205,11 @@ describe("etcd of another installer", () => {
         world.lose("cp2", "cp3");
         const { error } = await world.run((cluster) => {
             const survey = async () => {
-                const { traces, failures } = await cluster.recovery.survey();
-                return { traces, failures: new Map([...failures, ["cp2", new OtherMachineError("cp2", "other CA")]]) };
+                const { storedState, failures } = await cluster.recovery.survey();
+                return {
+                    storedState,
+                    failures: new Map([...failures, ["cp2", new OtherMachineError("cp2", "other CA")]]),
+                };
             };
             return recover({ ...cluster, recovery: { ...cluster.recovery, survey } });
         });

@@ -37,7 +37,7 @@ describe("a restore", () => {
         world.assertHealthy("own");
     });
 
-    for (const change of ["stop cp2", "exchangeData cp3", "adoptOwn cp1"])
+    for (const change of ["stop cp2", "exchangeData cp3", "writeOwnObjects cp1"])
         it(`is rolled back when this fails: ${change}`, async () => {
             world.founding = "another";
             let hasFailed = false;
@@ -100,7 +100,7 @@ describe("a restore", () => {
     it("from another cluster restarts one API server at a time without the other key, after rewriting the Secrets", async () => {
         world.founding = "another";
         await world.run((cluster) => restoreJob(cluster, SNAPSHOT, { identities: "key", fromCluster: "sample" }));
-        const restarts = world.members.flatMap((host) => [`stopServer ${host}`, `forgetKeys ${host}`, `start ${host}`]);
+        const restarts = world.members.flatMap((host) => [`stopServer ${host}`, `removeKeys ${host}`, `start ${host}`]);
         assert.deepEqual(world.changes.slice(-10), ["renewSecrets cp1", ...restarts]);
     });
 

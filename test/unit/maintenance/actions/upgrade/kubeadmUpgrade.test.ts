@@ -58,7 +58,7 @@ async function assertUpgraded(world, nodes = NODES): Promise<void> {
 
 const refusalOf = (world, options = {}) =>
     planIn(world, options).then(
-        ({ objections }) => objections?.join("\n") ?? "",
+        ({ blockers }) => blockers?.join("\n") ?? "",
         ({ seen }) => seen.join("\n"),
     );
 
@@ -168,7 +168,7 @@ describe("the upgrade of a kubeadm cluster", () => {
         const { kubeadm, findings } = await gatherKubeadmFacts({
             inventory: world.inventory,
             version: NEW.kubernetes,
-            wishes: { selected: NODES },
+            choices: { selected: NODES },
             ports: { ...ports, nodes: { ...ports.nodes, list } },
             report: () => undefined,
         });
@@ -200,7 +200,7 @@ describe("the upgrade of a kubeadm cluster", () => {
             {},
             ({ repositories }) => (repositories.w1 = repositories.w2 = "unsigned"),
         ],
-        ["a conflict", /^cp3: a conflict$/, {}, ({ previews }) => (previews.cp3 = { objections: ["a conflict"] })],
+        ["a conflict", /^cp3: a conflict$/, {}, ({ previews }) => (previews.cp3 = { blockers: ["a conflict"] })],
         [
             "a setting that the new binaries reject, once for all hosts",
             /^cp2: a flag\ncp2, w1, w2: a gate$/,
@@ -264,7 +264,7 @@ describe("the upgrade of a kubeadm cluster", () => {
 
     it("lists the edits of a plan that is refused", async () => {
         const { world, kubeadm } = cluster();
-        kubeadm.previews.cp3 = { objections: ["a conflict"] };
+        kubeadm.previews.cp3 = { blockers: ["a conflict"] };
         kubeadm.previews.w1 = { edits: [{ file: "config.yaml", field: "maxPods", change: "added" }] };
         const ports = simPorts(world, random(1), () => undefined);
         const request = { ...REBOOT_W1, host: [], reboot: "required", kubernetes: NEW.kubernetes };

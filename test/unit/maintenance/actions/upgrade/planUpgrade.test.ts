@@ -74,12 +74,12 @@ describe("the plan of an upgrade after earlier package updates", () => {
         assert.deepEqual(warnings, ["w1, w3: expired key"]);
         const world = worldOf({});
         for (const name of ["w1", "w3"]) world.releases.hosts[name].sourceFault = "refresh";
-        const { objections } = await planIn(world, { packages: "all" });
-        assert.deepEqual(objections, ["w1, w3: the repository is unreachable"]);
+        const { blockers } = await planIn(world, { packages: "all" });
+        assert.deepEqual(blockers, ["w1, w3: the repository is unreachable"]);
     });
 
     it("refuses a reboot into a half-configured kernel, unless --packages finishes its installation first", async () => {
-        assert.match((await left(KERNEL)).objections.join(), /^lb1: its next boot may fail: linux-image-6 is half/);
+        assert.match((await left(KERNEL)).blockers.join(), /^lb1: its next boot may fail: linux-image-6 is half/);
         assert.match((await left(KERNEL, { reboot: "never" })).warnings.join(), /^lb1: its next boot may fail/);
         for (const reboot of ["required", "never"]) {
             const planned = await left(KERNEL, { packages: "security", reboot });
@@ -141,7 +141,7 @@ describe("the plan of an upgrade", () => {
     ])
         it(`has the steps for ${title}`, async () => {
             const planned = await plan(given);
-            assert.equal(planned.objections ?? order(planned.plan), expected);
+            assert.equal(planned.blockers ?? order(planned.plan), expected);
         });
 
     for (const [expected, given] of [
@@ -176,16 +176,16 @@ describe("the plan of an upgrade", () => {
         ],
     ])
         it(`is refused with ${expected}`, async () => {
-            const { objections } = await plan(given);
-            assert.equal(objections?.length, 1, String(objections));
-            assert.match(objections[0], expected);
+            const { blockers } = await plan(given);
+            assert.equal(blockers?.length, 1, String(blockers));
+            assert.match(blockers[0], expected);
         });
 
     it("is refused with all problems together", async () => {
         const to = { kubernetes: "1.37.1", containerd: "2.4.3" };
         const world = worldOf({ to, inventory: { ...STACKED, snapshotPolicy: null } });
         world.hosts.get("w3").upAt = Infinity;
-        const { objections } = await planIn(world, {}, reporting("w1", { damaged: ["kubelet"] }));
+        const { blockers } = await planIn(world, {}, reporting("w1", { damaged: ["kubelet"] }));
         for (const part of [
             "w3: no response",
             "Kubernetes 1.37.1",
@@ -194,7 +194,7 @@ describe("the plan of an upgrade", () => {
             "no snapshots",
             "check its power",
         ])
-            assert.ok(objections.join().includes(part), `${part} in ${objections.join("\n")}`);
+            assert.ok(blockers.join().includes(part), `${part} in ${blockers.join("\n")}`);
     });
 
     it("marks only the member that completes a new etcd minor version as irreversible", async () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { openEtcdUpkeep } from "../../../../../maintenance/adapters/etcd/upkeepControl";
+import { openEtcdMaintenance } from "../../../../../maintenance/adapters/etcd/maintenanceControl";
 import type { Remote } from "../../../../../maintenance/adapters/ssh/remote";
 import { DetachedHost } from "../../../../fakes/detachedHost";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
@@ -30,7 +30,7 @@ describe("a slow defragmentation", function () {
             },
             close: () => undefined,
         };
-        return openEtcdUpkeep(new DetachedHost(remote), sampleInventory()).defragment("cp2");
+        return openEtcdMaintenance(new DetachedHost(remote), sampleInventory()).defragment("cp2");
     }
     const calls = (program: string) =>
         host()

@@ -3,8 +3,8 @@ import type { V1Container, V1ContainerPort, V1Pod } from "@kubernetes/client-nod
 import type { ApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
 import { dnsQuery } from "../../../../../steps/proofs/dnsQuery";
 import { openHostControl } from "../../../../../maintenance/adapters/host/hostControl";
-import { ingressTargets } from "../../../../../maintenance/adapters/proofs/ingressProof";
-import { networkTargets } from "../../../../../maintenance/adapters/proofs/podNetworkProof";
+import { ingressTargets } from "../../../../../maintenance/adapters/proofs/ingressCheck";
+import { networkTargets } from "../../../../../maintenance/adapters/proofs/podNetworkCheck";
 import { requestsOf } from "../../../../../maintenance/adapters/kubernetes/podView";
 import {
     HostKeyError,

@@ -119,7 +119,7 @@ describe("the teardown over SSH", () => {
             ...["mark", "mark cluster=sample", "mark host=w3", "mark founding=0f", "ca sha256:0a"],
             ...["server 10.89.0.21", "server 10.89.0.22", "joined worker", "found /etc/kubernetes/kubelet.conf", ""],
         ].join("\n");
-        assert.deepEqual(await openHostTeardown(remote({ "for path": { stdout } })).traces(w3), {
+        assert.deepEqual(await openHostTeardown(remote({ "for path": { stdout } })).storedState(w3), {
             mark: { cluster: "sample", host: "w3", founding: "0f" },
             caHash: "sha256:0a",
             servers: ["10.89.0.21", "10.89.0.22"],
@@ -130,10 +130,10 @@ describe("the teardown over SSH", () => {
     });
 
     it("recognizes a clean host, and an empty marker", async () => {
-        const traces = (stdout: string) => openHostTeardown(remote({ "for path": { stdout } })).traces(w3);
+        const storedState = (stdout: string) => openHostTeardown(remote({ "for path": { stdout } })).storedState(w3);
         const nothing = { mark: undefined, caHash: "", servers: [], joinedAs: [], isFormed: false, found: [] };
-        assert.deepEqual(await traces(""), nothing);
-        assert.deepEqual((await traces("mark\n")).mark, { cluster: "", host: "", founding: "" });
+        assert.deepEqual(await storedState(""), nothing);
+        assert.deepEqual((await storedState("mark\n")).mark, { cluster: "", host: "", founding: "" });
     });
 
     it("fails with the tail of the reset's output", async () => {

@@ -16,7 +16,7 @@ describe("quorate leave on a host", () => {
     const teardown = () => openHostTeardown(new DetachedHost(remote));
 
     it("finds nothing on a clean host", async () => {
-        assert.deepEqual(await teardown().traces(w3), {
+        assert.deepEqual(await teardown().storedState(w3), {
             mark: undefined,
             caHash: "",
             servers: [],
@@ -34,7 +34,7 @@ describe("quorate leave on a host", () => {
         host().run(
             `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=kubernetes -keyout /dev/null -out ${at} 2>/dev/null`,
         );
-        const { mark, caHash, found } = await teardown().traces(w3);
+        const { mark, caHash, found } = await teardown().storedState(w3);
         assert.deepEqual(mark, { cluster: "sample", host: "w3", founding: "0f" });
         assert.match(caHash, /^sha256:[0-9a-f]{64}$/);
         assert.deepEqual(found, ["/etc/kubernetes/kubelet.conf"]);
@@ -45,7 +45,7 @@ describe("quorate leave on a host", () => {
             "/etc/haproxy/quorate/haproxy.cfg",
             "backend k8s-api\n    server cp1 10.89.0.21:6443\nbackend ingress\n    server cp1 10.89.0.21:80\n",
         );
-        const { servers, found } = await teardown().traces(w3);
+        const { servers, found } = await teardown().storedState(w3);
         assert.deepEqual([servers, found], [["10.89.0.21"], ["/etc/haproxy/quorate/haproxy.cfg"]]);
     });
 
@@ -59,15 +59,15 @@ describe("quorate leave on a host", () => {
     for (const [files, as] of joined) {
         it(`finds the roles that quorate gave it, by ${files.join(" and ")}: ${as.join(", ") || "not at all"}`, async () => {
             for (const name of files) host().write(`/etc/kubernetes/${name}`, "");
-            assert.deepEqual((await teardown().traces(w3)).joinedAs, as);
+            assert.deepEqual((await teardown().storedState(w3)).joinedAs, as);
         });
     }
 
     it("finds a bootstrapped cluster once its administrators have their permissions", async () => {
         host().write("/etc/kubernetes/quorate/member", "");
-        assert.equal((await teardown().traces(w3)).isFormed, false);
+        assert.equal((await teardown().storedState(w3)).isFormed, false);
         host().write("/etc/kubernetes/quorate/formed", "");
-        assert.equal((await teardown().traces(w3)).isFormed, true);
+        assert.equal((await teardown().storedState(w3)).isFormed, true);
     });
 
     const OLD_RESET = `#!/bin/bash\nrm -rf /etc/kubernetes\n`;

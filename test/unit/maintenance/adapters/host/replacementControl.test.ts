@@ -19,7 +19,7 @@ describe("the disk of a member that has lost its data", () => {
     };
     const check = (freeMebi: number) => {
         host().fake("df", `[ -d "\${!#}" ] && echo ${freeMebi * MEBI} ${1000 * MEBI}`);
-        return openReplacement(remote, sampleInventory()).checkRoom("cp2");
+        return openReplacement(remote, sampleInventory()).checkDiskSpace("cp2");
     };
 
     for (const left of ["/var/lib/etcd/.kept", "/var/lib/other"])

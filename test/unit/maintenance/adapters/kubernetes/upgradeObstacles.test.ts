@@ -64,13 +64,13 @@ describe("preflight findings for an upgrade", () => {
         it("reports each API once that the target version lacks and that any API server has seen requested", async () => {
             const first = metrics(sample("a", "1.37"), sample("later", "1.38"), sample("never", ""));
             const second = metrics(sample("a", "1.37", "status"), sample("b", "1.9"));
-            const objections = await removedApisInUse(await open({}), [first, second], TARGET);
+            const blockers = await removedApisInUse(await open({}), [first, second], TARGET);
             assert.deepEqual(
-                objections.map((objection) => objection.split(",")[0]),
+                blockers.map((finding) => finding.split(",")[0]),
                 ["Kubernetes 1.37 removes shop.test/v1beta1 a", "Kubernetes 1.9 removes shop.test/v1beta1 b"],
             );
             assert.match(
-                objections[0]!,
+                blockers[0]!,
                 /annotation k8s.io\/deprecated .*--audit-log-path.* restarting every API server/,
             );
         });
@@ -78,8 +78,8 @@ describe("preflight findings for an upgrade", () => {
         it("names five objects and their managers, without a request in the removed version", async () => {
             const api = await open(served(cart("new", "v1"), ...[..."abcdefg"].map((name) => cart(name))));
             const names = [..."abcde"].map((name) => `shop/${name} (field manager helm)`).join(", ");
-            const [objection, ...others] = await removedApisInUse(api, [], TARGET, TABLE);
-            assert.ok(objection!.includes(`carts, but it was used to write ${names} and 2 more: migrate`), objection);
+            const [finding, ...others] = await removedApisInUse(api, [], TARGET, TABLE);
+            assert.ok(finding!.includes(`carts, but it was used to write ${names} and 2 more: migrate`), finding);
             assert.deepEqual(others, []);
         });
 
@@ -94,14 +94,14 @@ describe("preflight findings for an upgrade", () => {
 
         it("joins clients and objects, and takes the release from the table if the metric has none", async () => {
             const api = await open(served(cart("a")));
-            const objections = await removedApisInUse(
+            const blockers = await removedApisInUse(
                 api,
                 [metrics(sample("carts", ""))],
                 Version.parse("1.37.0-rc.1"),
                 TABLE,
             );
-            assert.equal(objections.length, 1);
-            assert.match(objections[0]!, /^Kubernetes 1.37 .* clients have requested it .* write shop\/a/);
+            assert.equal(blockers.length, 1);
+            assert.match(blockers[0]!, /^Kubernetes 1.37 .* clients have requested it .* write shop\/a/);
         });
 
         it("accepts an API that the target still serves, that is unused, or that is not served today", async () => {

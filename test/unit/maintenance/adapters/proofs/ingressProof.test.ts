@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { V1Ingress } from "@kubernetes/client-node";
-import { whyIngressInconclusive, ingressProof } from "../../../../../maintenance/adapters/proofs/ingressProof";
+import { whyIngressInconclusive, ingressCheck } from "../../../../../maintenance/adapters/proofs/ingressCheck";
 import { drainSettings } from "../../../../../maintenance/rolling/draining";
 import { FakeRemote } from "../../../../fakes/fakeRemote";
 import { inventoryWithHook, sampleInventory } from "../../../../fakes/sampleCluster";
@@ -56,7 +56,7 @@ describe("the ingress check of a host, without a given route @slow", () => {
             ...sampleInventory(),
             loadBalancers: [{ ...sampleInventory().loadBalancers[0], backends }],
         };
-        const { passed, failures } = await ingressProof(LOCAL_SHELL, { inventory, api: apiWith(WEB) }, "cp2");
+        const { passed, failures } = await ingressCheck(LOCAL_SHELL, { inventory, api: apiWith(WEB) }, "cp2");
         const [dead, , unloaded] = backends.map(({ servers }) => `127.0.0.1:${servers[1].port}`);
         assert.deepEqual([passed, Object.keys(failures)], [false, [dead, unloaded]]);
         assert.match(failures[unloaded], /returns 404/);
@@ -82,12 +82,15 @@ describe("the ingress check of a host, without a given route @slow", () => {
 
         it("verifies an application that serves every host name, as behind a NodePort", async () => {
             const both = between({ cp1: () => 200, cp2: () => 200 });
-            assert.deepEqual([await both.doubt([], route), (await both.prove([], route)).doubt], ["", undefined]);
+            assert.deepEqual(
+                [await both.whyInconclusive([], route), (await both.prove([], route)).whyInconclusive],
+                ["", undefined],
+            );
         });
 
         it("only warns if these ports do not serve that URL", async () => {
             const both = between({ cp1: EMPTY, cp2: EMPTY });
-            assert.match(await both.doubt([], route), /cannot verify/);
+            assert.match(await both.whyInconclusive([], route), /cannot verify/);
             assert.equal((await both.prove([], route)).passed, true);
         });
     });
@@ -137,7 +140,7 @@ describe("the ingress check of a host, without a given route @slow", () => {
         assert.match(seen, /^http:\/\/nobody\.quorate\.invalid\/ through .* returns 404, through .* 200$/);
         const same = await between({ cp1: catchAll, cp2: catchAll }).prove(WEB);
         assert.ok(same.passed);
-        assert.notEqual(same.doubt, undefined);
+        assert.notEqual(same.whyInconclusive, undefined);
     });
 
     it("does not mistake the rejection of an invalid path for a route", async () => {
@@ -155,16 +158,18 @@ describe("the ingress check of a host, without a given route @slow", () => {
 
     it("is inconclusive if the only route is too slow through the other host", async () => {
         const slow: Routes = (host) => (host === "web.test" ? SILENCE : 404);
-        const { passed, doubt } = await between({ cp1: slow, cp2: slow }).prove([ingress("web.test", "/events")]);
-        assert.ok(passed && doubt);
+        const { passed, whyInconclusive } = await between({ cp1: slow, cp2: slow }).prove([
+            ingress("web.test", "/events"),
+        ]);
+        assert.ok(passed && whyInconclusive);
     }).timeout(30_000);
 
     it("is inconclusive if no route differs from the default response", async () => {
         for (const ingresses of [[], [ingress("other-class.test", "/")]]) {
-            const { passed, seen, doubt } = await between({ cp1: EMPTY, cp2: EMPTY }).prove(ingresses);
+            const { passed, seen, whyInconclusive } = await between({ cp1: EMPTY, cp2: EMPTY }).prove(ingresses);
             assert.ok(passed);
             assert.match(seen, /^http:\/\/.*\/ responded 20 times in a row, but no route was verified: /);
-            assert.match(doubt ?? "", /has loaded its routes.*set --ingress-path/);
+            assert.match(whyInconclusive ?? "", /has loaded its routes.*set --ingress-path/);
         }
         const broken = await between({ cp1: EMPTY, cp2: () => 502 }).prove([]);
         assert.equal(broken.passed, false);
@@ -191,29 +196,29 @@ describe("the ingress check of a host, without a given route @slow", () => {
         const options = { inventory: sampleInventory(), route: undefined, api: apiWith(WEB) };
         for (const stdout of ["", "Welcome to lb1\n"]) {
             const remote = new FakeRemote({ curl: { stdout } });
-            assert.equal((await ingressProof(remote, options, "cp2")).passed, false);
+            assert.equal((await ingressCheck(remote, options, "cp2")).passed, false);
         }
     });
 
     it("is known to be inconclusive before any change, if no route differs from the default response", async () => {
         const same = { cp1: LOADED, cp2: LOADED };
         const none = [ingress("web.test", "/")];
-        assert.match(await between(same).doubt(none), /has loaded its routes.*set --ingress-path/);
-        assert.equal(await between(same).doubt(WEB), "");
-        assert.equal(await between(same).doubt(none, { hostHeader: undefined, path: "/api" }), "");
-        assert.equal(await between(same).doubt(none, undefined, ["cp1"]), "");
+        assert.match(await between(same).whyInconclusive(none), /has loaded its routes.*set --ingress-path/);
+        assert.equal(await between(same).whyInconclusive(WEB), "");
+        assert.equal(await between(same).whyInconclusive(none, { hostHeader: undefined, path: "/api" }), "");
+        assert.equal(await between(same).whyInconclusive(none, undefined, ["cp1"]), "");
     });
 
     it("is sent by another control plane if the load balancer is external", async () => {
         const options = { inventory: inventoryWithHook("/own-balancer"), route: undefined, api: apiWith(WEB) };
         const remote = new FakeRemote({ curl: { stdout: "proven http://web.test/api\n" } }, ["cp1"]);
-        assert.equal((await ingressProof(remote, options, "cp2")).passed, true);
+        assert.equal((await ingressCheck(remote, options, "cp2")).passed, true);
         assert.deepEqual(
             remote.asked.map(({ host }) => host),
             ["cp1", "cp3"],
         );
         await assert.rejects(
-            ingressProof(new FakeRemote({}, ["cp1", "cp2", "cp3"]), options, "cp2"),
+            ingressCheck(new FakeRemote({}, ["cp1", "cp2", "cp3"]), options, "cp2"),
             /no control plane can probe the ingress of cp2: cp1: .*; cp3: .*; cp2: /,
         );
     });
@@ -222,14 +227,14 @@ describe("the ingress check of a host, without a given route @slow", () => {
         const proxies = between({ cp1: LOADED, cp2: LOADED });
         const options = { inventory: await proxies.inventory(), api: apiWith(WEB) };
         const exec = (host, script) => LOCAL_SHELL.exec(host, host.name.startsWith("lb") ? `PATH=\n${script}` : script);
-        const { passed, seen } = await ingressProof({ exec }, options, "cp2");
+        const { passed, seen } = await ingressCheck({ exec }, options, "cp2");
         assert.ok(passed && proxies.asked.includes("cp2 /api"), seen);
     });
 
     it("compares with the other host even when slow routes of another port have used up the search time", async () => {
         const inventory = await between({ cp1: EMPTY, cp2: EMPTY }).inventory();
         const exec = (host, script) => LOCAL_SHELL.exec(host, script.replace(/search_seconds=\d+/, "search_seconds=0"));
-        const { passed, seen } = await ingressProof({ exec }, { inventory, api: apiWith(WEB) }, "cp2");
+        const { passed, seen } = await ingressCheck({ exec }, { inventory, api: apiWith(WEB) }, "cp2");
         assert.ok(passed, seen);
     });
 
@@ -244,7 +249,7 @@ describe("the ingress check of a host, without a given route @slow", () => {
             httproutes: Array.from({ length: 25 }, (_, index) => httpRoute([`${index}.foreign.test`], [match("/")])),
         };
         const prove = async (both: Proxies, api, hosts?) =>
-            ingressProof(LOCAL_SHELL, { inventory: await both.inventory(hosts), api }, "cp2");
+            ingressCheck(LOCAL_SHELL, { inventory: await both.inventory(hosts), api }, "cp2");
 
         it("passes only once the controller has loaded them", async () => {
             assert.equal((await prove(between({ cp1: LOADED, cp2: EMPTY }), apiWith([], SHOP))).passed, false);

@@ -6,7 +6,7 @@ import type { TLSSocket } from "node:tls";
 import type { V1Ingress } from "@kubernetes/client-node";
 import type { IngressRoute } from "../../../../../maintenance/cluster/hosts";
 import { ApiError, type ApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
-import { whyIngressInconclusive, ingressProof } from "../../../../../maintenance/adapters/proofs/ingressProof";
+import { whyIngressInconclusive, ingressCheck } from "../../../../../maintenance/adapters/proofs/ingressCheck";
 import type { Remote } from "../../../../../maintenance/adapters/ssh/remote";
 import type { ClusterInventory } from "../../../../../model/inventory";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
@@ -30,10 +30,14 @@ export class Proxies {
 
     async prove(ingresses: readonly V1Ingress[], route?: IngressRoute) {
         const options = { inventory: await this.inventory(), route, api: apiWith(ingresses) };
-        return ingressProof(LOCAL_SHELL, options, "cp2");
+        return ingressCheck(LOCAL_SHELL, options, "cp2");
     }
 
-    async doubt(ingresses: readonly V1Ingress[], route?: IngressRoute, hosts: readonly ("cp1" | "cp2")[] = BOTH) {
+    async whyInconclusive(
+        ingresses: readonly V1Ingress[],
+        route?: IngressRoute,
+        hosts: readonly ("cp1" | "cp2")[] = BOTH,
+    ) {
         const options = { inventory: await this.inventory(hosts), route, api: apiWith(ingresses) };
         return whyIngressInconclusive(LOCAL_SHELL, options);
     }

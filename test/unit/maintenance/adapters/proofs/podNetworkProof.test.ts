@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { V1Pod } from "@kubernetes/client-node";
 import { ApiError, NOT_FOUND, type ApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
-import { podNetworkProof } from "../../../../../maintenance/adapters/proofs/podNetworkProof";
+import { podNetworkCheck } from "../../../../../maintenance/adapters/proofs/podNetworkCheck";
 import { FakeRemote } from "../../../../fakes/fakeRemote";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { withProbePods } from "./probedCluster";
@@ -37,7 +37,7 @@ async function prove({ pods = [inHostNetwork], dns, silent = "", isolated = [] }
     const probed = withProbePods(core);
     const call: ApiCaller["call"] = async (_api, request) => request(probed as never, {} as never);
     const remote = new FakeRemote({ sandbox: {}, ask_all: { stdout: silent } });
-    return { proof: await podNetworkProof(remote, sampleInventory(), { call }, "w1"), remote };
+    return { proof: await podNetworkCheck(remote, sampleInventory(), { call }, "w1"), remote };
 }
 
 describe("the pod network check of a host", () => {
@@ -83,7 +83,7 @@ describe("the pod network check of a host", () => {
         };
         const probed = withProbePods(core);
         const call: ApiCaller["call"] = async (_api, request) => request(probed as never, {} as never);
-        const proof = await podNetworkProof(
+        const proof = await podNetworkCheck(
             new FakeRemote({ sandbox: {}, ask_all: {} }),
             sampleInventory(),
             { call },

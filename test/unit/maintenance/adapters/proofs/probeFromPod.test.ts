@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { ApiError } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
 import { podsOnNodes } from "../../../../../maintenance/adapters/kubernetes/podsOnNodes";
-import { networkTargets, podNetworkProof } from "../../../../../maintenance/adapters/proofs/podNetworkProof";
+import { networkTargets, podNetworkCheck } from "../../../../../maintenance/adapters/proofs/podNetworkCheck";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { withProbePods } from "./probedCluster";
 
@@ -40,7 +40,7 @@ function cluster({ mode = "host-gw", fromPods = {}, isolated = [], pods = [agent
         if (stdout instanceof Error) throw stdout;
         return { code: 0, stdout, stderr: "" };
     }
-    return { probes, verify: (isTrial?) => podNetworkProof({ exec }, inventory, api, "w1", undefined, isTrial) };
+    return { probes, verify: (isTrial?) => podNetworkCheck({ exec }, inventory, api, "w1", undefined, isTrial) };
 }
 
 describe("the network check from a pod", () => {
@@ -85,9 +85,9 @@ describe("the network check from a pod", () => {
         const denied = (output, options) =>
             cluster({ ...options, fromPods: { w1: output, cp1: output, w3: output } }).verify();
         const some = await denied(POD, { mode: "none" });
-        assert.deepEqual([some.passed, some.doubt], [true, undefined]);
+        assert.deepEqual([some.passed, some.whyInconclusive], [true, undefined]);
         for (const options of [{ mode: "none" }, { isolated: ["kube-system", "default", "kube-public"] }])
-            assert.match((await denied(ALL, options)).doubt, /only the host was verified/);
+            assert.match((await denied(ALL, options)).whyInconclusive, /only the host was verified/);
         assert.equal((await denied(ALL, { isolated: ["kube-system"] })).passed, false);
     });
 
@@ -106,9 +106,9 @@ describe("the network check from a pod", () => {
 
     it("warns, and does not block, if there can be no pod", async () => {
         for (const admit of [refuse(500, "failed calling webhook"), () => ({ phase: "Failed", reason: "OutOfpods" })]) {
-            const { passed, doubt } = await cluster({ admit }).verify();
+            const { passed, whyInconclusive } = await cluster({ admit }).verify();
             assert.equal(passed, true);
-            assert.match(doubt, /a probe pod is refused \(.*(webhook|OutOfpods)\)/);
+            assert.match(whyInconclusive, /a probe pod is refused \(.*(webhook|OutOfpods)\)/);
         }
     });
 

@@ -53,7 +53,7 @@ const CASES: readonly (readonly [title: string, change: Partial<DisruptionFacts>
 describe("a cluster that differs from its inventory", () => {
     for (const [title, change, words] of CASES) {
         it(`${title} blocks a reboot, with advice`, () => {
-            const found = reasons(DISRUPTION, { ...sampleDisruptionFacts(change), runId: "run-1", going: ["w1"] });
+            const found = reasons(DISRUPTION, { ...sampleDisruptionFacts(change), runId: "run-1", goingDown: ["w1"] });
             assert.match(found.join("\n"), words);
         });
     }
@@ -62,14 +62,18 @@ describe("a cluster that differs from its inventory", () => {
         const [lb1, lb2] = sampleDisruptionFacts().balancers;
         const [, old] = without("k8s-api/cp2").balancers!;
         assert.deepEqual(
-            reasons(DISRUPTION, { ...sampleDisruptionFacts({ balancers: [lb1!, old!] }), runId: "r", going: ["lb2"] }),
+            reasons(DISRUPTION, {
+                ...sampleDisruptionFacts({ balancers: [lb1!, old!] }),
+                runId: "r",
+                goingDown: ["lb2"],
+            }),
             [],
         );
         const unknown = { ...lb2!, unreachable: "no socket", servers: [] };
         const found = reasons(DISRUPTION, {
             ...sampleDisruptionFacts({ balancers: [lb1!, unknown] }),
             runId: "r",
-            going: ["w1"],
+            goingDown: ["w1"],
         });
         assert.equal(found.length, 1);
     });
@@ -78,6 +82,6 @@ describe("a cluster that differs from its inventory", () => {
         const { inventory } = sampleDisruptionFacts();
         const endpoint = { ...inventory.endpoint, kind: "external" as const };
         const facts = sampleDisruptionFacts({ inventory: { ...inventory, endpoint }, addressOwners: [] });
-        assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", going: ["w1"] }), []);
+        assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", goingDown: ["w1"] }), []);
     });
 });

@@ -27,11 +27,11 @@ const AWKWARD: Partial<DisruptionFacts> = {
         {
             pod: "shop/db-0",
             node: "w2",
-            isLasting: true,
+            isPermanent: true,
             why: "has the volume pv-1, which no other node can reach",
             next: "move it",
         },
-        { pod: "shop/copy-1", node: "w3", isLasting: false, why: "is the last attempt of Job copy", next: "wait" },
+        { pod: "shop/copy-1", node: "w3", isPermanent: false, why: "is the last attempt of Job copy", next: "wait" },
     ],
 };
 
@@ -39,7 +39,7 @@ describe("the plan where pods cannot be moved", () => {
     it("is refused with each pod, its reason and the fix", () => {
         assert.deepEqual(plan(AWKWARD, "block"), {
             kind: "refused",
-            objections: [
+            blockers: [
                 `pod shop/a on w1 cannot be evicted (${denied}): fix the webhook or policy, or contact its owner`,
                 "pod shop/b on w1 cannot be evicted (namespace shop because it is being terminated): wait until its namespace is deleted, or check what blocks the deletion (`kubectl describe namespace`)",
                 "pod shop/db-0 on w2 has the volume pv-1, which no other node can reach: move it",
@@ -66,16 +66,16 @@ describe("the plan where pods cannot be moved", () => {
             budget: "shop/web",
             reason: "needs 3",
         }));
-        const alike = { node: "w2", isLasting: true, why: "fits nowhere else", next: "move it" };
+        const alike = { node: "w2", isPermanent: true, why: "fits nowhere else", next: "move it" };
         const obstacles = ["shop/d", "shop/e"].map((pod) => ({ pod, ...alike }));
-        assert.deepEqual(plan({ blocked, obstacles }, "block").objections, [
+        assert.deepEqual(plan({ blocked, obstacles }, "block").blockers, [
             "PodDisruptionBudget shop/web blocks pod shop/a on w1 (needs 3) (also shop/b, shop/c): run more replicas, or let the PDB allow one disruption",
             "pod shop/d on w2 fits nowhere else (also shop/e): move it",
         ]);
     });
 
     it("warns once of all pods of a DaemonSet", () => {
-        const alike = { isLasting: false, why: "stays", next: "look", kin: "logs" };
+        const alike = { isPermanent: false, why: "stays", next: "look", kin: "logs" };
         const obstacles = ["w1", "w2", "w3"].map((node) => ({ pod: `shop/logs-${node}`, node, ...alike }));
         const planned = plan({ obstacles }, "block");
         assert.ok(planned.kind === "plan");
@@ -97,7 +97,7 @@ describe("the plan where pods cannot be moved", () => {
         const facts = { pods: [large, samplePod("w2", "small")] };
         const why = "pod shop/large of w1 fits onto no other node";
         const told = [`${why}: add a worker, or lower its requests`];
-        assert.deepEqual(plan(facts, "block"), { kind: "refused", objections: told });
+        assert.deepEqual(plan(facts, "block"), { kind: "refused", blockers: told });
         const skipping = plan(facts, "skip");
         assert.ok(skipping.kind === "plan");
         assert.deepEqual([plannedHosts(skipping.plan), skipping.plan.skipped], [["w2", "w3"], [{ host: "w1", why }]]);
@@ -110,7 +110,7 @@ describe("the plan where pods cannot be moved", () => {
         for (const policy of ["block", "skip", "force"] as const) {
             const planned = plan({ forbidden: 'User "ann" cannot' }, policy);
             assert.ok(planned.kind === "refused");
-            assert.deepEqual(planned.objections, [
+            assert.deepEqual(planned.blockers, [
                 'this kubeconfig may not evict pods (User "ann" cannot): use one with the RBAC permission to create pods/eviction',
             ]);
         }

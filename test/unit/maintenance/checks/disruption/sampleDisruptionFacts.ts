@@ -21,7 +21,7 @@ export function sampleNode(name: string, change: Partial<NodeView> = {}): NodeVi
         bootId: `boot-of-${name}`,
         allocatable: { cpu: 2000, memory: 4 * GIB },
         requested: { cpu: 500, memory: GIB },
-        podRoom: 100,
+        freePodSlots: 100,
         ...change,
     };
 }

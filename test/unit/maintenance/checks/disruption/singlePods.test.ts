@@ -49,7 +49,7 @@ describe("the plan for single-replica pods", () => {
         const change = {
             pods: [samplePod("w1", "tool", { owner: "" }), samplePod("w1", "copy-1", { owner: "Job/copy" })],
             obstacles: [
-                { pod: "shop/copy-1", node: "w1", isLasting: false, failsJob: true, why: "is the last attempt" },
+                { pod: "shop/copy-1", node: "w1", isPermanent: false, failsJob: true, why: "is the last attempt" },
             ],
         };
         assert.deepEqual(details(false, change), [

@@ -144,13 +144,16 @@ describe("the gate for kube-vip's VIP", () => {
     it("blocks only a plan with the owner, and is a warning in the status", () => {
         const facts = { inventory: kubeVipInventory(), addressOwners: ["cp1"], unreachable: {}, balancers: [] };
         const vipObstacles = [{ found: "no successor", next: "start one" }];
-        const judged = (going, runId) =>
-            virtualAddress.findings({ ...facts, vipObstacles, going, runId }).map(({ severity }) => severity);
+        const judged = (goingDown, runId) =>
+            virtualAddress.findings({ ...facts, vipObstacles, goingDown, runId }).map(({ severity }) => severity);
         assert.deepEqual(
             [judged(["cp1"], "run"), judged(["cp2"], "run"), judged([], "")],
             [["problem"], [], ["warning"]],
         );
-        assert.match(virtualAddress.findings({ ...facts, addressOwners: [], going: [] })[0].next, /kube-vip's logs/);
+        assert.match(
+            virtualAddress.findings({ ...facts, addressOwners: [], goingDown: [] })[0].next,
+            /kube-vip's logs/,
+        );
     });
 });
 

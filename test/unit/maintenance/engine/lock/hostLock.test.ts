@@ -114,9 +114,14 @@ describe("the host lock", () => {
         let failures = 0;
         const job = (cluster: SshCluster) => {
             const { restore: hosts } = cluster.recovery;
-            const traces = (host: string) =>
-                world.changes.length > 0 && failures++ < 3 ? Promise.reject(new Error("no SSH")) : hosts.traces(host);
-            return replace("cp2")({ ...cluster, recovery: { ...cluster.recovery, restore: { ...hosts, traces } } });
+            const storedState = (host: string) =>
+                world.changes.length > 0 && failures++ < 3
+                    ? Promise.reject(new Error("no SSH"))
+                    : hosts.storedState(host);
+            return replace("cp2")({
+                ...cluster,
+                recovery: { ...cluster.recovery, restore: { ...hosts, storedState } },
+            });
         };
         const { code, error } = await world.run(job);
         assert.deepEqual([code, failures > 3], [0, true], error);

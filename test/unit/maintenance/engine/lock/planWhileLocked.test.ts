@@ -19,7 +19,7 @@ function heldBy(holder, ageSeconds = 0) {
 async function planned(kind, read, plan, ask?) {
     const { io, printed } = fakeIo({ ask });
     const ports = {
-        survey: async () => ({ traces: new Map(), failures: new Map() }),
+        survey: async () => ({ storedState: new Map(), failures: new Map() }),
         lease: async () => ({ store: { read }, close: () => undefined }),
     };
     const lock = { kind, lease: { read }, refuseHostLock: async () => undefined, ports, operation: {} };

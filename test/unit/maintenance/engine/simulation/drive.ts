@@ -1,4 +1,4 @@
-import { TurnFailed } from "../../../../../maintenance/engine/hostTurn";
+import { HostRunFailed } from "../../../../../maintenance/engine/hostRun";
 import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
 import type { Action } from "../../../../../maintenance/engine/action";
 import type { RunPlan } from "../../../../../maintenance/engine/plan";
@@ -52,7 +52,7 @@ export async function driveToTheEnd(
             if ((await session.run(plan)).kind === "finished") return;
         } catch (error) {
             const isExpected =
-                error instanceof Killed || error instanceof TurnFailed || /connection refused/.test(String(error));
+                error instanceof Killed || error instanceof HostRunFailed || /connection refused/.test(String(error));
             if (!isExpected) throw error;
         }
         if (repairs) repairHosts(world);

@@ -10,7 +10,7 @@ import { sessionOf } from "../../../../../maintenance/cli/session";
 import { NEEDED_TO_SERVE } from "../../../../../maintenance/cluster/certificates";
 import type { Drift } from "../../../../../maintenance/cluster/drift";
 import { lockableHosts, type RecoveryPorts } from "../../../../../maintenance/cluster/recoveryPorts";
-import { lockedCommand, type RestoreClaim } from "../../../../../maintenance/cluster/restore";
+import { lockedCommand, type RestoreLock } from "../../../../../maintenance/cluster/restore";
 import { type Job, run } from "../../../../../maintenance/engine/run";
 import type { MaintenanceCluster, SshCluster } from "../../../../../maintenance/engine/session";
 import type { Context } from "../../../../../maintenance/phases/hostScope";
@@ -31,7 +31,7 @@ export interface Dataset {
 /** A control plane or etcd host. */
 export class EtcdHost {
     isReachable = true;
-    lock: RestoreClaim | undefined;
+    lock: RestoreLock | undefined;
     isMarkedDrained = false;
     adopting: string | undefined;
     hasOtherKeys = false;
@@ -249,7 +249,7 @@ export class EtcdWorld {
                 if (life.isDead) throw new Killed("killed");
                 return result;
             };
-        const traces = ({ lock: claim, made, kept, adopting, isMarkedDrained }: EtcdHost) => ({
+        const storedState = ({ lock: claim, made, kept, adopting, isMarkedDrained }: EtcdHost) => ({
             ...{ claim, made: [...made.keys()], kept: [...kept.keys()], adopting },
             isDrained: isMarkedDrained || undefined,
         });
@@ -292,8 +292,8 @@ export class EtcdWorld {
                 const hosts = [...this.hosts.values()];
                 const down = hosts.filter(({ isReachable }) => !isReachable);
                 return {
-                    traces: new Map(
-                        hosts.filter((host) => !down.includes(host)).map((host) => [host.name, traces(host)]),
+                    storedState: new Map(
+                        hosts.filter((host) => !down.includes(host)).map((host) => [host.name, storedState(host)]),
                     ),
                     failures: new Map(down.map(({ name }) => [name, new UnreachableError(name, "no SSH")])),
                 };
@@ -383,7 +383,7 @@ export class EtcdWorld {
                     this.quorate().members.get(name)!.learner = false;
                 }),
             },
-            upkeep: {
+            etcdMaintenance: {
                 database: read(({ defragmentations }) => {
                     const bytes = defragmentations > 0 ? quota * this.usedShare : quota;
                     // Compaction alone does not reduce the size that counts against etcd's quota.
@@ -393,7 +393,7 @@ export class EtcdWorld {
                 revisionBefore: read(() => 5),
                 fill: read(() => []),
                 compact: change("compact"),
-                proveWrite: change("proveWrite", () =>
+                verifyWrite: change("verifyWrite", () =>
                     this.forbid(this.quorate().alarms.length > 0, "a write is refused"),
                 ),
                 disarm: change("disarm", () => (this.quorate().alarms = [])),
@@ -403,9 +403,12 @@ export class EtcdWorld {
                 }),
             },
             replacement: {
-                traces: read((host, id) => ({ aside: host.aside.has(id), begun: host.aside.has(id) && !host.isHeld })),
-                checkRoom: read(() => undefined),
-                layAside: change("layAside", (host, id) => {
+                storedState: read((host, id) => ({
+                    aside: host.aside.has(id),
+                    begun: host.aside.has(id) && !host.isHeld,
+                })),
+                checkDiskSpace: read(() => undefined),
+                setDataAside: change("setDataAside", (host, id) => {
                     stopped(host);
                     host.aside.add(id);
                     Object.assign(host, { data: undefined, isHeld: true });
@@ -426,14 +429,14 @@ export class EtcdWorld {
             recovery: {
                 remains: read(({ data }) => ({ isMember: true, data: data && { size: 1, free: 1000 } })),
                 lastEntry: read(() => ({ term: 1, index: 9 })),
-                askedBy: read(({ endpoints }) => endpoints),
-                askOnly: change("askOnly", (host, endpoints) => {
+                etcdServers: read(({ endpoints }) => endpoints),
+                setEtcdServers: change("setEtcdServers", (host, endpoints) => {
                     this.forbid(isExisting, `the installer's manifest is edited on ${host.name}`);
                     host.endpoints = endpoints;
                 }),
-                wake: change("wake", (host) => this.startMember(host)),
-                keepProgram: change("keepProgram"),
-                forgetOthers: change("forgetOthers"),
+                startStopped: change("startStopped", (host) => this.startMember(host)),
+                saveBinary: change("saveBinary"),
+                removeOtherApiServers: change("removeOtherApiServers"),
                 makeData: change("replay", (host, id, _, how) => {
                     stopped(host);
                     if (host.isCorrupt && how?.mustBeIntact)
@@ -442,7 +445,7 @@ export class EtcdWorld {
                 }),
             },
             restore: {
-                traces: read(traces),
+                storedState: read(storedState),
                 kubernetesVersion: async (host: string) =>
                     this.kubernetes[host] ?? Promise.reject(new Error("no kubeadm")),
                 newerThan: () => Promise.reject(new Error("no member responds")),
@@ -462,7 +465,7 @@ export class EtcdWorld {
                 }),
                 markDrained: change("markDrained", (host, isDrained) => (host.isMarkedDrained = isDrained)),
                 keepNodes: change("keepNodes"),
-                keepOwn: change("keepOwn", (host, id) => {
+                saveOwnObjects: change("saveOwnObjects", (host, id) => {
                     this.forbid(!host.hasApi, `${host.name} has no client for the API's objects`);
                     host.adopting = id;
                 }),
@@ -485,7 +488,7 @@ export class EtcdWorld {
                     Object.assign(host, { data: host.made.get(id), isHeld: false, hasOtherKeys: host.adopting === id });
                     host.made.delete(id);
                 }),
-                giveDataBack: change("giveDataBack", (host, id) => {
+                rollBackData: change("rollBackData", (host, id) => {
                     if (host.kept.has(id)) {
                         stopped(host);
                         host.data = host.kept.get(id);
@@ -507,12 +510,12 @@ export class EtcdWorld {
                     this.forbid(host.hasApi && isUnreadable, `${host.name} cannot read the other cluster's Secrets`);
                     return this.ready(host);
                 }),
-                adoptOwn: change("adoptOwn", (host, id) =>
+                writeOwnObjects: change("writeOwnObjects", (host, id) =>
                     this.forbid(host.adopting !== id, `${host.name} has nothing to adopt`),
                 ),
                 renewSecrets: change("renewSecrets", () => (this.hasRenewedSecrets = true)),
                 waitForTokens: () => this.secretsWithoutToken(),
-                forgetKeys: change("forgetKeys", (host) => (host.hasOtherKeys = false)),
+                removeKeys: change("removeKeys", (host) => (host.hasOtherKeys = false)),
                 settle: change("settle", () => ({
                     nodes: inventoryNodes(this.inventory).map(({ name }) => name),
                     uids: {},

@@ -287,7 +287,7 @@ describe("an action on the hosts that is killed at each of its changes @simulati
                         before(change) {
                             // These failures are warnings or leave the rest to a rolling renewal; other tests cover them.
                             const isRenewing = world.changes.some((made) => made.startsWith("renewInPlace"));
-                            const mayFail = !isRenewing && !/^(setApi|giveDataBack|renewInPlace)/.test(change);
+                            const mayFail = !isRenewing && !/^(setApi|rollBackData|renewInPlace)/.test(change);
                             if (!isCalm && mayFail && dice.chance(0.04)) throw new Error("connection reset");
                         },
                     };
@@ -320,7 +320,7 @@ describe("a rollback of a restore that is killed at each of its changes @simulat
             for (let change = 0, wasKilled = true; wasKilled; change++) {
                 const world = new EtcdWorld(inventory);
                 world.founding = "another";
-                const fate = { ...failing(/^adoptOwn/), killedAt: { change, isMade: true } };
+                const fate = { ...failing(/^writeOwnObjects/), killedAt: { change, isMade: true } };
                 ({ wasKilled } = await world.run(job, fate));
                 assert.equal((await world.run(job)).error, "");
                 world.assertHealthy("snapshot");

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { departureOf } from "../../../../../maintenance/actions/leave/departure";
 import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
 import type { Action } from "../../../../../maintenance/engine/action";
-import { TurnFailed } from "../../../../../maintenance/engine/hostTurn";
+import { HostRunFailed } from "../../../../../maintenance/engine/hostRun";
 import { eachSeed, repairHosts } from "./drive";
 import { assertNothingBroken, assertNothingLeft } from "./invariants";
 import { electLeader } from "./meanwhile";
@@ -40,7 +40,7 @@ async function leave(world: World, dice: Random, name: string, fates: (attempt: 
             await session.run({ steps: [{ role, hosts: [name] }], skipped: [] });
         } catch (error) {
             const isExpected =
-                error instanceof Killed || error instanceof TurnFailed || /connection refused/.test(String(error));
+                error instanceof Killed || error instanceof HostRunFailed || /connection refused/.test(String(error));
             if (!isExpected || attempt === 100) throw error;
         }
         repairHosts(world);

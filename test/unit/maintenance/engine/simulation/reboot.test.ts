@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { RunPlan } from "../../../../../maintenance/engine/plan";
-import { TurnFailed } from "../../../../../maintenance/engine/hostTurn";
+import { HostRunFailed } from "../../../../../maintenance/engine/hostRun";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
 import { holderText } from "../../../../../maintenance/cluster/lockHolder";
 import { LockLostError } from "../../../../../maintenance/base/lockErrors";
@@ -116,7 +116,7 @@ describe("a simulated rolling reboot @simulation", () => {
         const resumed = await openSession(world, dice, entries, { pid: 101 });
         await assert.rejects(
             resumed.run(plan),
-            (error) => error instanceof TurnFailed && /fix this, then run `quorate resume`/.test(error.message),
+            (error) => error instanceof HostRunFailed && /fix this, then run `quorate resume`/.test(error.message),
         );
         assert.equal(world.hosts.get(victim)!.boots, 0);
         repairHosts(world);
@@ -149,7 +149,7 @@ describe("a simulated rolling reboot @simulation", () => {
             (error) =>
                 (error instanceof LockLostError && /bob@other/.test(error.message)) ||
                 // A wait that has timed out during the stall fails before anything verifies the lock.
-                (error instanceof TurnFailed && error.cause instanceof DeadlineError),
+                (error instanceof HostRunFailed && error.cause instanceof DeadlineError),
         );
         assert.equal(changeable(world), before);
     });
@@ -215,7 +215,7 @@ describe("a simulated rolling reboot @simulation", () => {
         const [before, told] = [booted(), hostsIn(entries, ["back"]).length];
         const abort = async (pid: number) => (await openSession(world, dice, entries, { pid })).abort(plan);
         await abort(101).catch((error: unknown) => {
-            if (!(error instanceof TurnFailed)) throw error;
+            if (!(error instanceof HostRunFailed)) throw error;
             repairHosts(world);
             return abort(102);
         });
@@ -232,7 +232,7 @@ describe("a simulated rolling reboot @simulation", () => {
         world.hosts.get(bad)!.trouble = dice.pick(["never-back", "same-boot-id", "not-ready"]);
         const entries: JournalEntry[] = [];
         const session = await openSession(world, dice, entries, { pid: 100 });
-        await assert.rejects(session.run(plan), (error) => error instanceof TurnFailed && error.host === bad);
+        await assert.rejects(session.run(plan), (error) => error instanceof HostRunFailed && error.host === bad);
         const order = plan.steps.flatMap(({ hosts }) => hosts);
         for (const name of order.slice(order.indexOf(bad) + 1)) {
             const { boots, cordonedBy } = world.hosts.get(name)!;

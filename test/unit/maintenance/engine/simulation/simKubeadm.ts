@@ -66,7 +66,7 @@ export function withKubeadm(world: World, ports: ClusterPorts, request: Request)
                     edits: [],
                     manifestDiff: [],
                     images: imagesOf(name),
-                    objections: [],
+                    blockers: [],
                     warnings: [],
                     ...previews[name],
                 };

@@ -111,7 +111,7 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
                 .map(({ uid, node, namespace = "default" }) => ({
                     pod: `${namespace}/${uid}`,
                     node,
-                    isLasting: true,
+                    isPermanent: true,
                     isBound: true,
                     why: "is pinned",
                     next: "",

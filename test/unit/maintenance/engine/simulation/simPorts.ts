@@ -276,7 +276,7 @@ function nodes(world: World, request: Request): ClusterPorts["nodes"] {
         bootId: isUp(world, node) ? String(node.boots) : "",
         allocatable: ALLOCATABLE,
         requested: { cpu: (perNode.get(node.host.name) ?? 0) * POD_REQUESTS.cpu, memory: 0 },
-        podRoom: 110 - (perNode.get(node.host.name) ?? 0),
+        freePodSlots: 110 - (perNode.get(node.host.name) ?? 0),
     });
     return {
         list: request(() => {
@@ -340,11 +340,11 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
             delete host(name).disconnectedUntil;
         }),
         reboot: request((name: string, verb?: string) => {
-            const going = host(name);
-            world.violations.push(...brokenByReboot(world, going));
-            if (going.trouble === "same-boot-id") return true;
-            if (verb === "poweroff") turnOff(world, going);
-            else boot(world, going);
+            const goingDown = host(name);
+            world.violations.push(...brokenByReboot(world, goingDown));
+            if (goingDown.trouble === "same-boot-id") return true;
+            if (verb === "poweroff") turnOff(world, goingDown);
+            else boot(world, goingDown);
             return true;
         }),
         stopKubelet: request((name: string) => {
@@ -357,9 +357,9 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
             host(name).isInstalled = false;
             host(name).readyAt = Infinity;
         }),
-        podNetworkProof: request((name: string) => ({ passed: ready(name), seen: "asked" })),
+        podNetworkCheck: request((name: string) => ({ passed: ready(name), seen: "asked" })),
         reachable: request(() => ({ pods: [], dns: true })),
-        ingressProof: request((name: string) => ({ passed: isIngressReady(world, host(name)), seen: "asked" })),
+        ingressCheck: request((name: string) => ({ passed: isIngressReady(world, host(name)), seen: "asked" })),
         closedIngress: () => Promise.resolve([]),
         whyIngressInconclusive: request(() => ""),
     };

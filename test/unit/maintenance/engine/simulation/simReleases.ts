@@ -241,9 +241,9 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
         },
         hosts: {
             ...ports.hosts,
-            podNetworkProof: async (name: string) => {
+            podNetworkCheck: async (name: string) => {
                 const { fault, files } = releases.hosts[name]!;
-                const proof = await ports.hosts.podNetworkProof(name);
+                const proof = await ports.hosts.podNetworkCheck(name);
                 const { brokenImage, images, canaries } = releases;
                 const isBroken =
                     brokenImage?.isStale === false &&

@@ -143,7 +143,7 @@ export async function planAll(world: World, random: Random, maxParallelWorkers: 
         surge: world.surge,
         runId: RUN_ID,
     });
-    if (planned.kind === "refused") throw new Error(planned.objections.join("; "));
+    if (planned.kind === "refused") throw new Error(planned.blockers.join("; "));
     return planned.plan;
 }
 

@@ -3,7 +3,7 @@ import { gatherKubeadmFacts } from "../../../../../maintenance/actions/upgrade/k
 import {
     drainedBy,
     planUpgrade,
-    turnsOf,
+    hostUpgradesOf,
     type UpgradeOptions,
 } from "../../../../../maintenance/actions/upgrade/planUpgrade";
 import { UPGRADE } from "../../../../../maintenance/actions/upgrade/upgrade";
@@ -38,11 +38,11 @@ export async function planIn(world: World, more: Partial<UpgradeOptions> = {}, e
         ...{ policy: "block", surge, runId: RUN_ID, ...more },
     };
     const { staged, kubeadm } = world.releases!;
-    const query = { inventory, version: staged.kubernetes, wishes: options, ports, report() {} };
+    const query = { inventory, version: staged.kubernetes, choices: options, ports, report() {} };
     const facts = edit(
         await (kubeadm ? gatherKubeadmFacts(query) : gatherUpgradeFacts(inventory, staged, options, ports)),
     );
-    const drained = drainedBy(turnsOf(inventory, facts, options));
+    const drained = drainedBy(hostUpgradesOf(inventory, facts, options));
     const wanted = { drained, sentinelOf: [], underWay: [], beforePlan: { report: () => undefined } };
     const health = await gatherDisruptionFacts(inventory, ports, wanted);
     const planned = planUpgrade(health, facts, options);

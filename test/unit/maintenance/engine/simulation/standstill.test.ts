@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { CERTS, CERTS_IN_PLACE } from "../../../../../maintenance/actions/certs/certs";
 import { departureOf } from "../../../../../maintenance/actions/leave/departure";
 import type { Action } from "../../../../../maintenance/engine/action";
-import { TurnFailed } from "../../../../../maintenance/engine/hostTurn";
+import { HostRunFailed } from "../../../../../maintenance/engine/hostRun";
 import type { RunPlan } from "../../../../../maintenance/engine/plan";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
 import { inventoryWithPound, sampleInventory } from "../../../../fakes/sampleCluster";
@@ -85,7 +85,7 @@ for (const { action, phase, isMade } of CHANGES) {
             const before = { ...world.hosts.get("cp1")! };
             const fail = () => (world.hosts.get("cp2")!.upAt = Infinity);
             await assert.rejects(runPausing(world, action, phase, fail), (error) => {
-                assert.ok(error instanceof TurnFailed);
+                assert.ok(error instanceof HostRunFailed);
                 assert.match(error.message, /^cp1 failed in phase gate: .*cp2/);
                 return true;
             });

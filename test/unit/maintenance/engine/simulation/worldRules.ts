@@ -104,16 +104,16 @@ export function brokenByEviction(world: World, pod: SimPod): string[] {
 }
 
 /** What a member's removal would break: quorum, leadership, or a serving API server. */
-export function brokenByRemoval(world: World, going: SimHost): string[] {
-    const { name } = going.host;
-    const others = [...world.hosts.values()].filter((host) => host !== going && host.isMember);
+export function brokenByRemoval(world: World, goingDown: SimHost): string[] {
+    const { name } = goingDown.host;
+    const others = [...world.hosts.values()].filter((host) => host !== goingDown && host.isMember);
     const living = others.filter((host) => isMemberUp(world, host)).length;
     return [
         ...(living * 2 <= others.length
             ? [`member of ${name} removed while ${living} of ${others.length} others live`]
             : []),
         ...(world.leader === name ? [`member of ${name} removed while it leads`] : []),
-        ...(hasApiServer(going) && isReady(world, going)
+        ...(hasApiServer(goingDown) && isReady(world, goingDown)
             ? [`member of ${name} removed while its API server serves`]
             : []),
     ];
@@ -135,16 +135,17 @@ function hasApiServer({ host }: SimHost): boolean {
 }
 
 /** What a renewal would break. It stops the etcd member, so the API server must have stopped first. */
-export function brokenByRenewal(world: World, going: SimHost): string[] {
-    return brokenByServersEnd(world, going, "renewed");
+export function brokenByRenewal(world: World, goingDown: SimHost): string[] {
+    return brokenByServersEnd(world, goingDown, "renewed");
 }
 
 /** What stopping the etcd member and the API server of a host would break. */
-export function brokenByServersEnd(world: World, going: SimHost, what: string): string[] {
-    const { name } = going.host;
+export function brokenByServersEnd(world: World, goingDown: SimHost, what: string): string[] {
+    const { name } = goingDown.host;
     const alike = [...world.hosts.values()].filter(
         (other) =>
-            other !== going && ((going.isMember && other.isMember) || (hasApiServer(going) && hasApiServer(other))),
+            other !== goingDown &&
+            ((goingDown.isMember && other.isMember) || (hasApiServer(goingDown) && hasApiServer(other))),
     );
     const out = alike.filter((host) => !isReady(world, host)).map(({ host }) => host.name);
     return [
@@ -152,7 +153,7 @@ export function brokenByServersEnd(world: World, going: SimHost, what: string): 
         ...(world.leader === name && world.inventory.etcd.members.length > 2
             ? [`${name} ${what} while it leads etcd`]
             : []),
-        ...(hasApiServer(going) && !isOnly(world, "control-plane") ? brokenByApiEnd(world, going, what) : []),
+        ...(hasApiServer(goingDown) && !isOnly(world, "control-plane") ? brokenByApiEnd(world, goingDown, what) : []),
     ];
 }
 
@@ -161,19 +162,20 @@ export function isApiWithdrawn({ inventory, addressOwner, apiDrained }: World, n
     return ["keepalived", "kube-vip"].includes(inventory.endpoint.kind) ? addressOwner !== name : apiDrained.has(name);
 }
 
-function brokenByApiEnd(world: World, going: SimHost, what: string): string[] {
-    const { name } = going.host;
+function brokenByApiEnd(world: World, goingDown: SimHost, what: string): string[] {
+    const { name } = goingDown.host;
     return [
         ...(isApiWithdrawn(world, name) ? [] : [`${name} ${what} while balancers send it API connections`]),
-        ...(isApiStopped(world, going) ? [] : [`${name} ${what} while its API server serves`]),
+        ...(isApiStopped(world, goingDown) ? [] : [`${name} ${what} while its API server serves`]),
     ];
 }
 
 /** Every safety invariant that a reboot of this host would violate. */
-export function brokenByReboot(world: World, going: SimHost): string[] {
-    const { name, ingress } = going.host;
-    const others = [...world.hosts.values()].filter((host) => host !== going);
-    const broken = going.isMember || hasApiServer(going) ? brokenByServersEnd(world, going, "rebooted") : [];
+export function brokenByReboot(world: World, goingDown: SimHost): string[] {
+    const { name, ingress } = goingDown.host;
+    const others = [...world.hosts.values()].filter((host) => host !== goingDown);
+    const broken =
+        goingDown.isMember || hasApiServer(goingDown) ? brokenByServersEnd(world, goingDown, "rebooted") : [];
     if (ingress && others.some(({ host }) => host.ingress)) {
         const states = world.inventory.loadBalancers.map(({ host }) => world.ingress.get(`${host}/${name}`));
         if (!states.every((state) => state === "maint"))
@@ -184,7 +186,7 @@ export function brokenByReboot(world: World, going: SimHost): string[] {
         if (outs.length > 0)
             broken.push(`${name} rebooted while ingress of ${outs.map(({ host }) => host.name).join()} is out`);
     }
-    if (isBalancer(world, going) && world.inventory.loadBalancers.length > 1) {
+    if (isBalancer(world, goingDown) && world.inventory.loadBalancers.length > 1) {
         if (world.addressOwner === name) broken.push(`${name} rebooted while it has the address`);
         const serving = others.filter((other) => isBalancer(world, other) && isBalancing(world, other));
         if (serving.every(({ host }) => isKeepalivedStopped(world, host.name))) {
@@ -193,13 +195,13 @@ export function brokenByReboot(world: World, going: SimHost): string[] {
     }
     const zoneOf = ({ host, zone }: SimHost) => host.zone ?? zone;
     const elsewhere = others.find(
-        (other) => zoneOf(other) !== zoneOf(going) && (!isUp(world, other) || other.cordonedBy !== undefined),
+        (other) => zoneOf(other) !== zoneOf(goingDown) && (!isUp(world, other) || other.cordonedBy !== undefined),
     );
     if (elsewhere) broken.push(`${name} rebooted while ${elsewhere.host.name} of another zone is out of service`);
-    if (isNode(going.host)) {
-        if (world.now < (going.pausedUntil ?? 0)) broken.push(`${name} rebooted while its kubelet is paused`);
-        broken.push(...brokenByPodsEnd(world, going, "rebooted"));
-        if (going.cordonedBy === undefined) broken.push(`${name} rebooted without a cordon`);
+    if (isNode(goingDown.host)) {
+        if (world.now < (goingDown.pausedUntil ?? 0)) broken.push(`${name} rebooted while its kubelet is paused`);
+        broken.push(...brokenByPodsEnd(world, goingDown, "rebooted"));
+        if (goingDown.cordonedBy === undefined) broken.push(`${name} rebooted without a cordon`);
         const left = [...world.pods.values()].filter((pod) => pod.node === name);
         if (left.length > 0 && !isOnly(world, "control-plane", "worker"))
             broken.push(`${name} rebooted with ${left.length} pods on it`);

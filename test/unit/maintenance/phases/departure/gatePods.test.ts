@@ -34,7 +34,7 @@ function leavingWith(change: Partial<EvictablePod> = {}) {
     };
 }
 
-const stuck = { pod: "shop/db-0", node: "w1", isLasting: true, why: "has the volume d", next: "move its data" };
+const stuck = { pod: "shop/db-0", node: "w1", isPermanent: true, why: "has the volume d", next: "move its data" };
 
 describe("the pod gate of a host removal", () => {
     it("passes if the pods fit on other nodes", async () => {

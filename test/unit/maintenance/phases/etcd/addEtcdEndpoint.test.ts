@@ -15,11 +15,11 @@ describe("an etcd host that rejoins after a recovery had removed it", () => {
             progress: { report: () => undefined, warn: () => undefined },
             ports: {
                 recovery: {
-                    askedBy: (host) => {
+                    etcdServers: (host) => {
                         const members = asked[host];
                         return members ? Promise.resolve(members) : Promise.reject(new Error(`${host}: no SSH`));
                     },
-                    askOnly: (host, members) => note(`${members.join("+")} for`)(host),
+                    setEtcdServers: (host, members) => note(`${members.join("+")} for`)(host),
                 },
                 unreadyApiServer: () => Promise.resolve(""),
                 restore: { stop: note("stop"), start: note("start") },

@@ -18,7 +18,7 @@ function setUp(name: string, policy: DrainPolicy = "block") {
     const warnings: string[] = [];
     const scope: HostScope = {
         host: world.hosts.get(name)!.host,
-        together: [name],
+        batch: [name],
         owners: new EvictionQueues(),
         gates: {},
         inventory: world.inventory,
@@ -56,7 +56,7 @@ describe("the gate before a host is touched", () => {
         const { world, ports, scope } = setUp("w1");
         const together = ["w1", "w2", "w3"];
         const gates = () =>
-            together.map((name) => gate("gate").run({ ...scope, together, host: world.hosts.get(name).host }));
+            together.map((name) => gate("gate").run({ ...scope, batch: together, host: world.hosts.get(name).host }));
         const { view } = ports.etcd;
         let views = 0;
         ports.etcd.view = () => (views++, view());

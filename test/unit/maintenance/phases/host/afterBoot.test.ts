@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { restoreIngress } from "../../../../../maintenance/phases/traffic/restoreIngress";
-import { proveIngress } from "../../../../../maintenance/phases/traffic/proveIngress";
-import { proveNetwork } from "../../../../../maintenance/phases/node/proveNetwork";
-import { nodeBack } from "../../../../../maintenance/phases/node/nodeBack";
+import { verifyIngress } from "../../../../../maintenance/phases/traffic/verifyIngress";
+import { verifyNetwork } from "../../../../../maintenance/phases/node/verifyNetwork";
+import { awaitNode } from "../../../../../maintenance/phases/node/awaitNode";
 import { nodeReady } from "../../../../../maintenance/phases/node/nodeReady";
 import { uncordon } from "../../../../../maintenance/phases/node/uncordon";
 import { LockLostError } from "../../../../../maintenance/base/lockErrors";
@@ -14,7 +14,7 @@ describe("a host that has booted", () => {
         await nodeReady.run(host.scope);
         host.unready = [["kube-system/etcd-cp1 shows its state of before the boot"], []];
         host.memberUnhealthy = ["context deadline exceeded", ""];
-        await nodeBack.run(host.scope);
+        await awaitNode.run(host.scope);
         assert.deepEqual([host.unready, host.memberUnhealthy], [[[]], [""]]);
     });
 
@@ -26,7 +26,7 @@ describe("a host that has booted", () => {
             ["DaemonSet kube-system/flannel has no pod there yet"],
             [],
         ];
-        await nodeBack.run(host.scope);
+        await awaitNode.run(host.scope);
         assert.deepEqual([host.ended, host.unready], [[[]], [[]]]);
         assert.match(host.reports.join(), /no API server answers.*the shutdown terminated kube-system\/flannel-1/);
     });
@@ -34,17 +34,17 @@ describe("a host that has booted", () => {
     it("is not waited for when the lock was lost", async () => {
         const host = new RebootingHost("w1");
         host.ended = [new LockLostError("somebody took it")];
-        await assert.rejects(nodeBack.run(host.scope), LockLostError);
+        await assert.rejects(awaitNode.run(host.scope), LockLostError);
     });
 
     it("must run its previous pods again, or gets a warning if their DaemonSet no longer wants them", async () => {
         const host = new RebootingHost("w1");
         host.notes.set("own-work", JSON.stringify(host.nodeLocalPods));
         host.absent = [["DaemonSet kube-system/flannel has no pod there"], []];
-        await nodeBack.run(host.scope);
+        await awaitNode.run(host.scope);
         assert.deepEqual([host.askedFor, host.absent, host.warnings], [host.nodeLocalPods, [[]], []]);
         host.absent = [["DaemonSet kube-system/driver has no pod there"]];
-        await nodeBack.run(host.scope);
+        await awaitNode.run(host.scope);
         assert.match(
             host.warnings.join(),
             /^continuing without pods that ran on w1 before: DaemonSet kube-system\/driver/,
@@ -54,11 +54,11 @@ describe("a host that has booted", () => {
     it("is not back while it has not-ready taints, although it is Ready (TRAPS 64)", async () => {
         const host = new RebootingHost("w1");
         host.taints = [["node.kubernetes.io/not-ready"], []];
-        await nodeBack.run(host.scope);
+        await awaitNode.run(host.scope);
         assert.deepEqual(host.taints, [[]]);
         host.taints = [["node.kubernetes.io/not-ready"]];
         await assert.rejects(
-            nodeBack.run(host.scope),
+            awaitNode.run(host.scope),
             /last seen: w1 still has the taint node.kubernetes.io\/not-ready/,
         );
     });
@@ -77,14 +77,14 @@ describe("a host that has booted", () => {
     });
 
     it("retries the network and ingress checks until they pass, or fails with the last result", async () => {
-        for (const phase of [proveNetwork, proveIngress]) {
+        for (const phase of [verifyNetwork, verifyIngress]) {
             const host = new RebootingHost("cp1");
             host.proofs = [false, false, true];
             await phase.run(host.scope);
             host.proofs = [false];
             await assert.rejects(phase.run(host.scope), /last seen: an answer/);
         }
-        assert.equal(proveIngress.shouldRun?.(new RebootingHost("w1").scope), false);
+        assert.equal(verifyIngress.shouldRun?.(new RebootingHost("w1").scope), false);
     });
 
     it("returns to ingress rotation, and is uncordoned in the run's name", async () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { balancerBack } from "../../../../../maintenance/phases/traffic/balancerBack";
+import { awaitBalancer } from "../../../../../maintenance/phases/traffic/awaitBalancer";
 import { handOverAddress } from "../../../../../maintenance/phases/address/handOverAddress";
 import { takeAddressBack } from "../../../../../maintenance/phases/address/takeAddressBack";
 import { RebootingHost } from "../rebootingHost";
@@ -50,8 +50,8 @@ describe("a load balancer", () => {
     it("is back when it could serve all traffic", async () => {
         const host = new RebootingHost("lb1");
         host.unserved = [["haproxy is activating"], ["k8s-api/cp1 not checked yet"], []];
-        await balancerBack.run(host.scope);
+        await awaitBalancer.run(host.scope);
         host.unserved = [["no server of k8s-api is up"]];
-        await assert.rejects(balancerBack.run(host.scope), /last seen: no server of k8s-api is up/);
+        await assert.rejects(awaitBalancer.run(host.scope), /last seen: no server of k8s-api is up/);
     });
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { cordon } from "../../../../../maintenance/phases/node/cordon";
-import { awaitProof } from "../../../../../maintenance/phases/verify";
+import { awaitCheck } from "../../../../../maintenance/phases/verify";
 import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
 import { evictStorage } from "../../../../../maintenance/phases/pods/evictStorage";
 import { withdrawIngress } from "../../../../../maintenance/phases/traffic/withdrawIngress";
@@ -313,7 +313,7 @@ describe("waiting for a connectivity check", () => {
             { passed: false, seen: "no route to pod a" },
             { passed: true, seen: "2 pods answered 5 times in a row" },
         ];
-        await awaitProof(host.scope, "pod network", "the pod network of w1", () => Promise.resolve(answers.shift()!));
+        await awaitCheck(host.scope, "pod network", "the pod network of w1", () => Promise.resolve(answers.shift()!));
         assert.deepEqual(host.reports, ["no route to pod a"]);
     });
 });

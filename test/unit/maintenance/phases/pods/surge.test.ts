@@ -27,7 +27,7 @@ function setUp(together = ["w1"]) {
         await pause(milliseconds);
     };
     const settings = { ...SETTINGS, surge: true };
-    const scope: HostScope = { ...sample, together, inventory: world.inventory, settings, ports };
+    const scope: HostScope = { ...sample, batch: together, inventory: world.inventory, settings, ports };
     const nodes = () => [...world.pods.values()].map(({ node }) => node);
     return { world, ports, notes, warnings, scope, nodes, leastReady: () => Math.min(...ready) };
 }

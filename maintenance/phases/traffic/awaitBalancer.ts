@@ -9,7 +9,7 @@ export function runsBalancer({ host, inventory }: HostContext): boolean {
 }
 
 /** Waits until the load balancer could serve all traffic again, if it received the VIP now. */
-export const balancerBack: Phase<HostScope> = {
+export const awaitBalancer: Phase<HostScope> = {
     name: "balancer-back",
     purpose: "proof",
     title: ({ host }) => `wait for load balancer ${host.name}`,

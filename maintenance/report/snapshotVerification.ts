@@ -15,7 +15,7 @@ export interface Opened {
 }
 
 /** What `quorate snapshot verify` has found, as `-o json` prints it. */
-export interface SnapshotProof {
+export interface SnapshotVerification {
     readonly name: string;
     readonly sha256: string;
     readonly copies: readonly Copy[];
@@ -24,7 +24,7 @@ export interface SnapshotProof {
 }
 
 /** The result as text. */
-export function snapshotProof({ name, copies, opened }: SnapshotProof): string {
+export function snapshotVerificationText({ name, copies, opened }: SnapshotVerification): string {
     const objects = Object.entries(opened?.objects ?? {})
         .filter(([kind]) => resourceName(kind) !== null)
         .toSorted(([, one], [, other]) => other - one);

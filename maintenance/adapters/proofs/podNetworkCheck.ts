@@ -1,7 +1,7 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
 import { type ClusterInventory, dnsServiceName } from "../../../model/inventory";
-import type { Proof, Reachable } from "../../cluster/hosts";
+import type { CheckResult, Reachable } from "../../cluster/hosts";
 import { orUndefined, type ApiCaller } from "../kubernetes/apiCaller";
 import { networkScript, ROUNDS, type NetworkTarget } from "../../../steps/proofs/networkScript";
 import { k8s } from "../kubernetes/client";
@@ -25,14 +25,14 @@ type Target = NetworkTarget & { readonly node: string };
  * Probes pods on other nodes and the DNS Service, first from the host and then from a pod on it (TRAPS 63, 64). A refused connection
  * counts as a response. One kind of target is enough: a new cluster has only its DNS.
  */
-export async function podNetworkProof(
+export async function podNetworkCheck(
     remote: Remote,
     inventory: ClusterInventory,
     api: ApiCaller,
     host: string,
     before?: Reachable,
     isTrial = false,
-): Promise<Proof> {
+): Promise<CheckResult> {
     const { outOfService = [] } = inventory;
     const [targets, resolver] = await Promise.all([
         before ? remainingTargets(api, host, outOfService, before) : targetsFor(api, host, outOfService),
@@ -40,8 +40,8 @@ export async function podNetworkProof(
     ]);
     if (targets.length === 0 && resolver === undefined) {
         if (before?.dns !== false) return { passed: false, seen: noTargetsMessage(inventory, host) };
-        const doubt = `neither DNS nor any pod that still runs responded to ${host} before; allow nodes to query CoreDNS`;
-        return { passed: true, seen: "nothing to probe", doubt };
+        const whyInconclusive = `neither DNS nor any pod that still runs responded to ${host} before; allow nodes to query CoreDNS`;
+        return { passed: true, seen: "nothing to probe", whyInconclusive };
     }
     const failed = await probe(remote, inventory, host, targets, resolver);
     if (failed !== "") return { passed: false, seen: failed };

@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import type { HostContext, HostScope } from "../hostScope";
 import type { Failures, Phase } from "../../base/phase";
 import { notUpText } from "../../cluster/downServers";
-import { memberFailures } from "../etcd/memberBack";
+import { memberFailures } from "../etcd/awaitMember";
 import { failuresOf, hasNewFailure, verify } from "../verify";
 import { notedLocalPods } from "./localPodsNote";
 
@@ -11,7 +11,7 @@ import { notedLocalPods } from "./localPodsNote";
  * not-ready taints are gone. Then it waits for its etcd member, and for its API server on every load balancer. A node
  * reports Ready before any of that (TRAPS 42, 64).
  */
-export const nodeBack: Phase<HostScope> = {
+export const awaitNode: Phase<HostScope> = {
     name: "node-back",
     purpose: "proof",
     title: ({ host }) => `wait for the DaemonSet and static pods of ${host.name}`,

@@ -11,7 +11,7 @@ export interface ClusterMark {
 }
 
 /** The on-host state that shows which cluster owns a host. */
-export interface HostTraces {
+export interface StoredHostState {
     readonly mark?: { readonly cluster: string; readonly host: string; readonly founding: string } | undefined;
     /** Hash of its CA's public key, in kubeadm's notation; empty without a CA. */
     readonly caHash: string;
@@ -28,8 +28,8 @@ export interface HostTraces {
     readonly found: readonly string[];
 }
 
-/** Reads what `SHOW_TRACES` prints. @throws StoredFormatError for an owner file of a newer version */
-export function parseTraces(text: string, host: string): HostTraces {
+/** Reads what `SHOW_STORED_STATE` prints. @throws StoredFormatError for an owner file of a newer version */
+export function parseStoredState(text: string, host: string): StoredHostState {
     const lines = text.split("\n").map((line) => line.trim());
     const values = (key: string) =>
         lines.filter((line) => line.startsWith(`${key} `)).map((line) => line.slice(key.length + 1));

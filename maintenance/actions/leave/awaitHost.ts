@@ -4,7 +4,7 @@ import { StoredFormatError } from "../../../model/storedFormat";
 import type { NodeReadings } from "../../cluster/nodes";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError, until } from "../../base/until";
-import type { Traces } from "./hostState";
+import type { ReadStoredState } from "./hostState";
 import type { Waiting } from "./servingControlPlanes";
 
 /** Longer than a typical boot, and than Kubernetes takes to mark a node with a silent kubelet NotReady. */
@@ -13,15 +13,15 @@ const DEADLINE = Duration.seconds(120);
 const READY_DEADLINE = Duration.seconds(30);
 
 type Nodes = Pick<NodeReadings, "node">;
-type Leaving = Pick<HostLeaveRequest, "host" | "cluster">;
+type RemovalRequest = Pick<HostLeaveRequest, "host" | "cluster">;
 
 /**
  * Whether the host itself responds, and not a machine with another host key or another host's ownership marker. A
  * booting host may respond before it accepts logins.
  */
-export async function answers({ host, cluster }: Leaving, traces: Traces): Promise<boolean> {
+export async function isReachable({ host, cluster }: RemovalRequest, storedState: ReadStoredState): Promise<boolean> {
     try {
-        const { mark } = await traces(host);
+        const { mark } = await storedState(host);
         return mark === undefined || mark.host === host.name || mark.founding !== cluster?.foundingId;
     } catch (error) {
         return error instanceof StoredFormatError;
@@ -32,9 +32,9 @@ export async function answers({ host, cluster }: Leaving, traces: Traces): Promi
  * Waits while a host is unreachable over SSH but its node is Ready: it is booting, or only we cannot reach it.
  * @throws RefusedError if it stays so: its pods would stop without a drain, and its node would register again
  */
-export async function answersOrIsGone(
-    request: Leaving,
-    traces: Traces,
+export async function awaitReachableOrLost(
+    request: RemovalRequest,
+    storedState: ReadStoredState,
     nodes: Nodes,
     { clock, progress }: Waiting,
 ): Promise<void> {
@@ -47,7 +47,7 @@ export async function answersOrIsGone(
             clock,
             async observe() {
                 const isGone = (await nodes.node(host.name))?.ready !== true;
-                return isGone || answers(request, traces);
+                return isGone || isReachable(request, storedState);
             },
             satisfied: (isKnown) => isKnown,
             describe: () => contradiction,

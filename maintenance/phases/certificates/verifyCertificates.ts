@@ -4,7 +4,7 @@ import type { HostScope } from "../hostScope";
 import { unrenewed } from "./renewedNotes";
 
 /** Verifies that every certificate has a new serial number. kubelet regenerates its own within moments. */
-export const proveCertificates: Phase<HostScope> = {
+export const verifyCertificates: Phase<HostScope> = {
     name: "certificates-proof",
     purpose: "proof",
     title: ({ host }) => `verify that every certificate of ${host.name} was renewed`,

@@ -5,11 +5,11 @@ import { type ClusterConfig, balancerHosts, etcdHosts, hostsWithRole } from "../
 import type { ClusterAccess } from "../command/hostCommand";
 import { type ClusterIdentity, quorateCommand, reachable } from "../command/quorateCommand";
 
-export interface TurnArgs {
+export interface UpGuardArgs {
     readonly config: ClusterConfig;
     readonly cluster: ClusterIdentity;
     readonly access: ClusterAccess;
-    /** Identifies the pending change to load balancers and control planes; from {@link turnFor}. */
+    /** Identifies the pending change to load balancers and control planes; from {@link pendingChangeId}. */
     readonly turn: string;
 }
 
@@ -20,7 +20,7 @@ export interface TurnArgs {
  */
 export function upGuard(
     name: string,
-    { config, cluster, access, turn }: TurnArgs,
+    { config, cluster, access, turn }: UpGuardArgs,
     options: pulumi.CustomResourceOptions,
 ): local.Command {
     const request = (): object => ({
@@ -42,6 +42,6 @@ export function upGuard(
  * @param steps a digest of those steps
  * @param recorded the ID of the last successful `pulumi up`
  */
-export function turnFor(steps: string, recorded: string | undefined): string {
+export function pendingChangeId(steps: string, recorded: string | undefined): string {
     return recorded?.startsWith(`${steps}-`) ? recorded : `${steps}-${randomUUID()}`;
 }

@@ -8,18 +8,18 @@ import { RefusedError } from "../base/refusedError";
 import { RollbackError } from "../base/rollbackError";
 import { interruptibleClock } from "../base/stopRequest";
 import { stopsApi } from "../cluster/outages";
-import { type Context, type HostScope, newBatchScope, STILL_TRUE, type TurnScope } from "../phases/hostScope";
-import { allPhases, type Sequence, sequenceFor, type TurnContext } from "./action";
+import { type Context, type HostScope, newBatchScope, STILL_TRUE, type HostRunScope } from "../phases/hostScope";
+import { allPhases, type Sequence, sequenceFor, type HostRunContext } from "./action";
 import { failedPhases, runState } from "./journal/runState";
 import { type Step, subjectOf } from "./plan";
 
 /** Prefixes the name of a phase that is rolled back, in events and errors. */
 const UNDO = "undo-";
 
-export type TurnResult = { readonly kind: "done" } | { readonly kind: "put-back"; readonly because: Error };
+export type HostRunResult = { readonly kind: "done" } | { readonly kind: "put-back"; readonly because: Error };
 
 /** A host is stuck in the middle of its sequence, so the run must stop. */
-export class TurnFailed extends Error {
+export class HostRunFailed extends Error {
     constructor(
         readonly host: string,
         readonly phase: string,
@@ -29,7 +29,7 @@ export class TurnFailed extends Error {
     ) {
         const why = because === undefined ? "" : `; it was being rolled back, because ${errorLine(because)}`;
         super(`${host} failed in phase ${phase}: ${errorLine(cause)}${why}`);
-        this.name = "TurnFailed";
+        this.name = "HostRunFailed";
     }
 }
 
@@ -43,7 +43,7 @@ interface PhaseEventOptions {
 }
 
 /** Runs one sequence for a host or a lockstep step, resuming from its state in the journal. */
-export class HostTurn<C extends Context> {
+export class HostRun<C extends Context> {
     private canRollBack = false;
     private isPrepared = false;
     /** When the last gate that passed read the cluster. */
@@ -56,7 +56,7 @@ export class HostTurn<C extends Context> {
 
     /** @param key the host's name, or the step's {@link lockstepKey} */
     constructor(
-        private readonly context: TurnContext<C>,
+        private readonly context: HostRunContext<C>,
         private readonly step: Step,
         private readonly key: string,
         batch: readonly string[],
@@ -66,10 +66,10 @@ export class HostTurn<C extends Context> {
         const host = inventory.hosts.find(({ name }) => name === key);
         const subject = (this.subject = subjectOf(key));
         this.sequence = sequenceFor(sequences, { ...step, ...(host && { role: host.role }) });
-        const turnScope: TurnScope = {
+        const runScope: HostRunScope = {
             runId: context.runId,
             action: context.action,
-            together: this.sequence.lockstep ? step.hosts : batch,
+            batch: this.sequence.lockstep ? step.hosts : batch,
             outages: context.action.downtime?.outages(context, step, key),
             ...shared,
             // Notes of an earlier attempt that was rolled back do not count.
@@ -87,15 +87,15 @@ export class HostTurn<C extends Context> {
         };
         const clock = interruptibleClock(ports.clock, stop, () => this.canRollBack);
         // Lockstep phases are typed without a host.
-        this.scope = { ...context, ...turnScope, ports: { ...ports, clock }, host: host as InventoryHost };
+        this.scope = { ...context, ...runScope, ports: { ...ports, clock }, host: host as InventoryHost };
     }
 
     /**
      * Runs the sequence. A refusal, a signal before the change, or a failure that the sequence rolls back leaves everything as it was.
-     * @throws TurnFailed with the host as it is
+     * @throws HostRunFailed with the host as it is
      */
-    async run(): Promise<TurnResult> {
-        if (this.record()?.isRollingBack) await this.putBack();
+    async run(): Promise<HostRunResult> {
+        if (this.record()?.isRollingBack) await this.rollBack();
         try {
             if (this.isPastPointOfNoReturn()) await this.prepareAgain();
             else {
@@ -103,13 +103,13 @@ export class HostTurn<C extends Context> {
                 await this.journalHost("back");
             }
             await this.runPhase(this.sequence.change);
-            for (const together of this.sequence.back) await this.runConcurrently(together);
+            for (const group of this.sequence.back) await this.runConcurrently(group);
         } catch (error) {
             const because = causeOf(error);
             if (!(because instanceof Error && this.rollsBack(error))) throw error;
             // If the process dies during the rollback, `abort` finishes it; `resume` finishes it and starts over.
             if (this.isPastPointOfNoReturn()) await this.journalHost("away");
-            await this.putBack(because);
+            await this.rollBack(because);
             return { kind: "put-back", because };
         }
         await this.journalHost("done");
@@ -119,9 +119,9 @@ export class HostTurn<C extends Context> {
     /**
      * Rolls back the phases that have started, in reverse order.
      * @param because the cause of the rollback
-     * @throws TurnFailed if a phase cannot be rolled back
+     * @throws HostRunFailed if a phase cannot be rolled back
      */
-    async putBack(because?: Error): Promise<void> {
+    async rollBack(because?: Error): Promise<void> {
         const { away } = this.sequence;
         const begun = this.record()?.begun ?? [];
         // Without a journal, any of them may have run.
@@ -145,16 +145,16 @@ export class HostTurn<C extends Context> {
      * Rolls the host back, or finishes it if it is past the point of no return. A phase that fails for the second time is not
      * waited for again, if the host may be abandoned.
      * @returns why the host was abandoned, and what to do; undefined if it is back in service
-     * @throws TurnFailed
+     * @throws HostRunFailed
      */
     async abort(mayAbandon: boolean): Promise<string | undefined> {
         const { action, journal } = this.context;
         if (mayAbandon) this.stuckIn = failedPhases(journal.entries, this.key);
         try {
-            await (this.isPastPointOfNoReturn() ? this.run() : this.putBack());
+            await (this.isPastPointOfNoReturn() ? this.run() : this.rollBack());
             return undefined;
         } catch (error) {
-            if (!(error instanceof TurnFailed) || error.cause instanceof LockLostError) throw error;
+            if (!(error instanceof HostRunFailed) || error.cause instanceof LockLostError) throw error;
             const phase = error.phase.replace(UNDO, "");
             if (action.stuckHosts === undefined || !this.stuckIn.includes(phase)) throw error;
             const next = await action.stuckHosts.abandon(this.scope, phase).catch((cause: unknown) => {
@@ -165,7 +165,9 @@ export class HostTurn<C extends Context> {
     }
 
     private scopeOf({ name }: Phase<HostScope<C>>): HostScope<C> {
-        return (this.stuckIn.includes(name) && this.context.action.stuckHosts?.hurry(this.scope)) || this.scope;
+        return (
+            (this.stuckIn.includes(name) && this.context.action.stuckHosts?.withShortTimeouts(this.scope)) || this.scope
+        );
     }
 
     /** Whether the change may have started. */
@@ -175,7 +177,7 @@ export class HostTurn<C extends Context> {
 
     private rollsBack(error: unknown): boolean {
         const { rollback } = this.sequence;
-        const isFailure = error instanceof TurnFailed && !(error.cause instanceof LockLostError);
+        const isFailure = error instanceof HostRunFailed && !(error.cause instanceof LockLostError);
         if (causeOf(error) instanceof RollbackError) return true;
         if (this.isPastPointOfNoReturn()) return isFailure && rollback === "always" && this.step.mode !== "finish";
         return allowsRollback(causeOf(error)) || (isFailure && rollback !== undefined);
@@ -187,10 +189,10 @@ export class HostTurn<C extends Context> {
         await this.journalHost("away");
         this.canRollBack = true;
         try {
-            for (const together of this.sequence.away) {
+            for (const group of this.sequence.away) {
                 checkStop();
-                if (together.some(({ isFinal }) => isFinal)) this.canRollBack = false;
-                await this.runConcurrently(together);
+                if (group.some(({ isFinal }) => isFinal)) this.canRollBack = false;
+                await this.runConcurrently(group);
             }
             checkStop();
         } finally {
@@ -206,10 +208,10 @@ export class HostTurn<C extends Context> {
      */
     private async prepareAgain(): Promise<void> {
         this.isPrepared = false;
-        for (const together of this.sequence.away) {
+        for (const group of this.sequence.away) {
             if (!(await this.isPending())) return;
             try {
-                await this.runConcurrently(together);
+                await this.runConcurrently(group);
             } catch (error) {
                 if (await this.isPending()) throw error;
                 return;
@@ -306,7 +308,7 @@ export class HostTurn<C extends Context> {
         } catch (error) {
             event("failed", errorLine(error));
             // The change may have repeated earlier phases, whose failure already names its phase.
-            throw error instanceof TurnFailed ? error : new TurnFailed(host, phase, error, because);
+            throw error instanceof HostRunFailed ? error : new HostRunFailed(host, phase, error, because);
         }
         event("finished", "");
     }
@@ -330,7 +332,7 @@ export class HostTurn<C extends Context> {
 }
 
 function causeOf(error: unknown): unknown {
-    return error instanceof TurnFailed ? error.cause : error;
+    return error instanceof HostRunFailed ? error.cause : error;
 }
 
 /** Whether an error is a refusal or a signal. Nothing is broken then, so the host is rolled back. */

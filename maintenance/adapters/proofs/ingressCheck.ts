@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import { inventoryHosts, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
 import { settableBalancers } from "../../cluster/balancers";
 import { isAmong, type ServerName } from "../../cluster/downServers";
-import type { IngressRoute, Proof } from "../../cluster/hosts";
+import type { IngressRoute, CheckResult } from "../../cluster/hosts";
 import { hasNoReadyPod, type MovableIngress } from "../../cluster/services";
 import { errorLine } from "../../base/errorLine";
 import type { ApiCaller } from "../kubernetes/apiCaller";
@@ -24,8 +24,8 @@ const TIMEOUT = Duration.seconds(60);
 const UNKNOWN_HOST = "nobody.quorate.invalid";
 const ROOT: IngressRoute = { hostHeader: undefined, path: "/" };
 
-/** The dependencies of {@link ingressProof}, apart from SSH. */
-export interface IngressProofOptions {
+/** The dependencies of {@link ingressCheck}, apart from SSH. */
+export interface IngressCheckOptions {
     readonly inventory: ClusterInventory;
     readonly route: IngressRoute | undefined;
     readonly api: ApiCaller;
@@ -42,7 +42,7 @@ export interface IngressProofOptions {
  * there is no such route, the check passes as inconclusive. Ports that cannot respond, because the drain has moved
  * their pods, are skipped.
  */
-export async function ingressProof(remote: Remote, options: IngressProofOptions, host: string): Promise<Proof> {
+export async function ingressCheck(remote: Remote, options: IngressCheckOptions, host: string): Promise<CheckResult> {
     const targets = await targetsOf(options, host, await readMovable(options));
     const output = await runOnFirstHost(
         probingHosts(options.inventory, host),
@@ -68,20 +68,24 @@ export async function ingressProof(remote: Remote, options: IngressProofOptions,
     }
     const summary = `${good.join(" and ")} responded ${ANSWERS} times in a row`;
     if (proven.length > 0 || targets.length === 0) return { passed: true, seen: summary };
-    const optional = await optionalProof(remote, options, host);
+    const optional = await optionalCheck(remote, options, host);
     if (optional?.passed) return optional;
-    const doubt = inconclusiveReason(targets);
-    return { passed: true, seen: `${summary}, but no route was verified: ${doubt}`, doubt };
+    const whyInconclusive = inconclusiveReason(targets);
+    return { passed: true, seen: `${summary}, but no route was verified: ${whyInconclusive}`, whyInconclusive };
 }
 
 /** Where comparing hosts verifies nothing, as behind a plain NodePort, a success of the application's own URL does. */
-async function optionalProof(remote: Remote, options: IngressProofOptions, host: string): Promise<Proof | undefined> {
+async function optionalCheck(
+    remote: Remote,
+    options: IngressCheckOptions,
+    host: string,
+): Promise<CheckResult | undefined> {
     if (!options.route?.isOptional) return undefined;
-    return ingressProof(remote, { ...options, route: { ...options.route, isOptional: false } }, host);
+    return ingressCheck(remote, { ...options, route: { ...options.route, isOptional: false } }, host);
 }
 
-/** Why {@link ingressProof} would be inconclusive in the cluster's current state; empty if it would not. */
-export async function whyIngressInconclusive(remote: Remote, options: IngressProofOptions): Promise<string> {
+/** Why {@link ingressCheck} would be inconclusive in the cluster's current state; empty if it would not. */
+export async function whyIngressInconclusive(remote: Remote, options: IngressCheckOptions): Promise<string> {
     if (options.route !== undefined && !options.route.isOptional) return "";
     const movable = await readMovable(options);
     const servers = ingressBackends(options.inventory, movable).flatMap((backend) => backend.servers);
@@ -96,7 +100,7 @@ export async function whyIngressInconclusive(remote: Remote, options: IngressPro
         script,
         "the ingress for a route",
     );
-    return output.trim() === "told" || (await optionalProof(remote, options, host))?.passed
+    return output.trim() === "told" || (await optionalCheck(remote, options, host))?.passed
         ? ""
         : inconclusiveReason(targets);
 }
@@ -142,12 +146,12 @@ export function ingressTargets(
 }
 
 /** If the query fails, every port has to respond. */
-function readMovable({ api, inventory }: IngressProofOptions): Promise<readonly MovableIngress[]> {
+function readMovable({ api, inventory }: IngressCheckOptions): Promise<readonly MovableIngress[]> {
     return movableIngress(api, inventory).catch(() => []);
 }
 
 async function targetsOf(
-    { inventory, route, api, down }: IngressProofOptions,
+    { inventory, route, api, down }: IngressCheckOptions,
     host: string,
     movable: readonly MovableIngress[],
 ): Promise<IngressTarget[]> {

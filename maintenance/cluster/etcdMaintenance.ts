@@ -24,7 +24,7 @@ export interface KindSize {
     readonly bytes: number;
 }
 
-export interface UpkeepReadings {
+export interface EtcdMaintenanceReadings {
     /** Like every method here, it queries the host's own member. */
     database(host: string): Promise<MemberDatabase>;
     /** Undefined if the member has not reached that revision, or has compacted it. */
@@ -39,7 +39,7 @@ export interface UpkeepReadings {
     fill(host: string): Promise<readonly KindSize[]>;
 }
 
-export interface UpkeepChanges {
+export interface EtcdMaintenanceChanges {
     /** Compacts the history before a revision, and returns when this member has finished. */
     compact(host: string, revision: number): Promise<void>;
     /** Releases free space to the file system. The member serves no requests meanwhile. */
@@ -47,8 +47,8 @@ export interface UpkeepChanges {
     /** Clears all alarms of all members. */
     disarm(host: string): Promise<void>;
     /** Verifies that the member accepts a write, without leaving a key behind. @throws RemoteError if it is rejected */
-    proveWrite(host: string): Promise<void>;
+    verifyWrite(host: string): Promise<void>;
 }
 
 /** etcd maintenance: compaction, defragmentation, alarms and consistency checks. */
-export interface EtcdUpkeep extends UpkeepReadings, UpkeepChanges {}
+export interface EtcdMaintenance extends EtcdMaintenanceReadings, EtcdMaintenanceChanges {}

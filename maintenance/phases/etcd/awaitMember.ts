@@ -4,7 +4,7 @@ import { verify } from "../verify";
 import { runsMember } from "./moveLeaderAway";
 
 /** Waits until the host's etcd member serves a linearizable read again, so that the next member may go down. */
-export const memberBack: Phase<HostScope> = {
+export const awaitMember: Phase<HostScope> = {
     name: "member-back",
     purpose: "proof",
     title: ({ host }) => `wait for the etcd member of ${host.name}`,

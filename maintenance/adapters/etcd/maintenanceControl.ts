@@ -2,11 +2,11 @@ import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import { FILL_DEADLINE, showFillScript } from "../../../steps/etcd/etcdScripts";
 import { DEFRAGMENT_DEADLINE, defragmentScript } from "../../../steps/members/defragmentScript";
-import type { EtcdUpkeep, MemberDatabase } from "../../cluster/etcdUpkeep";
+import type { EtcdMaintenance, MemberDatabase } from "../../cluster/etcdMaintenance";
 import { runDetached } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, tail, type ExecResult, type Remote } from "../ssh/remote";
-import { parseFill, parseFirstValue, parseHash } from "./etcdUpkeepOutput";
+import { parseFill, parseFirstValue, parseHash } from "./etcdMaintenanceOutput";
 import { etcdctlScript } from "../../../steps/etcd/etcdctlCommand";
 import { openEtcd } from "./etcdctl";
 import { leaseTime } from "./leaseTime";
@@ -27,7 +27,7 @@ const COMPACTED = /required revision has been compacted/;
 const LEASE = "/registry/leases/kube-system/kube-controller-manager";
 
 /** etcd maintenance over SSH. Each member is queried on its own host. */
-export function openEtcdUpkeep(remote: Remote, inventory: ClusterInventory): EtcdUpkeep {
+export function openEtcdMaintenance(remote: Remote, inventory: ClusterInventory): EtcdMaintenance {
     const exec = (host: string, command: string, time = SHORT) => {
         const on = inventoryHost(inventory, host);
         return remote.exec(on, etcdctlScript(on, command, undefined, time.wholeSeconds), {
@@ -93,7 +93,7 @@ export function openEtcdUpkeep(remote: Remote, inventory: ClusterInventory): Etc
         async disarm(host) {
             await run(host, "alarm disarm");
         },
-        async proveWrite(host) {
+        async verifyWrite(host) {
             // Granting a lease is a write that counts against the quota, and the lease expires by itself.
             await run(host, "lease grant 1");
         },
