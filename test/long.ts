@@ -8,7 +8,7 @@ import { checkout, handleInterrupts, mocha, runScript, wasInterrupted } from "./
 import { RELEASE_GATE } from "./runner/releaseGate";
 import { type Step, missingForLab, performAll } from "./runner/steps";
 
-const FOLDER = "test/lab/long";
+const DIRECTORY = "test/lab/long";
 const ENDING = ".test.ts";
 const IS_ON_EXISTING_LAB = process.env["QUORATE_TEST_LAB"] === "existing";
 /** Whether only part of a test runs. Such a result is not recorded. */
@@ -16,8 +16,8 @@ const IS_PARTIAL = IS_ON_EXISTING_LAB || process.env["QUORATE_PHASES"] !== undef
 
 /** The tests that `npm run test:long` can run, by name: those that take too long for `npm test` and `npm run test:lab`. */
 function available(): string[] {
-    const folder = path.join(checkout, FOLDER);
-    const files = existsSync(folder) ? readdirSync(folder) : [];
+    const directory = path.join(checkout, DIRECTORY);
+    const files = existsSync(directory) ? readdirSync(directory) : [];
     return files.filter((file) => file.endsWith(ENDING)).map((file) => file.slice(0, -ENDING.length));
 }
 

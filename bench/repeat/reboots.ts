@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { suiteCluster } from "../../test/lab/clusterLab";
 import { countedInRun, countedText } from "../../test/lab/probing";
-import { attack, ensureVegeta, type Attack, type Seen } from "../../test/lab/vegeta";
+import { attack, ensureVegeta, type Attack, type VegetaResults } from "../../test/lab/vegeta";
 
 const REBOOTS = 10;
 /** In each of them, at least. */
@@ -23,8 +23,8 @@ describe(`${REBOOTS} reboots of all hosts in a row`, function () {
     });
 
     /** What an independent load generator sees until the work has finished. */
-    async function seenBeside(work: Promise<unknown>): Promise<Seen[]> {
-        const seen: Seen[] = [];
+    async function seenBeside(work: Promise<unknown>): Promise<VegetaResults[]> {
+        const seen: VegetaResults[] = [];
         let hasEnded = false;
         const ended = work.finally(() => (hasEnded = true));
         const attacks = CONNECTIONS.map(async (connection) => {

@@ -1,7 +1,7 @@
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { constants, gzipSync } from "node:zlib";
-import { testAuthority } from "../../test/fakes/testCertificates";
+import { testCa } from "../../test/fakes/testCertificates";
 import { recordedApi } from "./recordedApi";
 
 /**
@@ -23,7 +23,7 @@ export type Told = { readonly kubeconfig: string } | Traffic;
 
 /** Serves the recorded cluster on loopback until the parent process exits. */
 function serve(): void {
-    const authority = testAuthority();
+    const authority = testCa();
     const identity = authority.issue("127.0.0.1", new Date(Date.now() + 24 * 3_600_000));
     const answer = recordedApi();
     const packed = new Map<string, Buffer>();

@@ -3,10 +3,10 @@ import { hasCluster } from "../../lab/cluster/quorate";
 import { down } from "../../lab/commands/down";
 import { LabError } from "../../lab/errors";
 import { Progress } from "../../lab/progress";
-import { ClusterLab, madeCluster } from "../../test/lab/clusterLab";
+import { ClusterLab, createCluster } from "../../test/lab/clusterLab";
 import { closeGaps } from "../../test/lab/existing/hosts";
 import { Operator } from "../../test/lab/existing/operator";
-import { APPLICATION, PATIENT, probeBeside, ROUTE } from "../../test/lab/probing";
+import { APPLICATION, PATIENT, probeDuring, ROUTE } from "../../test/lab/probing";
 import { requestsOf } from "../reboot/figures";
 import type { BenchOptions } from "./benchmark";
 import { followDocumentedProcedure } from "./documentedProcedure";
@@ -40,7 +40,7 @@ async function onNewLab(method: Method, stop: AbortSignal): Promise<Figures> {
     const lab = new ClusterLab(true);
     let operator: Operator | undefined;
     try {
-        await madeCluster(lab, "--profile", "kubeadm", "--release", "older");
+        await createCluster(lab, "--profile", "kubeadm", "--release", "older");
         operator = new Operator(lab);
         await closeGaps(operator);
         return await underLoad(operator, method, stop);
@@ -57,6 +57,6 @@ async function underLoad(operator: Operator, method: Method, stop: AbortSignal):
         await method(operator, stop);
         seconds = (Date.now() - start) / 1000;
     };
-    const { report } = await probeBeside(operator, "upgrade", timed, [...APPLICATION, ...PATIENT]);
+    const { report } = await probeDuring(operator, "upgrade", timed, [...APPLICATION, ...PATIENT]);
     return { ingress: requestsOf(report, "ingress"), api: requestsOf(report, "api"), seconds, invalid: report.invalid };
 }

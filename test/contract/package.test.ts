@@ -186,9 +186,9 @@ describe("the package, installed into an empty directory", function () {
     it("is found by host removals, from any directory of its user's project and from a checkout", () => {
         assert.ok(departure);
         installed.write({ "sub/folder/note.txt": "" });
-        for (const folder of [installed.folder, join(installed.folder, "sub/folder"), checkout]) {
-            const { status, stderr } = run("/bin/sh", ["-c", departure], folder);
-            assert.match(stderr, /quorate leave, standard input: 1 problem/, folder);
+        for (const directory of [installed.folder, join(installed.folder, "sub/folder"), checkout]) {
+            const { status, stderr } = run("/bin/sh", ["-c", departure], directory);
+            assert.match(stderr, /quorate leave, standard input: 1 problem/, directory);
             assert.equal(status, 2);
         }
     });

@@ -11,11 +11,11 @@ const checkout = path.resolve(__dirname, "../..");
 
 describe("the runner behind npm test", function () {
     this.timeout(5 * 60_000);
-    let folder: string;
+    let directory: string;
 
     beforeEach(() => {
-        folder = mkdtempSync(path.join(os.tmpdir(), "quorate-runner-"));
-        mkdirSync(path.join(folder, "test/unit"), { recursive: true });
+        directory = mkdtempSync(path.join(os.tmpdir(), "quorate-runner-"));
+        mkdirSync(path.join(directory, "test/unit"), { recursive: true });
         for (const file of [
             "package.json",
             "tsconfig.json",
@@ -24,22 +24,22 @@ describe("the runner behind npm test", function () {
             "test/long.ts",
             "test/runner",
         ]) {
-            cpSync(path.join(checkout, file), path.join(folder, file), { recursive: true });
+            cpSync(path.join(checkout, file), path.join(directory, file), { recursive: true });
         }
-        symlinkSync(path.join(checkout, "node_modules"), path.join(folder, "node_modules"));
-        writeFileSync(path.join(folder, "test/unit/installPrograms.ts"), "");
+        symlinkSync(path.join(checkout, "node_modules"), path.join(directory, "node_modules"));
+        writeFileSync(path.join(directory, "test/unit/installPrograms.ts"), "");
     });
-    afterEach(() => rmSync(folder, { recursive: true, force: true }));
+    afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
     /** Runs unit tests with this source, and returns the exit code and the last lines. */
     function run(tests: string, selection = "unit", environment: NodeJS.ProcessEnv = {}) {
-        writeFileSync(path.join(folder, "test/unit/sample.test.ts"), tests);
+        writeFileSync(path.join(directory, "test/unit/sample.test.ts"), tests);
         return start(["test/run.ts"], { ...environment, QUORATE_TEST: selection });
     }
 
     function start(words: readonly string[], environment: NodeJS.ProcessEnv = {}) {
         const { status, stdout, stderr } = spawnSync(process.execPath, [...TYPESCRIPT, ...words], {
-            cwd: folder,
+            cwd: directory,
             encoding: "utf8",
             env: { ...process.env, QUORATE_FORBID_SKIPS: "", ...environment },
         });
@@ -103,16 +103,16 @@ describe("the runner behind npm test", function () {
     });
 
     describe("with tests of every kind", () => {
-        const write = (file: string, text: string) => writeFileSync(path.join(folder, "test", file), text);
+        const write = (file: string, text: string) => writeFileSync(path.join(directory, "test", file), text);
         const jobs = (lines: readonly string[]) => lines.flatMap((line) => /^-- (.*): [\d.]+ s$/.exec(line)?.[1] ?? []);
         const steps = (lines: readonly string[]) => lines.flatMap((line) => /^== (.*?): /.exec(line)?.[1] ?? []);
 
         beforeEach(() => {
             const names = ["build", "typecheck", "lint:code", "lint:format", "lint:shell"];
             const scripts = Object.fromEntries(names.map((name) => [name, "exit 0"]));
-            writeFileSync(path.join(folder, "package.json"), JSON.stringify({ scripts }));
+            writeFileSync(path.join(directory, "package.json"), JSON.stringify({ scripts }));
             for (const kind of ["contract", "integration", "engine", "lab"]) {
-                mkdirSync(path.join(folder, "test", kind));
+                mkdirSync(path.join(directory, "test", kind));
                 write(`${kind}/sample.test.ts`, 'it("good", () => {});');
             }
             for (const kind of ["contract", "integration"]) write(`${kind}/installPrograms.ts`, "");
@@ -159,8 +159,8 @@ describe("the runner behind npm test", function () {
         });
 
         it("fails on a machine that cannot run the lab, but only if the lab is selected", () => {
-            writeFileSync(path.join(folder, "user.cjs"), "process.getuid = () => 1000;");
-            const user = { NODE_OPTIONS: `--require ${path.join(folder, "user.cjs")}` };
+            writeFileSync(path.join(directory, "user.cjs"), "process.getuid = () => 1000;");
+            const user = { NODE_OPTIONS: `--require ${path.join(directory, "user.cjs")}` };
             const { status, lines } = run('it("good", () => {});', "lab", user);
             assert.equal(status, 1);
             assert.match(
@@ -220,15 +220,15 @@ describe("the runner behind npm test", function () {
     });
 
     describe("for long tests", () => {
-        const write = (file: string, text: string) => writeFileSync(path.join(folder, file), text);
+        const write = (file: string, text: string) => writeFileSync(path.join(directory, file), text);
         const commit = () => {
             const git = "git -c user.name=test -c user.email=test@example.org";
             const script = `git init --quiet; git add --all; ${git} commit --quiet --no-gpg-sign --message test`;
-            execFileSync("sh", ["-ec", script], { cwd: folder });
+            execFileSync("sh", ["-ec", script], { cwd: directory });
         };
         /** With its own temporary directory, so that it sees no lab of this machine. */
         const long = (...words: readonly string[]) =>
-            start(["test/long.ts", ...words], { TMPDIR: path.join(folder, "tmp") });
+            start(["test/long.ts", ...words], { TMPDIR: path.join(directory, "tmp") });
         const row = (name: string) => long("--table").lines.find((line) => line.startsWith(`| ${name} `)) ?? "";
 
         beforeEach(() => {
@@ -236,11 +236,11 @@ describe("the runner behind npm test", function () {
             write("package.json", JSON.stringify({ scripts: { build: "exit 0", lab } }));
             write(".gitignore", `${readFileSync(path.join(checkout, ".gitignore"), "utf8")}node_modules\ntmp\n`);
             write("test/runner/releaseGate.ts", 'export const RELEASE_GATE = ["second"];');
-            mkdirSync(path.join(folder, "tmp"));
-            mkdirSync(path.join(folder, "test/lab/long"), { recursive: true });
+            mkdirSync(path.join(directory, "tmp"));
+            mkdirSync(path.join(directory, "test/lab/long"), { recursive: true });
             for (const name of ["first", "second"]) {
                 const text = `it("good in ${name}", () => {});`;
-                writeFileSync(path.join(folder, `test/lab/long/${name}.test.ts`), text);
+                writeFileSync(path.join(directory, `test/lab/long/${name}.test.ts`), text);
             }
             commit();
         });
@@ -313,12 +313,12 @@ describe("the runner behind npm test", function () {
             const state = 'require("../../runner/abandonedLabs").newLabDirectory() + "/state"';
             write("test/lab/long/first.test.ts", `require("node:fs").mkdirSync(${state}); process.exit(1);`);
             assert.equal(long("first").status, 1);
-            assert.match(readFileSync(path.join(folder, "lab.log"), "utf8"), /quorate-hosts-.*\/state$/m);
-            assert.doesNotMatch(readdirSync(path.join(folder, "tmp")).join(), /quorate-hosts/);
+            assert.match(readFileSync(path.join(directory, "lab.log"), "utf8"), /quorate-hosts-.*\/state$/m);
+            assert.doesNotMatch(readdirSync(path.join(directory, "tmp")).join(), /quorate-hosts/);
         });
 
         it("leaves them out of npm run test:lab", () => {
-            writeFileSync(path.join(folder, "test/lab/sample.test.ts"), 'it("good", () => {});');
+            writeFileSync(path.join(directory, "test/lab/sample.test.ts"), 'it("good", () => {});');
             const { lines } = run("", "lab");
             assert.ok(!lines.some((line) => line.includes("good in")), lines.join("\n"));
         });

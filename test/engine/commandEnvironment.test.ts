@@ -90,11 +90,11 @@ describe("command plugin: environment, logging and cancelling of remote commands
 
         it("streams the lines while the command runs", async () => {
             const urn = urnOf(type, "stream");
-            const heard = join(suite.directory, "heard");
-            const create = `echo first; timeout 60 sh -c 'until [ -e ${heard} ]; do sleep 0.05; done' && echo last`;
+            const receivedFile = join(suite.directory, "heard");
+            const create = `echo first; timeout 60 sh -c 'until [ -e ${receivedFile} ]; do sleep 0.05; done' && echo last`;
             await Promise.all([
                 suite.create(urn, { connection: suite.connection(host), create }),
-                suite.engine.logged(urn, /first/).then(() => writeFile(heard, "")),
+                suite.engine.logged(urn, /first/).then(() => writeFile(receivedFile, "")),
             ]);
             const [first, last] = suite.engine.lines.filter((line) => line.urn === urn);
             assert.ok(first !== undefined && last !== undefined);
@@ -178,10 +178,10 @@ describe("command plugin: environment, logging and cancelling of remote commands
 
         it("the plugin exits when the engine is gone", async () => {
             const plugin = await suite.startPlugin();
-            const ended = new Promise((resolve) => plugin.process.once("exit", resolve));
+            const exited = new Promise((resolve) => plugin.process.once("exit", resolve));
             if (process.env["QUORATE_COMMAND_PLUGIN"]) return plugin.stop(); // It asks the engine every 5 minutes only.
             plugin.process.stdin?.end();
-            await ended;
+            await exited;
         });
 
         it("leaves no connection open after a command", async function () {

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { installEngine, missingRealParts, pluginProgram, standInPlugins } from "../../lab/engine/install";
 import { requiredPackages } from "../../lab/engine/languageHost/requiredPackages";
-import { buildStandIns } from "./support/standIns";
+import { buildSubstitutePlugins } from "./support/substitutePlugins";
 
 describe("installing the engine", () => {
     let directory: string;
@@ -13,7 +13,7 @@ describe("installing the engine", () => {
 
     before(async function () {
         this.timeout(0);
-        buildStandIns();
+        buildSubstitutePlugins();
         directory = await mkdtemp(join(tmpdir(), "quorate-install-"));
         pulumiBinary = join(directory, "download", "pulumi");
         await mkdir(dirname(pulumiBinary));

@@ -8,11 +8,11 @@ describe("kubernetes plugin: changes of existing objects", () => {
     const { server, checked, create, rolledOut } = suite;
 
     describe("diff", () => {
-        const difference = async (type: string, name: string, olds: PropertyMap, news: PropertyMap) => {
+        const difference = async (type: string, name: string, olds: PropertyMap, newInputs: PropertyMap) => {
             server.onWrite = rolledOut;
             const urn = urnOf(type, name);
             const { state, inputs } = await create(urn, olds);
-            return suite.plugin.diff(urn, state, inputs, await checked(urn, news, inputs));
+            return suite.plugin.diff(urn, state, inputs, await checked(urn, newInputs, inputs));
         };
 
         it("finds nothing when nothing changed, whatever the API server has added", async () => {
@@ -28,27 +28,27 @@ describe("kubernetes plugin: changes of existing objects", () => {
                     spec: { containers: [{ name: "web", image: "web:1", resources: { limits: { cpu } } }] },
                 },
             });
-            const news = deploymentOf("cpu", limits("1"));
+            const newInputs = deploymentOf("cpu", limits("1"));
             const { changes, detailed } = await difference(
                 deployment,
                 "cpu",
                 deploymentOf("cpu", limits("1000m")),
-                news,
+                newInputs,
             );
             assert.equal(changes, false, JSON.stringify(detailed));
         });
 
         it("names a changed value by its path and updates in place", async () => {
-            const news = deploymentOf("scale", { replicas: 3 });
-            const { detailed, replaces } = await difference(deployment, "scale", deploymentOf("scale"), news);
+            const newInputs = deploymentOf("scale", { replicas: 3 });
+            const { detailed, replaces } = await difference(deployment, "scale", deploymentOf("scale"), newInputs);
             assert.deepEqual(detailed, { "spec.replicas": "update" });
             assert.deepEqual(replaces, []);
         });
 
         it("replaces the object when an immutable field changes", async () => {
             const selector = { matchLabels: { app: "other" } };
-            const news = deploymentOf("selector", { selector });
-            const { replaces } = await difference(deployment, "selector", deploymentOf("selector"), news);
+            const newInputs = deploymentOf("selector", { selector });
+            const { replaces } = await difference(deployment, "selector", deploymentOf("selector"), newInputs);
             assert.deepEqual(replaces, ["spec.selector.matchLabels.app"]);
         });
 
@@ -106,8 +106,8 @@ describe("kubernetes plugin: changes of existing objects", () => {
                 rollOut(server, object, 2);
                 void suite.engine.logged(urn, /waiting.*2( of |\/)5/i).then(() => rolledOut(object));
             };
-            const news = await checked(urn, deploymentOf("update", { replicas: 5 }), inputs);
-            const updated = await suite.plugin.update(urn, state, inputs, news);
+            const newInputs = await checked(urn, deploymentOf("update", { replicas: 5 }), inputs);
+            const updated = await suite.plugin.update(urn, state, inputs, newInputs);
             assert.equal((updated["status"] as PropertyMap)["availableReplicas"], 5);
             const [apply] = server.writes("PATCH").filter(({ body }) => isObject(body));
             assert.equal(apply?.query.get("fieldManager"), state["__fieldManager"]);
@@ -119,8 +119,8 @@ describe("kubernetes plugin: changes of existing objects", () => {
             const { state, inputs } = await create(urn, { metadata: { name: "shared" }, data: { a: "1" } });
             const stored = server.existing("ConfigMap", "shared");
             stored.metadata["managedFields"] = [managedBy("someone", "Apply")];
-            const news = await checked(urn, { metadata: { name: "shared" }, data: { a: "2" } }, inputs);
-            await assert.rejects(suite.plugin.update(urn, state, inputs, news), /conflict with "someone"/);
+            const newInputs = await checked(urn, { metadata: { name: "shared" }, data: { a: "2" } }, inputs);
+            await assert.rejects(suite.plugin.update(urn, state, inputs, newInputs), /conflict with "someone"/);
             const annotations = { "pulumi.com/patchForce": "true" };
             const forced = await checked(urn, { metadata: { name: "shared", annotations }, data: { a: "2" } }, inputs);
             await suite.plugin.update(urn, state, inputs, forced);
@@ -130,8 +130,8 @@ describe("kubernetes plugin: changes of existing objects", () => {
         it("persists nothing in a preview", async () => {
             const urn = urnOf(configMap, "dryUpdate");
             const { state, inputs } = await create(urn, { metadata: { name: "dry-update" }, data: { a: "1" } });
-            const news = await checked(urn, { metadata: { name: "dry-update" }, data: { a: "2" } }, inputs);
-            const preview = await suite.plugin.update(urn, state, inputs, news, { preview: true });
+            const newInputs = await checked(urn, { metadata: { name: "dry-update" }, data: { a: "2" } }, inputs);
+            const preview = await suite.plugin.update(urn, state, inputs, newInputs, { preview: true });
             assert.deepEqual(plain(preview["data"]), { a: "2" });
             assert.deepEqual(server.get("ConfigMap", "dry-update")?.["data"], { a: "1" });
         });

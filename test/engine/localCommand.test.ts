@@ -62,10 +62,14 @@ describe("command plugin: local.Command", () => {
         const urn = urnOf(type, "life");
         const both = { delete: `cat > ${file}; echo $PULUMI_COMMAND_STDOUT >> ${file}`, stdin: secret("recorded\n") };
         const { state, inputs } = await suite.create(urn, { create: "echo 1", ...both });
-        const news = await suite.checked(urn, { create: "echo 1", update: "echo $PULUMI_COMMAND_STDOUT+2", ...both });
-        const updated = await suite.plugin.update(urn, state, inputs, news);
+        const newInputs = await suite.checked(urn, {
+            create: "echo 1",
+            update: "echo $PULUMI_COMMAND_STDOUT+2",
+            ...both,
+        });
+        const updated = await suite.plugin.update(urn, state, inputs, newInputs);
         assert.equal(updated["stdout"], "1+2");
-        await suite.plugin.delete(urn, updated, news);
+        await suite.plugin.delete(urn, updated, newInputs);
         assert.equal(readFileSync(file, "utf8"), "recorded\n1+2\n");
     });
 

@@ -190,14 +190,14 @@ describe("pulumi command line with the engine's plugins", function () {
     it("an interrupt stops running commands, leaves no process, and the next up resumes", async () => {
         await project().succeed("config", "set", "third", `touch ${project().directory}/begun; exec sleep 3600`);
         const { child, end, soFar } = project().start("up", "--yes", "--skip-preview");
-        const begun = (): boolean => {
+        const hasStarted = (): boolean => {
             try {
                 return readFileSync(`${project().directory}/begun`) !== undefined;
             } catch {
                 return false;
             }
         };
-        await until(begun, "the command starts");
+        await until(hasStarted, "the command starts");
         child.kill("SIGINT");
         const { code } = await end;
         assert.notEqual(code, 0, soFar());

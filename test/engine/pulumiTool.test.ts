@@ -9,14 +9,14 @@ import { probeReportSchema } from "../../maintenance/probe/reportShape";
 import { loopbackInventory } from "../contract/maintenance/probeCluster";
 import { startProbeServer, type ProbeServer } from "../contract/maintenance/probeServer";
 import { pulumiProgram } from "./support/pulumiProgram";
-import { buildStandIns } from "./support/standIns";
+import { buildSubstitutePlugins } from "./support/substitutePlugins";
 
 const ROOT = join(__dirname, "../..");
 const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as { version: string };
 
 describe("quorate as a tool plugin of pulumi", function () {
     this.timeout(300_000);
-    let folder: string;
+    let directory: string;
     let pulumi: string;
 
     before(async function () {
@@ -27,32 +27,32 @@ describe("quorate as a tool plugin of pulumi", function () {
             return this.skip();
         }
         pulumi = found.path;
-        folder = mkdtempSync(join(tmpdir(), "quorate-tool-"));
+        directory = mkdtempSync(join(tmpdir(), "quorate-tool-"));
         // Compiles quorate, too: npm links to what is compiled.
-        buildStandIns();
-        const args = ["install", "--global", "--prefix", folder, "--ignore-scripts", "--offline", "--no-audit"];
+        buildSubstitutePlugins();
+        const args = ["install", "--global", "--prefix", directory, "--ignore-scripts", "--offline", "--no-audit"];
         const { status, stderr } = spawnSync("npm", [...args, ROOT], { encoding: "utf8" });
         assert.equal(status, 0, stderr);
     });
 
     after(() => {
-        if (folder === undefined) return;
+        if (directory === undefined) return;
         ours().forEach(({ pid }) => kill(pid));
-        rmSync(folder, { recursive: true });
+        rmSync(directory, { recursive: true });
     });
 
     /** The quorate processes that Pulumi has started from the directory. */
     const ours = () =>
-        machineProcesses().filter(({ words }) => words.includes(join(folder, "bin/pulumi-tool-quorate")));
+        machineProcesses().filter(({ words }) => words.includes(join(directory, "bin/pulumi-tool-quorate")));
 
     /** Starts `pulumi plugin run quorate -- ARGS`. */
     function start(args: readonly string[], variables: NodeJS.ProcessEnv = {}): ChildProcess {
         return spawn(pulumi, ["--non-interactive", "--color", "never", "plugin", "run", "quorate", "--", ...args], {
-            cwd: folder,
+            cwd: directory,
             env: {
                 ...process.env,
-                PATH: [join(folder, "bin"), process.env["PATH"]].join(delimiter),
-                PULUMI_HOME: join(folder, "home"),
+                PATH: [join(directory, "bin"), process.env["PATH"]].join(delimiter),
+                PULUMI_HOME: join(directory, "home"),
                 PULUMI_SKIP_UPDATE_CHECK: "true",
                 PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "true",
                 ...variables,
@@ -63,11 +63,11 @@ describe("quorate as a tool plugin of pulumi", function () {
 
     async function run(...[args, variables]: Parameters<typeof start>) {
         const child = start(args, variables);
-        const said = { stdout: "", stderr: "" };
-        child.stdout?.on("data", (piece: Buffer) => (said.stdout += piece.toString()));
-        child.stderr?.on("data", (piece: Buffer) => (said.stderr += piece.toString()));
+        const output = { stdout: "", stderr: "" };
+        child.stdout?.on("data", (piece: Buffer) => (output.stdout += piece.toString()));
+        child.stderr?.on("data", (piece: Buffer) => (output.stderr += piece.toString()));
         const code = await new Promise<number | null>((resolve) => child.once("close", resolve));
-        return { code, ...said };
+        return { code, ...output };
     }
 
     it("is found on the PATH, and its output is forwarded", async () => {
@@ -98,8 +98,8 @@ describe("quorate as a tool plugin of pulumi", function () {
 
         for (const signal of ["SIGINT", "SIGTERM", "SIGKILL"] as const) {
             it(`exits as if it had received ${signal} itself`, async () => {
-                const outputs = join(folder, "outputs.json");
-                const out = join(folder, signal);
+                const outputs = join(directory, "outputs.json");
+                const out = join(directory, signal);
                 writeFileSync(outputs, JSON.stringify({ inventory: loopbackInventory({ web: web.port, api: 1 }) }));
                 const probe = ["probe", "--outputs", outputs, "--no-api", "--ingress-url", web.url, "--out", out];
                 const before = web.requests;

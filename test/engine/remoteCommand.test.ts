@@ -80,9 +80,9 @@ describe("command plugin: remote.Command", () => {
         it("runs many commands at the same time", async () => {
             const names = Array.from({ length: 12 }, (_, i) => `parallel${i}`);
             // None succeeds before all have started.
-            const begun = join(suite.directory, "begun");
-            const others = `until [ $(wc -l <${begun}) = ${names.length} ]; do sleep 0.05; done`;
-            const create = `echo >>${begun}; timeout 60 sh -c '${others}'`;
+            const startedFile = join(suite.directory, "begun");
+            const others = `until [ $(wc -l <${startedFile}) = ${names.length} ]; do sleep 0.05; done`;
+            const create = `echo >>${startedFile}; timeout 60 sh -c '${others}'`;
             await Promise.all(names.map((name) => suite.create(urnOf(type, name), { connection, create })));
         });
     });
@@ -125,9 +125,9 @@ describe("command plugin: remote.Command", () => {
         it("of an update with a changed input leaves the outputs unknown", async () => {
             const urn = urnOf(type, "previewUpdate");
             const { state, inputs } = await suite.create(urn, { connection, create: "echo 1" });
-            const news = await suite.checked(urn, { connection, create: "echo 2" });
+            const newInputs = await suite.checked(urn, { connection, create: "echo 2" });
             const commands = host.commands.length;
-            const preview = await suite.plugin.update(urn, state, inputs, news, { preview: true });
+            const preview = await suite.plugin.update(urn, state, inputs, newInputs, { preview: true });
             assert.ok(isUnknown(plain(preview["stdout"])));
             assert.equal(host.commands.length, commands);
         });
@@ -189,10 +189,10 @@ describe("command plugin: remote.Command", () => {
     });
 
     describe("update", () => {
-        const update = async (name: string, olds: PropertyMap, news: PropertyMap) => {
+        const update = async (name: string, olds: PropertyMap, newInputs: PropertyMap) => {
             const urn = urnOf(type, name);
             const { state, inputs } = await suite.create(urn, { connection, ...olds });
-            return suite.plugin.update(urn, state, inputs, await suite.checked(urn, { connection, ...news }));
+            return suite.plugin.update(urn, state, inputs, await suite.checked(urn, { connection, ...newInputs }));
         };
 
         it("runs the update command", async () => {
@@ -213,8 +213,8 @@ describe("command plugin: remote.Command", () => {
         it("keeps the old value of a property in ignoreChanges", async () => {
             const urn = urnOf(type, "ignore");
             const { state, inputs } = await suite.create(urn, { connection, create: "cat", stdin: "old" });
-            const news = await suite.checked(urn, { connection, create: "cat; echo", stdin: "new" });
-            const updated = await suite.plugin.update(urn, state, inputs, news, { ignore: ["stdin"] });
+            const newInputs = await suite.checked(urn, { connection, create: "cat; echo", stdin: "new" });
+            const updated = await suite.plugin.update(urn, state, inputs, newInputs, { ignore: ["stdin"] });
             assert.equal(updated["stdout"], "old");
             assert.equal(updated["stdin"], "old");
         });

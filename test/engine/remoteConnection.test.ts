@@ -100,10 +100,10 @@ describe("command plugin: connections", () => {
 
         it("fails immediately for a missing agent", async () => {
             const host = await suite.host();
-            const folder = mkdtempSync(join(tmpdir(), "agent-"));
-            const connection = suite.connection(host, { agentSocketPath: join(folder, "none") });
+            const directory = mkdtempSync(join(tmpdir(), "agent-"));
+            const connection = suite.connection(host, { agentSocketPath: join(directory, "none") });
             await assert.rejects(run("agent", connection), /no such file|ENOENT/);
-            rmSync(folder, { recursive: true });
+            rmSync(directory, { recursive: true });
         });
     });
 

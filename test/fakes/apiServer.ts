@@ -1,9 +1,9 @@
 import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
-import type { TestAuthority } from "./testCertificates";
+import type { TestCa } from "./testCertificates";
 
 /** Responses by path. A request for any other path hangs, like a stuck server. */
-export type Answers = Readonly<Record<string, { readonly status?: number; readonly body: string | object }>>;
+export type Responses = Readonly<Record<string, { readonly status?: number; readonly body: string | object }>>;
 
 /** A fake Kubernetes API server with TLS, on loopback. */
 export interface TestApiServer {
@@ -23,20 +23,20 @@ function pathOf(url: string): string {
 
 /** Starts the server with a certificate for 127.0.0.1 from this CA. */
 export async function startApiServer(
-    authority: TestAuthority,
-    answers: Answers,
+    ca: TestCa,
+    responses: Responses,
     notAfter = new Date(Date.now() + 3600_000),
 ): Promise<TestApiServer> {
     const authorizations: (string | undefined)[] = [];
     const requests: string[] = [];
-    const server: Server = createServer(authority.issue("127.0.0.1", notAfter), (request, response) => {
+    const server: Server = createServer(ca.issue("127.0.0.1", notAfter), (request, response) => {
         authorizations.push(request.headers.authorization);
         requests.push(request.url ?? "");
-        const answer = answers[pathOf(request.url ?? "")];
-        if (answer === undefined) return;
-        const isText = typeof answer.body === "string";
-        response.writeHead(answer.status ?? 200, { "content-type": isText ? "text/plain" : "application/json" });
-        response.end(isText ? answer.body : JSON.stringify(answer.body));
+        const reply = responses[pathOf(request.url ?? "")];
+        if (reply === undefined) return;
+        const isText = typeof reply.body === "string";
+        response.writeHead(reply.status ?? 200, { "content-type": isText ? "text/plain" : "application/json" });
+        response.end(isText ? reply.body : JSON.stringify(reply.body));
     });
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     const { port } = server.address() as AddressInfo;

@@ -22,7 +22,7 @@ export interface DetachedHostOptions {
     /** The faults of the first commands after the boot ID query, in order. */
     readonly faults?: readonly Fault[];
     /** Fixed output to return instead of the step's result, for cases that no fault produces. */
-    readonly says?: string;
+    readonly fixedOutput?: string;
 }
 
 interface Run {
@@ -56,29 +56,29 @@ export class DetachedHost implements Remote {
     }
 
     async exec(host: RemoteHost, command: string, options: ExecOptions = {}): Promise<ExecResult> {
-        if (command === "cat /proc/sys/kernel/random/boot_id") return answer(`boot-${this.boots}\n`);
-        const asked = parseFollow(command);
-        if (asked !== undefined) return this.follow(host, asked);
+        if (command === "cat /proc/sys/kernel/random/boot_id") return succeeded(`boot-${this.boots}\n`);
+        const request = parseFollow(command);
+        if (request !== undefined) return this.follow(host, request);
         const forgotten = /^# end of unit .*\n[^]*?^attempt=(\S+)$/m.exec(command)?.[1];
         if (forgotten === undefined) return this.inner.exec(host, command, options);
         this.forgotten.push(forgotten);
-        return answer("");
+        return succeeded("");
     }
 
     close(): void {
         this.inner.close();
     }
 
-    private async follow(host: RemoteHost, asked: Follow): Promise<ExecResult> {
+    private async follow(host: RemoteHost, request: Follow): Promise<ExecResult> {
         const fault = this.faults.shift();
         if (fault === "away") await this.clock.pause(AWAY_MS);
         if (fault === "unreachable" || fault === "away")
             throw new UnreachableError(host.name, "cannot connect to SSH at 10.89.0.21:22");
         if (fault === "before") throw broken(host);
-        if (asked.bootId !== `boot-${this.boots}`) return answer("rebooted\n");
-        if (this.options.says !== undefined) return answer(this.options.says);
-        const run = this.runs.get(asked.attempt) ?? (asked.mayBegin ? await this.begin(host, asked) : undefined);
-        if (run === undefined) return answer("not begun\n");
+        if (request.bootId !== `boot-${this.boots}`) return succeeded("rebooted\n");
+        if (this.options.fixedOutput !== undefined) return succeeded(this.options.fixedOutput);
+        const run = this.runs.get(request.attempt) ?? (request.mayBegin ? await this.begin(host, request) : undefined);
+        if (run === undefined) return succeeded("not begun\n");
         const left = Math.max(0, run.endsAt - this.clock.now().getTime());
         if (fault === "during" || fault === "reboot" || fault === "shell") {
             await this.clock.pause(Math.floor(left / 2));
@@ -86,9 +86,9 @@ export class DetachedHost implements Remote {
             if (fault === "reboot") this.reboot();
             throw broken(host);
         }
-        await this.clock.pause(Math.min(left, asked.waitMs));
+        await this.clock.pause(Math.min(left, request.waitMs));
         if (fault === "answer") throw broken(host);
-        if (left > asked.waitMs) return answer("running\n");
+        if (left > request.waitMs) return succeeded("running\n");
         return { code: 0, stdout: `ended ${run.result.code}\n${run.result.stdout}`, stderr: run.result.stderr };
     }
 
@@ -128,7 +128,7 @@ function parseFollow(command: string): Follow | undefined {
     return { unit, attempt, bootId, mayBegin: mode === "begin", waitMs: Number(seconds) * 1000, script };
 }
 
-function answer(stdout: string): ExecResult {
+function succeeded(stdout: string): ExecResult {
     return { code: 0, stdout, stderr: "" };
 }
 

@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
 import { type ExecResult, type Remote, type RemoteHost, UnreachableError } from "../../maintenance/adapters/ssh/remote";
-import type { Answers } from "./apiServer";
+import type { Responses } from "./apiServer";
 
 const SYSTEM = "/api/v1/namespaces/kube-system";
 export const CLUSTER_ID = "3f9a1c52-7b0e-4d11-8c55-0a1b2c3d4e5f";
@@ -87,7 +87,7 @@ export class ExistingCluster implements Remote {
         return this.machines.find((each) => each.name.startsWith(`${name}.`))!;
     }
 
-    answers(): Answers {
+    answers(): Responses {
         const nodes = this.machines.filter(({ role }) => role === "control-plane" || role === "worker");
         const services = Object.entries(this.dnsServices).map(([name, clusterIP]) => ({
             metadata: { name },

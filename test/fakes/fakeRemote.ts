@@ -12,7 +12,7 @@ export type Script = Readonly<Record<string, Partial<ExecResult>>>;
 
 /** Hosts that respond from a script, and record their commands. */
 export class FakeRemote implements Remote {
-    readonly asked: { readonly host: string; readonly command: string; readonly stdin: string | undefined }[] = [];
+    readonly requests: { readonly host: string; readonly command: string; readonly stdin: string | undefined }[] = [];
 
     /** @param unreachable the names of unreachable hosts */
     constructor(
@@ -21,7 +21,7 @@ export class FakeRemote implements Remote {
     ) {}
 
     async exec(host: RemoteHost, command: string, options: ExecOptions = {}): Promise<ExecResult> {
-        this.asked.push({ host: host.name, command, stdin: options.stdin });
+        this.requests.push({ host: host.name, command, stdin: options.stdin });
         if (this.unreachable.includes(host.name))
             throw new UnreachableError(host.name, `cannot connect to SSH at ${host.address}:22`);
         const text = `${command}\n${options.stdin ?? ""}`;

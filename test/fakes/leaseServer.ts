@@ -1,7 +1,7 @@
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
-import { testAuthority } from "./testCertificates";
+import { testCa } from "./testCertificates";
 
 interface Lease {
     readonly metadata: object;
@@ -28,13 +28,13 @@ export type Fault = (method: string) => { readonly code: number; readonly messag
  * @param holder the initial holder of the lock
  */
 export async function leaseServer(holder: string, fault: Fault = () => undefined): Promise<LeaseServer> {
-    const authority = testAuthority();
+    const ca = testCa();
     const holders = [holder];
     let lease: Lease = { metadata: {}, spec: { holderIdentity: holder } };
     let renewals = 0;
     let isRenewed = false;
     const names = "127.0.0.1,DNS:kubernetes";
-    const server = createServer(authority.issue(names, new Date(Date.now() + 3600_000)), (request, response) => {
+    const server = createServer(ca.issue(names, new Date(Date.now() + 3600_000)), (request, response) => {
         void text(request).then((body) => {
             const failure = fault(request.method ?? "");
             if (failure === "hang") return;
@@ -57,7 +57,7 @@ export async function leaseServer(holder: string, fault: Fault = () => undefined
     const { port } = server.address() as AddressInfo;
     const cluster = {
         server: `https://127.0.0.1:${port}`,
-        "certificate-authority-data": Buffer.from(authority.pem).toString("base64"),
+        "certificate-authority-data": Buffer.from(ca.pem).toString("base64"),
     };
     const kubeconfig = JSON.stringify({
         apiVersion: "v1",

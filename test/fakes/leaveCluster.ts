@@ -32,7 +32,7 @@ export class LeaveCluster {
     /** Everything that was changed, in order. */
     readonly changes: string[] = [];
     /** The cluster marker that each reset was given. */
-    readonly askedFor: (ClusterMark | undefined)[] = [];
+    readonly resetMarkers: (ClusterMark | undefined)[] = [];
     readonly reports: string[] = [];
     readonly warnings: string[] = [];
     /** Makes this change fail once, to simulate an interruption. */
@@ -53,7 +53,7 @@ export class LeaveCluster {
         stopKeepalived: async (host) => this.change(host, "stop keepalived of"),
         reset: async (host, identity) => {
             this.change(host, "reset");
-            this.askedFor.push(identity);
+            this.resetMarkers.push(identity);
             if (this.keepsData.has(host.name)) throw new RemoteError(host.name, "not clean, this is left", 1);
             this.installed.delete(host.name);
         },

@@ -7,7 +7,7 @@ import { LeaveCluster } from "./leaveCluster";
  * Plans a host's removal, from a current request or from one of an earlier version, which named no cluster.
  * @returns the phases of the removal; none if there is nothing left to do
  */
-export async function leaving(
+export async function planRemoval(
     cluster: LeaveCluster,
     name: string,
     change: {

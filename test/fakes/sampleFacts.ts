@@ -77,7 +77,7 @@ export function sampleServer(backend: string, name: string, change: Partial<Bala
 }
 
 /** A control plane's last snapshot check. */
-export function sampleLook(change: Partial<SnapshotCheck> = {}): SnapshotCheck {
+export function sampleSnapshotCheck(change: Partial<SnapshotCheck> = {}): SnapshotCheck {
     const minutesAgo = (count: number) => new Date(NOW.getTime() - count * 60_000);
     return { lookedAt: minutesAgo(4), newest: { offsite: minutesAgo(59) }, failure: "", ...change };
 }
@@ -219,7 +219,7 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
             deployments: [{ namespace: "kube-system", name: "coredns", desired: 2, ready: 2 }],
             backupSchedules: [sampleBackups()],
         }),
-        snapshots: each("control-plane", () => sampleLook()),
+        snapshots: each("control-plane", () => sampleSnapshotCheck()),
     };
 }
 

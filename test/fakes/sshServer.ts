@@ -17,7 +17,7 @@ export interface TestSshServer {
     /** The highest number of channels that were open at once. */
     mostChannels(): number;
     /** Resolves when the bastion gets its first forwarding request. */
-    readonly asked: Promise<void>;
+    readonly forwardRequested: Promise<void>;
     /** Streams forwarded so far, when the server is a bastion. */
     forwarded(): number;
     dropConnections(): void;
@@ -68,8 +68,8 @@ export async function startSshServer(options: {
     const hostKey = options.hostKey ?? testKey();
     const counters = { connections: 0, channels: 0, most: 0, forwarded: 0 };
     const open = new Set<Connection>();
-    let beAsked = () => undefined as void;
-    const asked = new Promise<void>((resolve) => (beAsked = resolve));
+    let resolveForwardRequest = () => undefined as void;
+    const forwardRequested = new Promise<void>((resolve) => (resolveForwardRequest = resolve));
     const server = new Server({ hostKeys: [hostKey.privateKey] }, (client) => {
         open.add(client);
         client.on("error", () => undefined);
@@ -97,7 +97,7 @@ export async function startSshServer(options: {
                 });
             });
             client.on("tcpip", (accept, reject, { destIP, destPort }) => {
-                beAsked();
+                resolveForwardRequest();
                 if (options.trouble !== undefined) return;
                 const target = createConnection(destPort, destIP);
                 target.once("error", () => reject());
@@ -118,7 +118,7 @@ export async function startSshServer(options: {
         hostKey: hostKey.publicLine,
         connections: () => counters.connections,
         mostChannels: () => counters.most,
-        asked,
+        forwardRequested,
         forwarded: () => counters.forwarded,
         dropConnections,
         close: () =>

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 /** A CA for tests, and the certificates that it has signed. */
-export interface TestAuthority {
+export interface TestCa {
     readonly pem: string;
     readonly key: string;
     /** A serving certificate for one IP address or DNS name. */
@@ -15,7 +15,7 @@ export interface TestAuthority {
 const CURVE = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"];
 
 /** Creates a new CA with openssl. */
-export function testAuthority(): TestAuthority {
+export function testCa(): TestCa {
     const make = [
         ...CURVE,
         "-x509",
@@ -26,7 +26,7 @@ export function testAuthority(): TestAuthority {
         "-addext",
         "basicConstraints=critical,CA:TRUE",
     ];
-    const { pem, key } = inFolder((file) => {
+    const { pem, key } = inTempDirectory((file) => {
         openssl("req", ...make, "-keyout", file("ca.key"), "-out", file("ca.crt"));
         return { pem: read(file("ca.crt")), key: read(file("ca.key")) };
     });
@@ -35,7 +35,7 @@ export function testAuthority(): TestAuthority {
 
 /** `openssl ca` is the only command of OpenSSL 3.0 that takes an end date, past ones too. */
 function issue(ca: { readonly pem: string; readonly key: string }, address: string, notAfter: Date) {
-    return inFolder((file) => {
+    return inTempDirectory((file) => {
         writeFileSync(file("ca.crt"), ca.pem);
         writeFileSync(file("ca.key"), ca.key);
         writeFileSync(file("index"), "");
@@ -78,12 +78,12 @@ function generalizedTime(date: Date): string {
     return `${date.toISOString().replace(/[-:T]|\.\d+Z$/g, "")}Z`;
 }
 
-function inFolder<T>(work: (file: (name: string) => string) => T): T {
-    const folder = mkdtempSync(join(tmpdir(), "quorate-test-"));
+function inTempDirectory<T>(work: (file: (name: string) => string) => T): T {
+    const directory = mkdtempSync(join(tmpdir(), "quorate-test-"));
     try {
-        return work((name) => join(folder, name));
+        return work((name) => join(directory, name));
     } finally {
-        rmSync(folder, { recursive: true });
+        rmSync(directory, { recursive: true });
     }
 }
 

@@ -16,7 +16,7 @@ import { settingsFiles } from "../../steps/controlPlane/settingsFiles";
 import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
 import { etcdTools } from "../contract/steps/etcdTools";
 import { freePort } from "../contract/steps/freePort";
-import { testAuthority } from "../fakes/testCertificates";
+import { testCa } from "../fakes/testCertificates";
 import { configWith } from "../unit/model/sampleConfig";
 
 const DEFAULT = "https://kubernetes.default.svc.cluster.local";
@@ -27,26 +27,27 @@ const claimsOf = (token) => JSON.parse(Buffer.from(token.split(".")[1], "base64u
 describe("a real API server, with the flags that kubeadm renders from quorate's files", function () {
     this.timeout(10 * 60_000);
     const { publicKey, privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
-    let folder, programs, server, provider, providerUrl;
+    let directory, programs, server, provider, providerUrl;
 
     function flagsOf(settings): string[] {
         const config = configWith((input) => Object.assign(input, settings));
-        const here = (text) => text.replaceAll("/etc/kubernetes/", `${folder}/`);
+        const localized = (text) => text.replaceAll("/etc/kubernetes/", `${directory}/`);
         for (const file of settingsFiles(config, config.hosts[2])) {
-            mkdirSync(path.dirname(here(file.path)), { recursive: true });
-            writeFileSync(here(file.path), here(file.content));
+            mkdirSync(path.dirname(localized(file.path)), { recursive: true });
+            writeFileSync(localized(file.path), localized(file.content));
         }
         const phase = ["init", "phase", "control-plane", "apiserver", "--dry-run"];
-        execFileSync(path.join(programs, "kubeadm"), [...phase, "--config", `${folder}/quorate/cluster.yaml`], {
-            env: { ...process.env, KUBEADM_INIT_DRYRUN_DIR: folder },
+        execFileSync(path.join(programs, "kubeadm"), [...phase, "--config", `${directory}/quorate/cluster.yaml`], {
+            env: { ...process.env, KUBEADM_INIT_DRYRUN_DIR: directory },
             stdio: "pipe",
         });
-        const { command, args = [] } = parse(readFileSync(`${folder}/kube-apiserver.yaml`, "utf8")).spec.containers[0];
+        const { command, args = [] } = parse(readFileSync(`${directory}/kube-apiserver.yaml`, "utf8")).spec
+            .containers[0];
         return [...command, ...args].filter((flag) => FLAGS.test(flag));
     }
 
     async function kubectl(...words): Promise<string> {
-        const options = ["--kubeconfig", server.kubeconfig, "--cache-dir", `${folder}/cache`];
+        const options = ["--kubeconfig", server.kubeconfig, "--cache-dir", `${directory}/cache`];
         return (await promisify(execFile)(path.join(programs, "kubectl"), [...options, ...words])).stdout.trim();
     }
 
@@ -65,23 +66,23 @@ describe("a real API server, with the flags that kubeadm renders from quorate's 
     }
 
     before(async () => {
-        folder = mkdtempSync(path.join(tmpdir(), "quorate-settings-"));
+        directory = mkdtempSync(path.join(tmpdir(), "quorate-settings-"));
         const kubernetes = clusterArtifacts.find(({ name }) => name === "kubernetes");
         programs = await ensureArtifact(kubernetes, new Progress());
-        const [authority, port] = [testAuthority(), await freePort()];
+        const [ca, port] = [testCa(), await freePort()];
         providerUrl = `https://127.0.0.1:${port}`;
         const documents = {
             "/.well-known/openid-configuration": { issuer: providerUrl, jwks_uri: `${providerUrl}/keys` },
             "/keys": { keys: [{ ...publicKey.export({ format: "jwk" }), kid: "1", use: "sig", alg: "RS256" }] },
         };
-        provider = createServer(authority.issue("127.0.0.1", new Date(Date.now() + 86_400_000)), ({ url }, response) =>
+        provider = createServer(ca.issue("127.0.0.1", new Date(Date.now() + 86_400_000)), ({ url }, response) =>
             response.setHeader("content-type", "application/json").end(JSON.stringify(documents[url])),
         );
         await once(provider.listen(port, "127.0.0.1"), "listening");
         const oidc = {
             issuer: providerUrl,
             audiences: ["kubectl"],
-            ca: authority.pem,
+            ca: ca.pem,
             groupsClaim: "resource_access.my-client.roles",
             requiredClaims: { email_verified: true },
         };
@@ -93,7 +94,7 @@ describe("a real API server, with the flags that kubeadm renders from quorate's 
     after(async () => {
         await server?.stop();
         provider?.close();
-        if (folder !== undefined) rmSync(folder, { recursive: true });
+        if (directory !== undefined) rmSync(directory, { recursive: true });
     });
 
     it("reads a nested groups claim, and requires a boolean claim", async () => {

@@ -12,7 +12,7 @@ import { registryFiles, renderRegistries } from "../../steps/containerRuntime/re
 import { renderImages, renderRuntime } from "../../steps/containerRuntime/runtimeScript";
 import { renderHostScript } from "../../steps/hostScript";
 import { freePort } from "../contract/steps/freePort";
-import { testAuthority } from "../fakes/testCertificates";
+import { testCa } from "../fakes/testCertificates";
 import { missingForLab } from "../runner/steps";
 import { configWith } from "../unit/model/sampleConfig";
 import { BashHost } from "../unit/steps/bashHost";
@@ -99,30 +99,24 @@ describe("a real containerd", function () {
     });
 
     it("pulls from a registry that rejects an unsolicited Basic authorization header", async () => {
-        const authority = testAuthority();
+        const ca = testCa();
         const registry = `127.0.0.1:${await freePort()}`;
         const unrequested = [];
-        const server = createServer(
-            authority.issue("127.0.0.1", new Date(Date.now() + 3_600_000)),
-            (request, reply) => {
-                const { url = "", headers } = request;
-                if (url.startsWith("/token")) {
-                    if (request.method === "POST") return reply.writeHead(404).end();
-                    return headers.authorization === BASIC ? reply.end('{"token":"t"}') : reply.writeHead(401).end();
-                }
-                if (headers.authorization?.startsWith("Basic"))
-                    return (unrequested.push(url), reply.writeHead(403).end());
-                if (headers.authorization !== "Bearer t")
-                    return reply
-                        .writeHead(401, { "www-authenticate": `Bearer realm="https://${registry}/token"` })
-                        .end();
-                const body = url.includes("/manifests/") ? MANIFEST : CONFIG;
-                reply.writeHead(200, { "content-type": MANIFEST_TYPE, "content-length": body.length }).end(body);
-            },
-        );
+        const server = createServer(ca.issue("127.0.0.1", new Date(Date.now() + 3_600_000)), (request, reply) => {
+            const { url = "", headers } = request;
+            if (url.startsWith("/token")) {
+                if (request.method === "POST") return reply.writeHead(404).end();
+                return headers.authorization === BASIC ? reply.end('{"token":"t"}') : reply.writeHead(401).end();
+            }
+            if (headers.authorization?.startsWith("Basic")) return (unrequested.push(url), reply.writeHead(403).end());
+            if (headers.authorization !== "Bearer t")
+                return reply.writeHead(401, { "www-authenticate": `Bearer realm="https://${registry}/token"` }).end();
+            const body = url.includes("/manifests/") ? MANIFEST : CONFIG;
+            reply.writeHead(200, { "content-type": MANIFEST_TYPE, "content-length": body.length }).end(body);
+        });
         await once(server.listen(Number(registry.split(":")[1]), "127.0.0.1"), "listening");
         try {
-            const registries = [{ host: registry, username: "puller", ca: authority.pem }];
+            const registries = [{ host: registry, username: "puller", ca: ca.pem }];
             const config = configWith((input) => (input.registries = registries));
             const files = registryFiles(config, { [registry]: PASSWORD }).replace(/(?<= ).*/g, (content) =>
                 Buffer.from(host.moved(Buffer.from(content, "base64").toString())).toString("base64"),

@@ -18,7 +18,7 @@ import { Duration } from "../../model/duration";
 import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
 import { etcdTools } from "../contract/steps/etcdTools";
 import { fakeIo } from "../fakes/fakeIo";
-import { testAuthority } from "../fakes/testCertificates";
+import { testCa } from "../fakes/testCertificates";
 import { fenced } from "../unit/docs/manualText";
 import { planter, plantShop, PROBED } from "./plantedWorkloads";
 
@@ -38,9 +38,9 @@ const PLANTED = [
 
 describe("quorate doctor with only a kubeconfig, on a real API server", function () {
     this.timeout(10 * 60_000);
-    let server, folder, plant, cluster, token;
+    let server, directory, plant, cluster, token;
     const proxies = [];
-    const at = (name) => path.join(folder, name);
+    const at = (name) => path.join(directory, name);
     const write = (name, content, mode = 0o600) => {
         mkdirSync(path.dirname(at(name)), { recursive: true });
         writeFileSync(at(name), typeof content === "string" ? content : JSON.stringify(content), { mode });
@@ -54,7 +54,7 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
     });
 
     async function doctor(args = [], environment = {}) {
-        const { io, printed } = fakeIo({ environment: { HOME: folder, ...environment } });
+        const { io, printed } = fakeIo({ environment: { HOME: directory, ...environment } });
         return { code: await run(["doctor", ...args], io), ...printed() };
     }
     async function report(args = [], environment = {}) {
@@ -85,7 +85,7 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
     }
 
     before(async () => {
-        folder = mkdtempSync(path.join(tmpdir(), "quorate-doctor-"));
+        directory = mkdtempSync(path.join(tmpdir(), "quorate-doctor-"));
         const kubernetes = clusterArtifacts.find(({ name }) => name === "kubernetes");
         const apiServer = path.join(await ensureArtifact(kubernetes, new Progress()), "kube-apiserver");
         const rules = [{ level: "Metadata", userGroups: ["system:serviceaccounts"] }];
@@ -104,7 +104,7 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
     after(async () => {
         for (const proxy of proxies) proxy.close().closeAllConnections();
         await server?.stop();
-        rmSync(folder, { recursive: true, force: true });
+        rmSync(directory, { recursive: true, force: true });
     });
 
     it("finds each planted workload through ~/.kube/config, and prints what the manual shows", async () => {
@@ -147,7 +147,7 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
             const relay = (answer) => answer.pipe(response.writeHead(answer.statusCode, answer.headers));
             https.request(cluster.server + url.slice(prefix.length), options, relay).end();
         };
-        const authority = testAuthority();
+        const authority = testCa();
         const identity = authority.issue("127.0.0.1,DNS:api.invalid", new Date(Date.now() + 86_400_000));
         proxies.push(https.createServer(identity, forward), http.createServer(forward));
         await Promise.all(proxies.map((proxy) => once(proxy.listen(0, "127.0.0.1"), "listening")));

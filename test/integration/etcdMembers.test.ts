@@ -25,8 +25,8 @@ describe("etcd member operations", function () {
 
     it("move leadership to the named member, and remove a dead one on request", async () => {
         const { etcd, membership } = sshCluster(cluster().remote, cluster().inventory).recovery;
-        const whole = await listed();
-        assert.equal(whole.code, 0, whole.text);
+        const allMembers = await listed();
+        assert.equal(allMembers.code, 0, allMembers.text);
         for (const host of ["cp1", "cp2"]) {
             await membership.moveLeaderTo(host);
             assert.equal((await etcd.view()).leader, host);
@@ -62,14 +62,14 @@ describe("etcd member operations", function () {
                 cluster().host(name).write("/etc/kubernetes/admin.conf", api.kubeconfig);
             }
             const tunnelled = { ...remote, connect: () => Promise.resolve(connect(api.port, "127.0.0.1")) };
-            const folder = mkdtempSync(path.join(tmpdir(), "quorate-test-"));
+            const directory = mkdtempSync(path.join(tmpdir(), "quorate-test-"));
             const recovery = openRecoveryPorts(tunnelled, inventory, Duration.seconds(60));
             const { err } = await runJob(
                 removeJob({ inventory, recovery }, "cp3"),
                 {},
-                { environment: { XDG_STATE_HOME: folder } },
+                { environment: { XDG_STATE_HOME: directory } },
             );
-            rmSync(folder, { recursive: true });
+            rmSync(directory, { recursive: true });
             assert.match(err, /of cp3 is removed/);
             assert.match(api.holders.join(), new RegExp(`pid ${process.pid} run`));
             assert.equal(api.holders.at(-1), stopped);

@@ -41,7 +41,7 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
     const put = (key: string, value: string | Buffer = large, name = "cp1") =>
         etcd().etcdctl(name, ["put", key], value);
 
-    async function said(command: (io: Io) => Promise<number>, change: Partial<Io> = {}) {
+    async function runCommand(command: (io: Io) => Promise<number>, change: Partial<Io> = {}) {
         const { io, printed } = fakeIo(change);
         return { code: await command(io), ...printed() };
     }
@@ -110,7 +110,7 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
 
     it("finds the member in whose database a byte has changed", async () => {
         put("/registry/configmaps/default/a", "a value like no other");
-        const same = await said((io) => checkEtcd(etcd().cluster, OPTIONS, io));
+        const same = await runCommand((io) => checkEtcd(etcd().cluster, OPTIONS, io));
         assert.deepEqual([same.code, same.out], [EXIT.ok, "3 of 3 members have the same data at revision 2\n"]);
 
         // Until then, the value may be only in the write-ahead log.
@@ -121,7 +121,7 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
         assert.ok(bytes.includes("like no other"));
         writeFileSync(database, bytes.replaceAll("like no other", "like no othes"), "latin1");
         await start();
-        const { code, out } = await said((io) => checkEtcd(etcd().cluster, OPTIONS, io));
+        const { code, out } = await runCommand((io) => checkEtcd(etcd().cluster, OPTIONS, io));
         assert.equal(code, EXIT.unhealthy);
         assert.match(out, /^cp2: its etcd member has different data from most .*\n$/);
         assert.match(out, /`quorate etcd replace cp2 --even-healthy`/);
@@ -173,7 +173,7 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
                     .then(() => etcd().etcdctl("cp1", add))
                     .catch(String),
         });
-        const { out } = await said((io) => listMembers(etcd().cluster, { ...OPTIONS, json: true }, io));
+        const { out } = await runCommand((io) => listMembers(etcd().cluster, { ...OPTIONS, json: true }, io));
         assert.deepEqual(
             JSON.parse(out).members.map(({ role, healthy }) => healthy || role),
             [true, true, true, "unstarted"],

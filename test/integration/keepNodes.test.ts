@@ -72,8 +72,8 @@ describe("nodes after a restore, on a real API server", function () {
             taints: spec?.taints?.map(({ key, effect, value }) => `${key}=${value ?? ""}:${effect}`).sort(),
         }));
     function run(script: string): string {
-        const here = script.replace("--server https://127.0.0.1:6443 --tls-server-name kubernetes", "");
-        const { code, stdout, stderr } = host().run(here.replace(/^seconds=.*$/m, "seconds=1"));
+        const localScript = script.replace("--server https://127.0.0.1:6443 --tls-server-name kubernetes", "");
+        const { code, stdout, stderr } = host().run(localScript.replace(/^seconds=.*$/m, "seconds=1"));
         assert.equal(code, 0, stderr);
         return stdout;
     }

@@ -10,7 +10,7 @@ import { bashHost } from "../unit/steps/bashHost";
 import { ageKeys, externalEtcd, snapshotHost } from "../contract/steps/snapshotHost";
 import { remoteTo } from "../contract/maintenance/remoteTo";
 
-const FOLDER = "/var/backups/quorate";
+const DIRECTORY = "/var/backups/quorate";
 /** Kills the calling program, at any depth, as the OOM killer would. */
 const KILL_CALLER = `
     for ((pid = $$; pid > 1; pid = $(ps -o ppid= -p $pid))); do ! grep -qzx inspected /proc/$pid/cmdline || caller=$pid; done
@@ -27,7 +27,7 @@ for (const [where, topology] of Object.entries(TOPOLOGIES)) {
         const host = bashHost();
         const member = snapshotHost(host);
         let isHeard: boolean;
-        let look: () => Promise<Readonly<Record<string, number>>>;
+        let countObjects: () => Promise<Readonly<Record<string, number>>>;
         beforeEach(() => {
             isHeard = true;
             const { identity, recipient } = ageKeys();
@@ -35,16 +35,20 @@ for (const [where, topology] of Object.entries(TOPOLOGIES)) {
                 topology(input);
                 input.snapshots = { recipients: [recipient] };
             });
-            const here = remoteTo("cp1", host());
+            const localRemote = remoteTo("cp1", host());
             const remote: Remote = {
-                ...here,
+                ...localRemote,
                 exec: (to, command, options) =>
-                    here.exec(to, isHeard || !command.includes(" inspected ") ? command : `${command} | true`, options),
+                    localRemote.exec(
+                        to,
+                        isHeard || !command.includes(" inspected ") ? command : `${command} | true`,
+                        options,
+                    ),
             };
             const snapshots = openSnapshots(remote, { inventory, clock: systemClock, timeout: Duration.seconds(60) });
             member().etcdctl("put", "/registry/pods/default/a", "{}");
             member().create();
-            look = async () => {
+            countObjects = async () => {
                 const [own] = await snapshots.contents();
                 const [snapshot] = own?.snapshots ?? [];
                 assert.ok(own && snapshot);
@@ -55,32 +59,33 @@ for (const [where, topology] of Object.entries(TOPOLOGIES)) {
 
         /** The files that remain, except the lock file. */
         const left = () => [
-            ...readdirSync(host().at(FOLDER)).filter((name) => name.startsWith(".")),
+            ...readdirSync(host().at(DIRECTORY)).filter((name) => name.startsWith(".")),
             ...readdirSync(host().at("/run/quorate-snapshot")).filter((name) => name !== "turn"),
         ];
-        const members = () => spawnSync("pgrep", ["-f", host().at(`${FOLDER}/.staging`)], { encoding: "utf8" }).stdout;
+        const members = () =>
+            spawnSync("pgrep", ["-f", host().at(`${DIRECTORY}/.staging`)], { encoding: "utf8" }).stdout;
 
         it("has its objects counted, and leaves nothing", async () => {
-            assert.deepEqual(await look(), { pods: 1 });
+            assert.deepEqual(await countObjects(), { pods: 1 });
             assert.deepEqual([left(), members()], [[], ""]);
         });
 
         it("leaves nothing if the disk is too full for it", async () => {
             host().fake("df", 'echo "Avail 1B-blocks"; echo "100000 1000000"');
-            await assert.rejects(look, /15 % of the disk must stay free; free up disk space/);
+            await assert.rejects(countObjects, /15 % of the disk must stay free; free up disk space/);
             assert.deepEqual([left(), members()], [[], ""]);
         });
 
         it("leaves nothing if the caller disconnects during the verification", async () => {
             isHeard = false;
-            await look();
+            await countObjects();
             assert.deepEqual([left(), members()], [[], ""]);
         });
 
         it("stops being served when its program is killed, and the next verification cleans up", async () => {
             const etcdctl = member().tool("etcdctl");
             host().fake("etcdctl", `[[ $* != *"/registry/ --prefix"* ]] || { ${KILL_CALLER}; }; exec ${etcdctl} "$@"`);
-            await assert.rejects(look, /exit status 137|exit status 255/);
+            await assert.rejects(countObjects, /exit status 137|exit status 255/);
             assert.equal(members(), "");
             assert.ok(left().includes(".staging"));
             host().fake("etcdctl", `exec ${etcdctl} "$@"`);

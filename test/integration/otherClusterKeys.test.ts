@@ -99,8 +99,8 @@ describe("Secrets that another cluster's API servers have written", function () 
                     return Promise.resolve((error as Error).message);
                 }
             },
-            satisfied: (said) => said === "ok",
-            describe: (said) => said,
+            satisfied: (output) => output === "ok",
+            describe: (output) => output,
         });
     }
 

@@ -4,7 +4,7 @@ import { recoverJob } from "../../maintenance/actions/recover/recover";
 import { type Remote, UnreachableError } from "../../maintenance/adapters/ssh/remote";
 import type { RestoreChanges } from "../../maintenance/cluster/restore";
 import type { SshCluster } from "../../maintenance/engine/session";
-import { foundedMembers } from "../contract/steps/externalMembers";
+import { bootstrappedMembers } from "../contract/steps/externalMembers";
 import { runJob, sshCluster } from "../contract/steps/runOnHosts";
 import { DetachedHost } from "../fakes/detachedHost";
 import { bashHost } from "../unit/steps/bashHost";
@@ -14,7 +14,7 @@ const isMember = (host: string) => host.startsWith("e");
 
 describe("a cluster that has permanently lost most of its etcd hosts", function () {
     this.timeout(20 * 60_000);
-    const members = foundedMembers();
+    const members = bootstrappedMembers();
     const controlPlane = bashHost();
     const lost = new Set<string>();
 

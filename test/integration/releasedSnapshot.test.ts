@@ -129,8 +129,13 @@ describe("a snapshot of the released version", function () {
         installReleasedScript();
         host().run("rm /var/backups/quorate/*; echo '# edited' >>/etc/kubernetes/quorate/encryption.yaml");
         const snapshots = await withSnapshotFile(cluster.snapshots, path.join(RELEASED, "snapshot", files[0]!));
-        const wanted = { name, identities: IDENTITIES, options: {}, hosts: ["cp1"] };
-        const { snapshot, place, identities } = await inspectSnapshot({ ...cluster, snapshots }, ports, wanted, ignore);
+        const request = { name, identities: IDENTITIES, options: {}, hosts: ["cp1"] };
+        const { snapshot, place, identities } = await inspectSnapshot(
+            { ...cluster, snapshots },
+            ports,
+            request,
+            ignore,
+        );
         await ports.makeData("cp1", { id: "0a", snapshot, place, identities, token: "t", fromOther: false }, ignore);
         assert.ok(host().exists("/var/lib/etcd/restored-0a/member/snap/db"));
     });
@@ -158,12 +163,12 @@ describe("a snapshot of the released version", function () {
         assert.deepEqual((await ports.storedState("cp1")).kept, [id]);
         const revision = await ports.formerRevision("cp1", id);
         assert.ok(revision > manifest.database.revision);
-        const wanted = {
+        const request = {
             name: await ports.snapshotOfFormer("cp1", id, ignore),
             identities: IDENTITIES,
             options: {},
             hosts: ["cp1"],
         };
-        assert.equal((await inspectSnapshot(cluster, ports, wanted, ignore)).snapshot.database.revision, revision);
+        assert.equal((await inspectSnapshot(cluster, ports, request, ignore)).snapshot.database.revision, revision);
     });
 });

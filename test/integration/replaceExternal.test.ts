@@ -2,22 +2,22 @@ import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { replaceJob } from "../../maintenance/actions/etcd/members";
 import { type Remote, UnreachableError } from "../../maintenance/adapters/ssh/remote";
-import { foundedMembers } from "../contract/steps/externalMembers";
+import { bootstrappedMembers } from "../contract/steps/externalMembers";
 import { runJob, sshCluster } from "../contract/steps/runOnHosts";
 import { DetachedHost } from "../fakes/detachedHost";
-import { MortalRemote } from "../fakes/mortalRemote";
+import { KillableRemote } from "../fakes/killableRemote";
 
 const voters = ["e1 started false", "e2 started false", "e3 started false"].join("\n");
 
 describe("a member of external etcd", function () {
     this.timeout(20 * 60_000);
-    const members = foundedMembers();
+    const members = bootstrappedMembers();
 
     /** @param dies the number of the call before which the process is killed */
     function replace(dies = Infinity) {
         const { remote, inventory } = members();
-        const mortal = new DetachedHost(new MortalRemote(withoutControlPlanes(remote), dies));
-        return runJob(replaceJob(sshCluster(mortal, inventory), "e2", { evenHealthy: false }));
+        const killable = new DetachedHost(new KillableRemote(withoutControlPlanes(remote), dies));
+        return runJob(replaceJob(sshCluster(killable, inventory), "e2", { evenHealthy: false }));
     }
 
     it("gets all data back after losing it, wherever the replacement was killed", async () => {

@@ -7,7 +7,7 @@ import { openEtcd } from "../../maintenance/adapters/etcd/etcdctl";
 import { systemClock } from "../../maintenance/base/clock";
 import { etcdCluster } from "../contract/steps/etcdCluster";
 import { runJob, sshCluster } from "../contract/steps/runOnHosts";
-import { MortalRemote } from "../fakes/mortalRemote";
+import { KillableRemote } from "../fakes/killableRemote";
 
 describe("a member on a running host", function () {
     this.timeout(20 * 60_000);
@@ -16,12 +16,12 @@ describe("a member on a running host", function () {
     /** @param dies the number of the call before which the process is killed */
     function replace(dies = Infinity) {
         const { remote, inventory } = cluster();
-        const mortal = new MortalRemote(remote, dies);
+        const killable = new KillableRemote(remote, dies);
         const servers = {
             stop: (host: string) => Promise.resolve(cluster().kill(host)),
             start: (host: string) => Promise.resolve(cluster().startKubelet(host)),
         };
-        return runJob(replaceJob(sshCluster(mortal, inventory, servers), "cp2", { evenHealthy: false }));
+        return runJob(replaceJob(sshCluster(killable, inventory, servers), "cp2", { evenHealthy: false }));
     }
 
     const hasLock = () => cluster().host("cp2").exists("/var/lib/quorate/restore");
@@ -63,9 +63,9 @@ describe("a member on a running host", function () {
     it("gets all data back after its log was truncated, wherever the replacement was killed", async () => {
         cluster().etcdctl("cp1", "put", "key", "value");
         await endMember();
-        const folder = cluster().host("cp2").at("/var/lib/etcd/member/wal");
-        const [log = ""] = readdirSync(folder).filter((name) => name.endsWith(".wal"));
-        truncateSync(path.join(folder, log), 100);
+        const directory = cluster().host("cp2").at("/var/lib/etcd/member/wal");
+        const [log = ""] = readdirSync(directory).filter((name) => name.endsWith(".wal"));
+        truncateSync(path.join(directory, log), 100);
         // Each attempt is killed later, and starts from the state that the previous one left.
         let isDone = false;
         for (const dies of [24, 32, 38, 42, 46, Infinity])

@@ -6,7 +6,7 @@ import { startApiServers, stopEtcd, swapData } from "../../maintenance/phases/et
 import { Duration } from "../../model/duration";
 import { makeDataScript, readDatabaseScript, takeDatabaseScript } from "../../steps/restore/databaseScripts";
 import { databaseOf } from "../../steps/restore/restoreFiles";
-import { foundedMembers } from "../contract/steps/externalMembers";
+import { bootstrappedMembers } from "../contract/steps/externalMembers";
 import { runPhases, sshCluster } from "../contract/steps/runOnHosts";
 import { DetachedHost } from "../fakes/detachedHost";
 
@@ -15,7 +15,7 @@ const PART = 10_000;
 
 describe("a snapshot on external etcd", function () {
     this.timeout(20 * 60_000);
-    const members = foundedMembers();
+    const members = bootstrappedMembers();
     const key = () => members().etcdctl("e2", "get", "key", "--print-value-only");
     const run = (host: string, script: string, stdin?: string) => {
         const { code, stdout, stderr } = members().host(host).run(script, stdin);
@@ -24,7 +24,7 @@ describe("a snapshot on external etcd", function () {
     };
 
     /** The first etcd host also acts as the control plane that decrypted the snapshot. */
-    function makeData(): void {
+    function restoreDataDirectory(): void {
         const { inventory } = members();
         run("e1", "mkdir -p /var/lib/quorate/; touch /var/lib/quorate/database-0a");
         const database = members().host("e1").at("/var/lib/quorate/database-0a");
@@ -38,14 +38,14 @@ describe("a snapshot on external etcd", function () {
             }
             const all = inventory.etcd.members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(",");
             const sha256 = hash.split(" ")[0] ?? "";
-            const made = { own, members: all, token: "restored-0a", bump: 1_000_000_000, sha256 };
-            run(own.host, makeDataScript("0a", made));
+            const restoreSettings = { own, members: all, token: "restored-0a", bump: 1_000_000_000, sha256 };
+            run(own.host, makeDataScript("0a", restoreSettings));
         }
     }
 
     it("is restored by all members in parallel, and can be rolled back to their previous data", async () => {
         members().etcdctl("e1", "put", "key", "then");
-        makeData();
+        restoreDataDirectory();
         members().etcdctl("e1", "put", "key", "now");
         const { inventory, remote } = members();
         const options = { inventory, clock: systemClock, timeout: Duration.seconds(60) };

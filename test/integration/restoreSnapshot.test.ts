@@ -19,7 +19,7 @@ import { DetachedHost } from "../fakes/detachedHost";
 import { fakeIo } from "../fakes/fakeIo";
 import { bashHost } from "../unit/steps/bashHost";
 
-const FOLDER = "/var/backups/quorate";
+const DIRECTORY = "/var/backups/quorate";
 const UID = "8f14e45f-ceea-467f-ab3c-1c0c5a2b7d11";
 const ignore = () => undefined;
 
@@ -27,11 +27,11 @@ describe("a snapshot that is to be restored", function () {
     this.timeout(20 * 60_000);
     const host = bashHost();
     const member = snapshotHost(host);
-    let folder: string;
+    let directory: string;
     let cluster: SnapshotCluster;
     let name: string;
     beforeEach(() => {
-        folder = mkdtempSync(path.join(os.tmpdir(), "quorate-key-"));
+        directory = mkdtempSync(path.join(os.tmpdir(), "quorate-key-"));
         member().etcdctl("put", "/registry/namespaces/default", `k8s v1 Namespace default ${UID}`);
         member().etcdctl("put", "/registry/pods/default/a", "{}");
         const recipient = newKey("right");
@@ -39,7 +39,7 @@ describe("a snapshot that is to be restored", function () {
         cluster = { inventory, snapshots: openSnapshots(remote(), options(inventory)) };
         name = member().create();
     });
-    afterEach(() => rmSync(folder, { recursive: true }));
+    afterEach(() => rmSync(directory, { recursive: true }));
 
     const options = (inventory: SnapshotCluster["inventory"]) => ({
         inventory,
@@ -48,29 +48,29 @@ describe("a snapshot that is to be restored", function () {
     });
     const remote = () => remoteTo("cp1", host());
     const ports = () => openRestoreControl(remote(), options(cluster.inventory));
-    const file = (ending: string) => host().at(`${FOLDER}/${name}${ending}`);
+    const file = (ending: string) => host().at(`${DIRECTORY}/${name}${ending}`);
 
-    function newKey(called: string): string {
+    function newKey(keyName: string): string {
         const { identity, recipient } = ageKeys();
-        writeFileSync(path.join(folder, called), identity);
+        writeFileSync(path.join(directory, keyName), identity);
         return recipient;
     }
-    const keyIn = (called: string) => readFileSync(path.join(folder, called), "utf8");
-    const look = (key = "right") =>
+    const keyIn = (keyName: string) => readFileSync(path.join(directory, keyName), "utf8");
+    const inspect = (key = "right") =>
         inspectSnapshot(cluster, ports(), { name, identities: keyIn(key), options: {}, hosts: ["cp1"] }, ignore);
-    const makeData = ({ snapshot, place, identities }: SnapshotInspection, id = "0a") =>
+    const restoreDataDirectory = ({ snapshot, place, identities }: SnapshotInspection, id = "0a") =>
         ports().makeData("cp1", { id, snapshot, place, identities, token: `restored-${id}`, fromOther: false }, ignore);
-    const revisionMade = (id = "0a") => {
+    const restoredRevision = (id = "0a") => {
         const database = host().at(`/var/lib/etcd/restored-${id}/member/snap/db`);
-        const words = ["snapshot", "status", "-w", "json", database];
-        const status = execFileSync(member().tool("etcdutl"), words, { encoding: "utf8" });
+        const args = ["snapshot", "status", "-w", "json", database];
+        const status = execFileSync(member().tool("etcdutl"), args, { encoding: "utf8" });
         return (JSON.parse(status) as { revision: number }).revision;
     };
 
     it("reports what would be lost", async () => {
         member().etcdctl("put", "/registry/pods/default/b", "{}");
         member().etcdctl("put", "/registry/configmaps/default/b", "{}");
-        const { plan, uids } = await look();
+        const { plan, uids } = await inspect();
         assert.equal(plan.changesLost, 2);
         assert.deepEqual(plan.objects, [
             { kind: "configmaps", before: 0, now: 1, newer: 1 },
@@ -80,20 +80,20 @@ describe("a snapshot that is to be restored", function () {
     });
 
     it("becomes a data directory with much higher revisions, while the old member keeps running", async () => {
-        await makeData(await look());
-        await makeData(await look());
+        await restoreDataDirectory(await inspect());
+        await restoreDataDirectory(await inspect());
         member().etcdctl("put", "/registry/pods/default/b", "{}");
-        assert.ok(revisionMade("0a") >= 1_000_000_000);
+        assert.ok(restoredRevision("0a") >= 1_000_000_000);
     });
 
     it("gets higher revisions each time it is restored, whatever the cluster has written in between", async () => {
-        const looked = await look();
+        const inspection = await inspect();
         const [first, later] = ["2026-11-28T10:00:00Z", "2026-11-28T10:01:00Z"].map((time) =>
             restoreId(new Date(time)),
         );
-        await makeData(looked, first);
-        await makeData(looked, later);
-        assert.ok(revisionMade(later) > revisionMade(first) + 100_000);
+        await restoreDataDirectory(inspection, first);
+        await restoreDataDirectory(inspection, later);
+        assert.ok(restoredRevision(later) > restoredRevision(first) + 100_000);
     });
 
     it("can be created from a member's previous data, to undo a restore", async () => {
@@ -102,7 +102,7 @@ describe("a snapshot that is to be restored", function () {
         assert.ok((await ports().formerRevision("cp1", "0a")) > 1);
         assert.equal(await ports().formerRevision("cp1", "0b"), 0);
         name = await ports().snapshotOfFormer("cp1", "0a", ignore);
-        assert.deepEqual((await look()).uids, { default: UID });
+        assert.deepEqual((await inspect()).uids, { default: UID });
     });
 
     it("is decrypted on a control plane for members of external etcd", async () => {
@@ -121,11 +121,11 @@ describe("a snapshot that is to be restored", function () {
                     ...rest,
                 ),
         };
-        const everywhere = new DetachedHost(both);
-        cluster = { inventory, snapshots: openSnapshots(everywhere, options(inventory)) };
+        const sharedRemote = new DetachedHost(both);
+        cluster = { inventory, snapshots: openSnapshots(sharedRemote, options(inventory)) };
         host().write("/etc/kubernetes/quorate/encryption.yaml", "- secretbox:\n  - name: one\n    secret: b25l\n");
         name = member().create();
-        const ports = openRestoreControl(everywhere, options(inventory));
+        const ports = openRestoreControl(sharedRemote, options(inventory));
         member().etcdctl("put", "/registry/pods/default/b", "{}");
         const { snapshot, place, identities, plan, uids } = await inspectSnapshot(
             cluster,
@@ -139,7 +139,7 @@ describe("a snapshot that is to be restored", function () {
         );
         const source = { id: "0a", snapshot, place, identities, token: "restored-0a", fromOther: false };
         for (let time = 0; time < 2; time++) await ports.makeData("e3", source, ignore);
-        assert.ok(revisionMade("0a") >= 1_000_000_000);
+        assert.ok(restoredRevision("0a") >= 1_000_000_000);
 
         await ports.stageKeys("cp2", { ...source, id: "0b", fromOther: true }, ignore);
         const staged = "/var/lib/quorate/keys-0b";
@@ -167,23 +167,26 @@ describe("a snapshot that is to be restored", function () {
     };
     for (const [damage, change] of Object.entries(damages)) {
         it(`is refused when it ${damage}, also if that happens after the check`, async () => {
-            const looked = await look();
+            const inspection = await inspect();
             writeFileSync(file(".tar.zst.age"), change(readFileSync(file(".tar.zst.age"))));
             // A file of another size does not belong to this snapshot.
-            await assert.rejects(look(), /no snapshot was found|refused: cp1 has no intact copy/);
-            await assert.rejects(makeData(looked), /cannot be decrypted|has no age header/);
+            await assert.rejects(inspect(), /no snapshot was found|refused: cp1 has no intact copy/);
+            await assert.rejects(restoreDataDirectory(inspection), /cannot be decrypted|has no age header/);
             assert.ok(!existsSync(host().at("/var/lib/etcd/restored-0a")));
         });
     }
 
     it("is refused with the wrong key", async () => {
         newKey("other");
-        await assert.rejects(look("other"), /refused: .*no identity matched/);
+        await assert.rejects(inspect("other"), /refused: .*no identity matched/);
     });
 
     it("is refused when it is of an earlier cluster of the same name", async () => {
         cluster = { ...cluster, inventory: { ...cluster.inventory, foundingId: "00ff" } };
-        await assert.rejects(look(), /refused: it is of an earlier cluster named sample.* add --from-cluster sample/);
+        await assert.rejects(
+            inspect(),
+            /refused: it is of an earlier cluster named sample.* add --from-cluster sample/,
+        );
     });
 
     describe("into a cluster that was recreated", () => {
@@ -237,13 +240,13 @@ describe("a snapshot that is to be restored", function () {
         const verify = async () => {
             const { io, printed } = fakeIo();
             const given = { cwd: "/", json: false, timeout: Duration.seconds(60), deep: false };
-            const code = await verifySnapshot(cluster, name, { ...given, key: path.join(folder, "right") }, io);
+            const code = await verifySnapshot(cluster, name, { ...given, key: path.join(directory, "right") }, io);
             return { code, out: printed().out };
         };
         host().write(KEYS, `# edited\r\n${original}secret: another\n`);
         assert.equal((await verify()).code, 0);
-        const looked = await look();
-        await makeData(looked);
+        const inspection = await inspect();
+        await restoreDataDirectory(inspection);
 
         host().write(KEYS, "secret: another\n");
         const missing = /its Secrets are encrypted with a key that is missing from \S+encryption\.yaml/;
@@ -251,8 +254,8 @@ describe("a snapshot that is to be restored", function () {
         assert.equal(code, 4);
         assert.match(out, missing);
         assert.doesNotMatch(out, /c2VjcmV0/);
-        await assert.rejects(look(), missing);
-        await assert.rejects(makeData(looked, "0b"), missing);
+        await assert.rejects(inspect(), missing);
+        await assert.rejects(restoreDataDirectory(inspection, "0b"), missing);
 
         // Only a control plane that does not decrypt it lacks the key.
         host().write(KEYS, original);
@@ -270,6 +273,6 @@ describe("a snapshot that is to be restored", function () {
     it("is refused if its manifest does not match its contents", async () => {
         const manifest = readFileSync(file(".json"), "utf8");
         writeFileSync(file(".json"), manifest.replace(/"databaseSha256":"./, '"databaseSha256":"x'));
-        await assert.rejects(look(), /refused: its database is not the one that was taken/);
+        await assert.rejects(inspect(), /refused: its database is not the one that was taken/);
     });
 });

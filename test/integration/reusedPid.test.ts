@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
-import { foundedMembers } from "../contract/steps/externalMembers";
+import { bootstrappedMembers } from "../contract/steps/externalMembers";
 
 describe("a stopped test member whose PID another process has reused", function () {
     this.timeout(5 * 60_000);
-    const members = foundedMembers();
+    const members = bootstrappedMembers();
 
     it("leaves that process alone, and starts again", () => {
         const other = spawn("sleep", ["300"]);

@@ -14,7 +14,7 @@ import { loopbackKubeconfig } from "../contract/maintenance/probeCluster";
 import { ProbedCluster } from "../contract/maintenance/probedCluster";
 import { sampleInventory } from "../fakes/sampleCluster";
 import { finish, startSshServer, testKey } from "../fakes/sshServer";
-import { testAuthority } from "../fakes/testCertificates";
+import { testCa } from "../fakes/testCertificates";
 
 const ROOT = join(__dirname, "../..");
 const execute = promisify(execFile);
@@ -52,9 +52,9 @@ describe("the CLI as one file", function () {
         const script = await buildScript(WITH_TEST_COMMANDS);
         writeFileSync(at("script"), script, { mode: 0o755 });
         writeFileSync(at("executable"), buildExecutable(script), { mode: 0o755 });
-        const authority = testAuthority();
-        cluster = await ProbedCluster.start(authority);
-        api = createServer(authority.issue("127.0.0.1", new Date(Date.now() + 3_600_000)), (_, response) =>
+        const ca = testCa();
+        cluster = await ProbedCluster.start(ca);
+        api = createServer(ca.issue("127.0.0.1", new Date(Date.now() + 3_600_000)), (_, response) =>
             response.setHeader("content-type", "application/json").end('{"gitVersion":"v1.36.99","items":[]}'),
         );
         await once(api.listen(0, "127.0.0.1"), "listening");
@@ -69,7 +69,7 @@ describe("the CLI as one file", function () {
         const onLoopback = (key, value) =>
             ({ address: "127.0.0.1", port, ssh: ssh.asHost("").ssh, caHash: "" })[key] ?? value;
         const inventory = JSON.parse(JSON.stringify(sampleInventory({ isAlone: true })), onLoopback);
-        const kubeconfig = loopbackKubeconfig(`https://127.0.0.1:${port}`, authority);
+        const kubeconfig = loopbackKubeconfig(`https://127.0.0.1:${port}`, ca);
         writeFileSync(at("outputs.json"), JSON.stringify({ inventory, kubeconfig }));
         writeFileSync(at("key"), clientKey.privateKey, { mode: 0o600 });
     });

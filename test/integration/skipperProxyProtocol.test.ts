@@ -17,7 +17,7 @@ import { skipperArgs } from "../../stacks/skipper";
 import { freePort } from "../contract/steps/freePort";
 import { killAndWait } from "../contract/steps/killAndWait";
 import { sampleInventory } from "../fakes/sampleCluster";
-import { testAuthority } from "../fakes/testCertificates";
+import { testCa } from "../fakes/testCertificates";
 import { missingForLab } from "../runner/steps";
 
 const [BALANCER, OTHER] = ["127.90.45.11", "127.90.45.31"];
@@ -27,7 +27,7 @@ describe("Skipper with proxyProtocolFrom", function () {
     const pod = createServer(({ headers }, reply) =>
         reply.end(`${headers["x-forwarded-proto"]} ${headers["x-forwarded-for"]}`),
     );
-    let skipper, port, folder;
+    let skipper, port, directory;
 
     /** What the pod sees of a request over TLS. @param client sent in a PROXY header, if given */
     async function seen(localAddress, client?): Promise<string> {
@@ -46,9 +46,9 @@ describe("Skipper with proxyProtocolFrom", function () {
         const artifact = clusterArtifacts.find(({ name }) => name === "skipper");
         const program = path.join(await ensureArtifact(artifact, new Progress()), "skipper");
         await once(pod.listen(await freePort(), "127.0.0.1"), "listening");
-        folder = mkdtempSync(path.join(tmpdir(), "skipper-"));
-        const { cert, key } = testAuthority().issue("127.0.0.1", new Date(Date.now() + 86_400_000));
-        writeFileSync(`${folder}/pem`, `${cert}\n${key}`, { mode: 0o600 });
+        directory = mkdtempSync(path.join(tmpdir(), "skipper-"));
+        const { cert, key } = testCa().issue("127.0.0.1", new Date(Date.now() + 86_400_000));
+        writeFileSync(`${directory}/pem`, `${cert}\n${key}`, { mode: 0o600 });
         const image = "registry.example/skipper:v0.26.0";
         const { ingress } = parseWorkloadsConfig({
             cluster: "prod",
@@ -58,7 +58,7 @@ describe("Skipper with proxyProtocolFrom", function () {
         port = await freePort();
         const flags = [
             ...args.filter((flag) => !/kubernetes|^-((insecure-)?address|support-listener|status-checks)=/.test(flag)),
-            ...[`-address=127.0.0.1:${port}`, `-tls-cert=${folder}/pem`, `-tls-key=${folder}/pem`],
+            ...[`-address=127.0.0.1:${port}`, `-tls-cert=${directory}/pem`, `-tls-key=${directory}/pem`],
             `-support-listener=127.0.0.1:${await freePort()}`,
             `-inline-routes=* -> "http://127.0.0.1:${pod.address().port}"`,
         ];
@@ -67,14 +67,14 @@ describe("Skipper with proxyProtocolFrom", function () {
             what: "Skipper to serve",
             deadlineMs: 60_000,
             observe: () => seen(OTHER).catch(String),
-            satisfied: (said) => said.startsWith("https "),
+            satisfied: (output) => output.startsWith("https "),
             describe: String,
         });
     });
     after(async () => {
         await killAndWait(skipper);
         pod.close();
-        if (folder !== undefined) rmSync(folder, { recursive: true });
+        if (directory !== undefined) rmSync(directory, { recursive: true });
     });
 
     it("forwards the client's address from a load balancer's header", async () => {

@@ -6,7 +6,7 @@ import { parseSnapshotCheck } from "../../maintenance/adapters/host/snapshotStat
 import { bashHost } from "../unit/steps/bashHost";
 import { ageKeys, externalEtcd, snapshotHost } from "../contract/steps/snapshotHost";
 
-const FOLDER = "/var/backups/quorate";
+const DIRECTORY = "/var/backups/quorate";
 const SECRET = "not for other eyes";
 
 describe("snapshots on a control plane's own disk", function () {
@@ -19,8 +19,8 @@ describe("snapshots on a control plane's own disk", function () {
         member().install((input) => (input.snapshots = { recipients: keys().map(({ recipient }) => recipient) }));
     });
 
-    const files = () => readdirSync(host().at(FOLDER)).sort();
-    const content = (file: string) => readFileSync(host().at(path.join(FOLDER, file)));
+    const files = () => readdirSync(host().at(DIRECTORY)).sort();
+    const content = (file: string) => readFileSync(host().at(path.join(DIRECTORY, file)));
     const open = (file: string, identity: string) =>
         spawnSync("bash", ["-c", `age --decrypt --identity <(printf %s "$IDENTITY") | zstd -dqc | tar -xO etcd.db`], {
             input: content(file),
@@ -32,16 +32,16 @@ describe("snapshots on a control plane's own disk", function () {
         assert.deepEqual(member().snapshot("look"), { code: 0, stdout: "", stderr: "" });
         const [manifest = "", bundle = "", ...others] = files();
         assert.deepEqual(others, []);
-        const said = JSON.parse(content(manifest).toString()) as Record<string, unknown>;
-        assert.equal(`${String(said["name"])}.json`, manifest);
-        assert.equal(said["bytes"], content(bundle).length);
-        assert.equal((said["database"] as { revision: number }).revision, 2);
-        assert.ok((said["contents"] as string[]).includes("pki/ca.key"));
+        const manifestFields = JSON.parse(content(manifest).toString()) as Record<string, unknown>;
+        assert.equal(`${String(manifestFields["name"])}.json`, manifest);
+        assert.equal(manifestFields["bytes"], content(bundle).length);
+        assert.equal((manifestFields["database"] as { revision: number }).revision, 2);
+        assert.ok((manifestFields["contents"] as string[]).includes("pki/ca.key"));
         member().snapshot("look");
         assert.deepEqual(files(), [manifest, bundle]);
-        const look = parseSnapshotCheck(member().stateText());
-        assert.deepEqual(look?.newest, { "own disk": new Date(String(said["takenAt"])) });
-        assert.equal(look.failure, "");
+        const check = parseSnapshotCheck(member().stateText());
+        assert.deepEqual(check?.newest, { "own disk": new Date(String(manifestFields["takenAt"])) });
+        assert.equal(check.failure, "");
     });
 
     it("wait for a restore, which is about to stop etcd", () => {
@@ -77,7 +77,7 @@ describe("snapshots on a control plane's own disk", function () {
         assert.match(open(bundle, ageKeys().identity).stderr.toString(), /no identity matched/);
         const clear = execFileSync("bash", [
             "-c",
-            `grep -rlaF -e "${SECRET}" -e "PRIVATE KEY" ${host().at(FOLDER)} || true`,
+            `grep -rlaF -e "${SECRET}" -e "PRIVATE KEY" ${host().at(DIRECTORY)} || true`,
         ]);
         assert.equal(clear.toString(), "");
     });
@@ -85,9 +85,9 @@ describe("snapshots on a control plane's own disk", function () {
     it("fail visibly while the member is down, and earlier ones are kept", async () => {
         const before = member().create();
         await member().stop();
-        const told = host().at("/told");
+        const reportFile = host().at("/told");
         host().write("/var/lib/quorate/snapshots/webhook", 'url = "http://127.0.0.1:1/"\n');
-        host().fake("curl", `printf '%s\\n' "$*" >>${told}`);
+        host().fake("curl", `printf '%s\\n' "$*" >>${reportFile}`);
         host().run(`sed -i 's/^patience=.*/patience=0/' /usr/local/lib/quorate/snapshot`);
         const failed = [member().snapshot("create"), member().snapshot("create")];
         for (const { code, stderr } of failed) {
@@ -139,6 +139,6 @@ describe("snapshots on a control plane's own disk", function () {
 
 /** Two key pairs, generated on first use. */
 function ageKeysOnce() {
-    let made: ReturnType<typeof ageKeys>[] | undefined;
-    return () => (made ??= [ageKeys(), ageKeys()]);
+    let cachedKeys: ReturnType<typeof ageKeys>[] | undefined;
+    return () => (cachedKeys ??= [ageKeys(), ageKeys()]);
 }

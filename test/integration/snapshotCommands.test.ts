@@ -30,7 +30,7 @@ describe("quorate snapshot", function () {
     const host = bashHost();
     const member = snapshotHost(host);
     let s3: S3Server;
-    let folder: string;
+    let directory: string;
     let sent: string[];
     before(async () => {
         s3 = await S3Server.start(await ensureS3Server());
@@ -38,14 +38,14 @@ describe("quorate snapshot", function () {
     after(() => s3?.stop());
     beforeEach(() => {
         sent = [];
-        folder = mkdtempSync(path.join(os.tmpdir(), "quorate-pulled-"));
+        directory = mkdtempSync(path.join(os.tmpdir(), "quorate-pulled-"));
         member().etcdctl("put", "/registry/namespaces/default", "{}");
     });
-    afterEach(() => rmSync(folder, { recursive: true }));
+    afterEach(() => rmSync(directory, { recursive: true }));
 
     const keys = () => {
         const { identity, recipient } = ageKeys();
-        const file = path.join(folder, "snapshots.key");
+        const file = path.join(directory, "snapshots.key");
         writeFileSync(file, identity);
         return { file, recipient };
     };
@@ -66,67 +66,67 @@ describe("quorate snapshot", function () {
         return open("cp2", [{ kind: "s3", name: "offsite", endpoint, bucket: "snapshots", accessKeyId }], recipient);
     };
     /** A command's output and exit code. */
-    async function said(command: (io: ReturnType<typeof fakeIo>["io"]) => Promise<number>) {
+    async function runCommand(command: (io: ReturnType<typeof fakeIo>["io"]) => Promise<number>) {
         const { io, printed } = fakeIo();
         return { code: await command(io), ...printed() };
     }
 
     it("creates, lists, verifies and fetches through the first reachable control plane", async () => {
         const cluster = withStore();
-        const created = await said((io) => createSnapshot(cluster, OPTIONS, io));
+        const created = await runCommand((io) => createSnapshot(cluster, OPTIONS, io));
         const name = created.out.trim();
         assert.equal(created.code, EXIT.ok);
 
-        const listed = await said((io) => listSnapshots(cluster, { ...OPTIONS, json: true }, io));
+        const listed = await runCommand((io) => listSnapshots(cluster, { ...OPTIONS, json: true }, io));
         assert.equal(listed.code, EXIT.ok);
         const [first, ...others] = (JSON.parse(listed.out) as SnapshotList).snapshots;
         assert.deepEqual([first?.name, first?.places, first?.own, others], [name, ["offsite"], true, []]);
         assert.match(
-            (await said((io) => listSnapshots(cluster, OPTIONS, io))).out,
+            (await runCommand((io) => listSnapshots(cluster, OPTIONS, io))).out,
             new RegExp(`^ {2}${name} .* offsite$`, "m"),
         );
 
-        const verified = await said((io) => verifySnapshot(cluster, undefined, { ...OPTIONS, deep: false }, io));
+        const verified = await runCommand((io) => verifySnapshot(cluster, undefined, { ...OPTIONS, deep: false }, io));
         assert.deepEqual([verified.code, verified.out], [EXIT.ok, `${name}\n  offsite: checksum matches\n`]);
 
-        const pulled = await said((io) => pullSnapshot(cluster, name, { ...OPTIONS, to: folder }, io));
-        assert.equal(pulled.out, `${folder}/${name}.tar.zst.age\n`);
-        assert.deepEqual(readdirSync(folder).sort(), [`${name}.json`, `${name}.tar.zst.age`]);
-        for (const file of readdirSync(folder).filter((entry) => entry.endsWith(".age"))) {
-            assert.ok(readFileSync(path.join(folder, file)).equals(readFileSync(path.join(s3.bucket, file))));
+        const pulled = await runCommand((io) => pullSnapshot(cluster, name, { ...OPTIONS, to: directory }, io));
+        assert.equal(pulled.out, `${directory}/${name}.tar.zst.age\n`);
+        assert.deepEqual(readdirSync(directory).sort(), [`${name}.json`, `${name}.tar.zst.age`]);
+        for (const file of readdirSync(directory).filter((entry) => entry.endsWith(".age"))) {
+            assert.ok(readFileSync(path.join(directory, file)).equals(readFileSync(path.join(s3.bucket, file))));
         }
         assert.deepEqual(
-            JSON.parse(readFileSync(path.join(folder, `${name}.json`), "utf8")),
+            JSON.parse(readFileSync(path.join(directory, `${name}.json`), "utf8")),
             JSON.parse(readFileSync(path.join(s3.bucket, `${name}.json`), "utf8")),
         );
     });
 
     it("lists the label of an on-demand snapshot as it was given", async () => {
         const cluster = open("cp1");
-        const create = (label: string) => said((io) => createSnapshot(cluster, { ...OPTIONS, label }, io));
+        const create = (label: string) => runCommand((io) => createSnapshot(cluster, { ...OPTIONS, label }, io));
         for (const wrong of ["", "two\nlines", "x".repeat(64)]) await assert.rejects(create(wrong), /--label: must be/);
         const label = `Jörg's "v2" \\ $(id) & 100%`;
         const { out, err } = await create(label);
         assert.match(out, /Z-cp1\.on-demand\n$/);
         assert.doesNotMatch(err, /warning/);
-        assert.ok((await said((io) => listSnapshots(cluster, OPTIONS, io))).out.includes(`cp1  ${label}\n`));
+        assert.ok((await runCommand((io) => listSnapshots(cluster, OPTIONS, io))).out.includes(`cp1  ${label}\n`));
     });
 
     it("detects a copy that was modified in its store, and keeps no local file of it", async () => {
         const cluster = withStore();
-        const name = (await said((io) => createSnapshot(cluster, OPTIONS, io))).out.trim();
+        const name = (await runCommand((io) => createSnapshot(cluster, OPTIONS, io))).out.trim();
         const file = path.join(s3.bucket, `${name}.tar.zst.age`);
         const bytes = readFileSync(file);
         bytes[bytes.length - 1]! ^= 1;
         writeFileSync(file, bytes);
-        const { code, out } = await said((io) => verifySnapshot(cluster, name, { ...OPTIONS, deep: false }, io));
+        const { code, out } = await runCommand((io) => verifySnapshot(cluster, name, { ...OPTIONS, deep: false }, io));
         assert.equal(code, EXIT.unhealthy);
         assert.match(out, /offsite: damaged: its sha256 is [0-9a-f]{64}, expected/);
         await assert.rejects(
-            said((io) => pullSnapshot(cluster, name, { ...OPTIONS, to: folder }, io)),
+            runCommand((io) => pullSnapshot(cluster, name, { ...OPTIONS, to: directory }, io)),
             /is damaged/,
         );
-        assert.deepEqual(readdirSync(folder), []);
+        assert.deepEqual(readdirSync(directory), []);
     });
 
     it("decrypts one with a key that stays local, and counts what a restore would bring back", async () => {
@@ -134,9 +134,9 @@ describe("quorate snapshot", function () {
         const cluster = withStore(key.recipient);
         for (const name of ["a", "b"]) member().etcdctl("put", `/registry/pods/default/${name}`, "{}");
         member().etcdctl("put", "/registry/example.org/widgets/default/a", "{}");
-        await said((io) => createSnapshot(cluster, OPTIONS, io));
+        await runCommand((io) => createSnapshot(cluster, OPTIONS, io));
         const verify = (file: string) =>
-            said((io) => verifySnapshot(cluster, undefined, { ...OPTIONS, key: file, deep: true }, io));
+            runCommand((io) => verifySnapshot(cluster, undefined, { ...OPTIONS, key: file, deep: true }, io));
         const { code, out } = await verify(key.file);
         assert.match(
             out,
@@ -154,11 +154,11 @@ describe("quorate snapshot", function () {
 
     it("names the control planes whose local snapshots could not be listed", async () => {
         const cluster = open("cp1");
-        await said((io) => createSnapshot(cluster, { ...OPTIONS, host: "cp1" }, io));
-        const { code, out } = await said((io) => listSnapshots(cluster, OPTIONS, io));
+        await runCommand((io) => createSnapshot(cluster, { ...OPTIONS, host: "cp1" }, io));
+        const { code, out } = await runCommand((io) => listSnapshots(cluster, OPTIONS, io));
         assert.equal(code, EXIT.unhealthy);
         assert.match(out, / cp1\nNOT READ cp2: cp2: no SSH\nNOT READ cp3/);
-        const pruned = await said((io) => pruneSnapshots(cluster, { ...OPTIONS, dryRun: true }, io));
+        const pruned = await runCommand((io) => pruneSnapshots(cluster, { ...OPTIONS, dryRun: true }, io));
         assert.match(pruned.out, /^keep sample-0f1e2d3c-\S+ in cp1: on-demand\n$/);
     });
 
@@ -166,7 +166,7 @@ describe("quorate snapshot", function () {
         const cluster = open("cp1");
         host().fake("df", 'echo "Avail 1B-blocks"; echo "100000 1000000"');
         await assert.rejects(
-            said((io) => createSnapshot(cluster, OPTIONS, io)),
+            runCommand((io) => createSnapshot(cluster, OPTIONS, io)),
             /^[^\n]*cp1: snapshot create failed with exit status 1:\n.*free up disk space/,
         );
     });

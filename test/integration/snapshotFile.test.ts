@@ -38,12 +38,12 @@ describe("a snapshot of which only the pulled files are left", function () {
                 topology(input);
                 input.snapshots = { recipients: [recipient], stores: configured };
             });
-        const here = remoteTo("cp1", host());
+        const localRemote = remoteTo("cp1", host());
         const everywhere: Remote = {
-            ...here,
+            ...localRemote,
             async exec(to, command, options) {
                 intercept(command);
-                return here.exec({ ...to, name: "cp1" }, command, options);
+                return localRemote.exec({ ...to, name: "cp1" }, command, options);
             },
         };
         const open = (inventory) => {

@@ -6,7 +6,7 @@ import { type AddressInfo, connect } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
 import { ensurePrograms } from "../../lab/programs";
 import { Progress } from "../../lab/progress";
-import { testAuthority } from "../fakes/testCertificates";
+import { testCa } from "../fakes/testCertificates";
 import { bashHost } from "../unit/steps/bashHost";
 import { droppingProxy } from "../contract/steps/droppingProxy";
 import { ensureS3Server, S3Server } from "../contract/steps/s3Server";
@@ -18,13 +18,13 @@ const MEBI = 2 ** 20;
 
 /** A bucket with default KMS encryption responds with ETags that look like MD5 sums and are not. */
 async function withKmsEtags(port: number): Promise<Server> {
-    const server = createServer((asked, response) => {
-        const { method, url: path, headers } = asked;
+    const server = createServer((received, response) => {
+        const { method, url: path, headers } = received;
         const forwarded = request({ host: "127.0.0.1", port, method, path, headers }, (answer) => {
             const etag = answer.headers.etag === undefined ? {} : { etag: `"${"0a".repeat(16)}"` };
             answer.pipe(response.writeHead(answer.statusCode ?? 500, { ...answer.headers, ...etag }));
         });
-        asked.pipe(forwarded.on("error", () => response.destroy()));
+        received.pipe(forwarded.on("error", () => response.destroy()));
     });
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     return server;
@@ -73,8 +73,8 @@ describe("an S3 store", function () {
     });
 
     it("is reached through TLS with a private CA, and only with that CA", async () => {
-        const authority = testAuthority();
-        const front = createTlsServer(authority.issue("127.0.0.1", new Date(Date.now() + 86_400_000)), (client) => {
+        const ca = testCa();
+        const front = createTlsServer(ca.issue("127.0.0.1", new Date(Date.now() + 86_400_000)), (client) => {
             const upstream = connect(s3Port(), "127.0.0.1");
             client.on("error", () => upstream.destroy()).pipe(upstream);
             upstream.on("error", () => client.destroy()).pipe(client);
@@ -90,7 +90,7 @@ describe("an S3 store", function () {
         } as const;
         const trusting = (ca?: string) => new StoreHost(host(), { ...store, ...(ca && { ca }) }, s3.secretAccessKey);
         try {
-            assert.deepEqual(await trusting(`# Root\n${authority.pem}`.replaceAll("\n", "\r\n")).deliver(), OK);
+            assert.deepEqual(await trusting(`# Root\n${ca.pem}`.replaceAll("\n", "\r\n")).deliver(), OK);
             assert.match((await trusting().run("list")).stderr, /certificate signed by unknown authority/);
         } finally {
             front.close();

@@ -25,13 +25,13 @@ describe("snapshots in stores", function () {
         sftp?.stop();
     });
 
-    const inFolder = (folder: string) => readdirSync(folder).sort();
+    const filesIn = (directory: string) => readdirSync(directory).sort();
     const files = {
         // The server keeps a hidden directory there.
-        offsite: () => inFolder(s3.bucket).filter((name) => !name.startsWith(".")),
-        backup1: () => inFolder(sftp.at("srv/etcd")),
+        offsite: () => filesIn(s3.bucket).filter((name) => !name.startsWith(".")),
+        backup1: () => filesIn(sftp.at("srv/etcd")),
     };
-    const whole = (name: string) => [`${name}.json`, `${name}.tar.zst.age`];
+    const filesOfSnapshot = (name: string) => [`${name}.json`, `${name}.tar.zst.age`];
 
     function install(change: Partial<ClusterConfigInput["snapshots"]> = {}, secretKey = s3.secretAccessKey): void {
         const { endpoint, accessKeyId } = s3;
@@ -60,7 +60,7 @@ describe("snapshots in stores", function () {
 
     beforeEach(() => member().etcdctl("put", "/registry/secrets/default/a", SECRET));
     afterEach(() => {
-        for (const folder of [s3.bucket, sftp.at("")]) execFileSync("find", [folder, "-type", "f", "-delete"]);
+        for (const directory of [s3.bucket, sftp.at("")]) execFileSync("find", [directory, "-type", "f", "-delete"]);
     });
 
     it("are uploaded to all stores, read back, and not taken again until the next interval", () => {
@@ -68,9 +68,9 @@ describe("snapshots in stores", function () {
         assert.deepEqual(member().snapshot("look"), { code: 0, stdout: "", stderr: "" });
         const [, name = ""] = /^newest (\S+) offsite$/m.exec(member().stateText()) ?? [];
         assert.match(name, /^sample-0f1e2d3c-\d{8}T\d{6}Z-cp1$/);
-        assert.deepEqual([files.offsite(), files.backup1()], [whole(name), whole(name)]);
+        assert.deepEqual([files.offsite(), files.backup1()], [filesOfSnapshot(name), filesOfSnapshot(name)]);
         assert.deepEqual(member().snapshot("look"), { code: 0, stdout: "", stderr: "" });
-        assert.deepEqual(files.offsite(), whole(name));
+        assert.deepEqual(files.offsite(), filesOfSnapshot(name));
         const clear = execFileSync("bash", ["-c", `grep -rlaF "${SECRET}" ${s3.bucket} ${sftp.at("")} || true`]);
         assert.equal(clear.toString(), "");
     });
@@ -96,8 +96,8 @@ describe("snapshots in stores", function () {
         for (const file of others) execFileSync("touch", [`${s3.bucket}/${file}`]);
         member().create();
         const newest = member().create();
-        assert.deepEqual(files.offsite(), [...others, ...whole(newest)].sort());
-        assert.deepEqual(files.backup1(), whole(newest));
+        assert.deepEqual(files.offsite(), [...others, ...filesOfSnapshot(newest)].sort());
+        assert.deepEqual(files.backup1(), filesOfSnapshot(newest));
     });
 
     it("fail with the store's own message, and without the secret, when it rejects the key", () => {

@@ -73,20 +73,20 @@ describe("a snapshot of an etcd that has an alarm", function () {
             raise("CORRUPT", "abc");
             const name = create().stdout.trim();
 
-            const here = remoteTo("cp1", host());
+            const localRemote = remoteTo("cp1", host());
             const moved: Remote["exec"] = (to, command, options) =>
-                here.exec(to, command.replaceAll("https://127.0.0.1:2379", member().url), options);
-            const remote = new DetachedHost({ ...here, exec: moved });
+                localRemote.exec(to, command.replaceAll("https://127.0.0.1:2379", member().url), options);
+            const remote = new DetachedHost({ ...localRemote, exec: moved });
             const options = { inventory, clock: systemClock, timeout: Duration.seconds(60) };
             const ports = openRestoreControl(remote, options);
             const cluster = { inventory, snapshots: openSnapshots(remote, options) };
-            const looked = await inspectSnapshot(
+            const inspection = await inspectSnapshot(
                 cluster,
                 ports,
                 { name, identities, options: {}, hosts: ["cp1"] },
                 ignore,
             );
-            await ports.makeData("cp1", { ...looked, id: "0a", token: "restored", fromOther: false }, ignore);
+            await ports.makeData("cp1", { ...inspection, id: "0a", token: "restored", fromOther: false }, ignore);
             fakeKubelet();
             try {
                 const stopping = sshCluster(remote, inventory, { stop: () => member().stop() });

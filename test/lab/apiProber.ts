@@ -12,7 +12,7 @@ const TIMEOUT_MS = 5_000;
 const OBJECT = `/api/v1/namespaces/default/configmaps/${PROBED_OBJECT}`;
 
 const [, , kubeconfigFile = "", seconds = "10"] = process.argv;
-const ask = apiRequests(kubeconfigFile, { agent: false, timeout: TIMEOUT_MS });
+const send = apiRequests(kubeconfigFile, { agent: false, timeout: TIMEOUT_MS });
 
 async function sample(kind: string, request: () => Promise<Outcome>): Promise<void> {
     const start = Date.now();
@@ -26,8 +26,8 @@ async function main(): Promise<void> {
     for (let count = 0; Date.now() < end; count += 1) {
         open.push(
             count % 2 === 0
-                ? sample("read", () => ask("GET", OBJECT))
-                : sample("write", () => ask("PATCH", OBJECT, { data: { count: String(count) } })),
+                ? sample("read", () => send("GET", OBJECT))
+                : sample("write", () => send("PATCH", OBJECT, { data: { count: String(count) } })),
         );
         await pause(INTERVAL_MS * (0.6 + Math.random() * 0.8));
     }

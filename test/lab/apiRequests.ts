@@ -15,10 +15,13 @@ export interface Outcome {
 }
 
 /** Sends one request, without retries. @param body an object, or the patch for PATCH */
-export type Ask = (method: "GET" | "POST" | "PATCH", path: string, body?: object) => Promise<Outcome>;
+export type SendRequest = (method: "GET" | "POST" | "PATCH", path: string, body?: object) => Promise<Outcome>;
 
 /** Sends requests directly to the endpoint of a kubeconfig, without quorate's API client. */
-export function apiRequests(kubeconfigFile: string, options: Pick<https.RequestOptions, "agent" | "timeout">): Ask {
+export function apiRequests(
+    kubeconfigFile: string,
+    options: Pick<https.RequestOptions, "agent" | "timeout">,
+): SendRequest {
     const { clusters, users } = parse(readFileSync(kubeconfigFile, "utf8")) as Kubeconfig;
     const decode = (text = "") => Buffer.from(text, "base64");
     const credentials = {

@@ -15,13 +15,13 @@ const MEAN_PAUSE_MS = 200;
 const MOST_WRITES = 4_500;
 
 const [, , kubeconfigFile = "", namespace = "", flagFile = ""] = process.argv;
-const ask = apiRequests(kubeconfigFile, { agent: new Agent({ keepAlive: true }), timeout: 30_000 });
+const send = apiRequests(kubeconfigFile, { agent: new Agent({ keepAlive: true }), timeout: 30_000 });
 const maps = `/api/v1/namespaces/${namespace}/configmaps`;
 const answers: Record<string, number> = {};
 
 async function write(name: string): Promise<void> {
     for (let count = 0; count < MOST_WRITES && existsSync(flagFile); count++) {
-        const { detail } = await ask("PATCH", `${maps}/${name}`, { data: { count: String(count) } });
+        const { detail } = await send("PATCH", `${maps}/${name}`, { data: { count: String(count) } });
         answers[detail] = (answers[detail] ?? 0) + 1;
         await pause(2 * MEAN_PAUSE_MS * Math.random());
     }
@@ -29,7 +29,7 @@ async function write(name: string): Promise<void> {
 
 async function main(): Promise<void> {
     const names = Array.from({ length: WRITERS }, (_, index) => `written-${index}`);
-    await Promise.all(names.map((name) => ask("POST", maps, { metadata: { name } })));
+    await Promise.all(names.map((name) => send("POST", maps, { metadata: { name } })));
     writeFileSync(`${flagFile}.begun`, "");
     await Promise.all(names.map(write));
     process.stdout.write(JSON.stringify(answers));

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { cisBenchmark } from "./cluster/cis";
-import { created } from "./cluster/created";
+import { newClusterCases } from "./cluster/created";
 import { passesDrill } from "./cluster/drilled";
-import { hardened } from "./cluster/hardened";
-import { rebooted } from "./cluster/rebooted";
-import { renewed } from "./cluster/renewed";
-import { restored } from "./cluster/restored";
-import { upgraded } from "./cluster/upgraded";
+import { hardenedPresetCases } from "./cluster/hardened";
+import { rebootUnderLoadCases } from "./cluster/rebooted";
+import { renewalCases } from "./cluster/renewed";
+import { restoreCases } from "./cluster/restored";
+import { upgradeCases } from "./cluster/upgraded";
 import { COLD_BUILD_MS, ClusterLab, orSkip } from "./clusterLab";
 import { RATE } from "./probing";
 
@@ -28,14 +28,14 @@ describe("a cluster on the lab", function () {
         assert.match(stdout, /cluster lab is healthy/);
     });
 
-    describe("once it is created", () => created(lab));
+    describe("once it is created", () => newClusterCases(lab));
     describe("by default", () => {
         cisBenchmark(lab);
-        hardened(lab);
+        hardenedPresetCases(lab);
     });
-    describe("when quorate reboots its hosts", () => rebooted(lab, RATE.light));
-    describe("when its certificates are renewed", () => renewed(lab, RATE.light));
-    describe("when it is upgraded", () => upgraded(lab, RATE.light));
+    describe("when quorate reboots its hosts", () => rebootUnderLoadCases(lab, RATE.light));
+    describe("when its certificates are renewed", () => renewalCases(lab, RATE.light));
+    describe("when it is upgraded", () => upgradeCases(lab, RATE.light));
     describe("when a drill injects a fault", () => passesDrill(lab, "api-server-hung"));
-    describe("when it is restored from a snapshot", () => restored(lab));
+    describe("when it is restored from a snapshot", () => restoreCases(lab));
 });

@@ -164,7 +164,7 @@ export async function orSkip(context: Context): Promise<void> {
 }
 
 /** Creates the cluster with `npm run lab`. */
-export async function madeCluster(lab: ClusterLab, ...options: readonly string[]): Promise<void> {
+export async function createCluster(lab: ClusterLab, ...options: readonly string[]): Promise<void> {
     // The lab's network namespace cannot download anything.
     const byName = new Map<string | undefined, Profile>(Object.entries(profiles));
     const variant = byName.get(options[options.indexOf("--profile") + 1])?.variant;
@@ -183,7 +183,7 @@ export function suiteCluster(...options: readonly string[]): ClusterLab {
         await orSkip(this);
         await lab.start();
         if (lab.isExisting) return lab.readEnvironment();
-        await madeCluster(lab, ...options);
+        await createCluster(lab, ...options);
     });
     after(async () => lab.stop());
     return lab;

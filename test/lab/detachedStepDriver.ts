@@ -13,7 +13,7 @@ export interface StepOutcome {
 }
 
 /** The script and its host, passed as JSON in the only argument. */
-export interface StepOrder {
+export interface StepRequest {
     readonly keyFile: string;
     readonly host: RemoteHost;
     readonly proxy?: SshProxy;
@@ -24,16 +24,16 @@ export interface StepOrder {
 
 /** Runs a step on a lab host as `quorate` does, as a process in the lab's network. */
 async function main([order = ""]: readonly string[]): Promise<void> {
-    const { keyFile, host, proxy, script, attached } = JSON.parse(order) as StepOrder;
+    const { keyFile, host, proxy, script, attached } = JSON.parse(order) as StepRequest;
     const remote = openSsh({ identity: { privateKey: readFileSync(keyFile, "utf8") }, proxy });
     const step = { unit: "quorate-test", script, what: "testing", deadline: Duration.seconds(90) };
     const run = async () =>
         attached ? (await remote.exec(host, script)).stdout : await runDetached(remote, host, step);
-    const told = await run().then(
+    const outcome = await run().then(
         (stdout) => ({ stdout }),
         (error: Error) => ({ error: error.message }),
     );
-    console.log(JSON.stringify({ ...told, at: Date.now() } satisfies StepOutcome));
+    console.log(JSON.stringify({ ...outcome, at: Date.now() } satisfies StepOutcome));
     remote.close();
 }
 

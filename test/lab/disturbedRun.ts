@@ -3,7 +3,7 @@ import { REBOOT_SEQUENCES } from "../../maintenance/actions/reboot/reboot";
 import { allPhases } from "../../maintenance/engine/action";
 import type { JournalEntry } from "../../maintenance/engine/journal/journal";
 import { surge, SURGED_NOTE } from "../../maintenance/phases/pods/surge";
-import { Beside } from "./cluster/beside";
+import { BackgroundProcess } from "./cluster/backgroundProcess";
 import { journal, runs } from "./cluster/runFolders";
 import { ClusterLab } from "./clusterLab";
 
@@ -20,13 +20,13 @@ export interface Disturbance {
     readonly once: boolean;
     /** Whether a phase counts once for each role, or once by name. */
     readonly phaseKey: (role: string, phase: string) => string;
-    disturb(driver: Beside): Promise<void>;
+    disturb(driver: BackgroundProcess): Promise<void>;
 }
 
 /** How a quorate process exited. */
 export interface Driven {
     readonly code: number | null;
-    readonly said: string;
+    readonly output: string;
     /** The phases that were disturbed. */
     readonly met: readonly string[];
 }
@@ -40,22 +40,22 @@ export async function disturbed(lab: ClusterLab, words: readonly string[], how: 
     const runsBefore = runs(lab).length;
     const entries = () => (isNew && runs(lab).length === runsBefore ? [] : journal(lab));
     let read = entries().length;
-    const driver = new Beside(lab.startQuorate(...words, "--no-probe"));
+    const driver = new BackgroundProcess(lab.startQuorate(...words, "--no-probe"));
     let hasEnded = false;
     void driver.ended.then(() => (hasEnded = true));
     const met: string[] = [];
     while (!hasEnded) {
         await pause(LOOK_MS);
         const all = entries();
-        const begun = all.slice(read).flatMap((entry) => phaseBegun(entry, how));
+        const started = all.slice(read).flatMap((entry) => phaseStarted(entry, how));
         read = all.length;
         if (how.once && met.length > 0) continue;
         // Concurrent phases are disturbed by the same fault.
-        const now = begun.filter((key) => how.pending.delete(key));
+        const now = started.filter((key) => how.pending.delete(key));
         if (now.length > 0) await how.disturb(driver);
         met.push(...now);
     }
-    return { code: await driver.ended, said: driver.said, met };
+    return { code: await driver.ended, output: driver.output, met };
 }
 
 /** The role of a lab host, by the prefix of its name. */
@@ -81,7 +81,7 @@ export function phases({ phaseKey }: Pick<Disturbance, "phaseKey">): string[] {
 }
 
 /** Most workers have no pod to surge, so that phase counts only on a worker that has one. */
-function phaseBegun(entry: JournalEntry, { phaseKey }: Disturbance): string[] {
+function phaseStarted(entry: JournalEntry, { phaseKey }: Disturbance): string[] {
     if (entry.kind === "note" && entry.key === SURGED_NOTE) return [phaseKey(roleOf(entry.host), surge.name)];
     if (entry.kind !== "phase" || entry.state !== "started") return [];
     const role = roleOf(entry.host);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { findHost } from "../../lab/topology";
-import type { StepOrder, StepOutcome } from "./detachedStepDriver";
+import type { StepRequest, StepOutcome } from "./detachedStepDriver";
 import type { HostsLab } from "./hostsLab";
 import { TYPESCRIPT } from "../runner/typescript";
 
@@ -12,20 +12,25 @@ const DRIVER = [...TYPESCRIPT, path.join(__dirname, "detachedStepDriver.ts")];
  * The connection options of a step: the SSH user, an optional bastion, and whether the step runs inside the SSH
  * session.
  */
-export interface Way {
+export interface ConnectionOptions {
     readonly user: string;
     readonly bastion?: true;
     readonly attached?: true;
 }
 
 /** Runs a script on a host as `quorate` does, from the lab's network. */
-export async function driveStep(lab: HostsLab, name: string, script: string, way: Way): Promise<StepOutcome> {
+export async function driveStep(
+    lab: HostsLab,
+    name: string,
+    script: string,
+    way: ConnectionOptions,
+): Promise<StepOutcome> {
     const keys = path.join(lab.state, "keys");
     const place = (host: string) => {
         const key = readFileSync(path.join(keys, `host_${host}.pub`), "utf8");
         return { user: way.user, port: 22, hostKey: key.split(" ").slice(0, 2).join(" ") };
     };
-    const order: StepOrder = {
+    const order: StepRequest = {
         keyFile: path.join(keys, "id_ed25519"),
         host: { name, address: findHost(name).address, ssh: place(name) },
         ...(way.bastion && { proxy: { host: findHost("bastion").address, ...place("bastion") } }),

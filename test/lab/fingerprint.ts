@@ -26,13 +26,13 @@ const SETTLED_MS = 15_000;
  */
 export async function fingerprint(lab: HostsLab, host: string): Promise<Fingerprint> {
     const directory = path.join(lab.state, "hosts", host);
-    const folders = [
+    const directories = [
         ["upper", ""],
         ["containerd", "/var/lib/containerd"],
         ["kubelet", "/var/lib/kubelet"],
         ["etcd", "/var/lib/etcd"],
     ] as const;
-    const files = await Promise.all(folders.map(([folder, place]) => filesOf(path.join(directory, folder), place)));
+    const files = await Promise.all(directories.map(([dir, place]) => filesOf(path.join(directory, dir), place)));
     return [...files.flat(), ...processesOf(lab, host)].sort();
 }
 
@@ -50,15 +50,15 @@ export async function assertSame(lab: HostsLab, host: string, before: Fingerprin
 }
 
 /** One line for each file below a local directory, which the host sees at `place`. */
-async function filesOf(folder: string, place: string): Promise<string[]> {
+async function filesOf(directory: string, place: string): Promise<string[]> {
     const [listed, hashed] = await Promise.all([
-        find(folder, ["-printf", "%p\\t%y %m %U:%G %s %T@ %l\\0"]),
-        find(folder, ["-type", "f", "-links", "1", "-exec", "sha256sum", "--zero", "{}", "+"]),
+        find(directory, ["-printf", "%p\\t%y %m %U:%G %s %T@ %l\\0"]),
+        find(directory, ["-type", "f", "-links", "1", "-exec", "sha256sum", "--zero", "{}", "+"]),
     ]);
     const hashes = new Map(hashed.map((line) => [line.slice(66), line.slice(0, 64)]));
     return listed.flatMap((line) => {
         const [file = "", facts = ""] = line.split("\t");
-        const name = `${place}${file.slice(folder.length)}`;
+        const name = `${place}${file.slice(directory.length)}`;
         if (CHANGING.some((changing) => name === changing || name.startsWith(`${changing}/`))) return [];
         // The preflight checks create and remove a directory there, which changes its time.
         if (name === "/var/lib") return [];
@@ -66,8 +66,8 @@ async function filesOf(folder: string, place: string): Promise<string[]> {
     });
 }
 
-async function find(folder: string, words: readonly string[]): Promise<string[]> {
-    const { status, stdout, stderr } = await finish("find", [folder, "-xdev", ...words]);
+async function find(directory: string, words: readonly string[]): Promise<string[]> {
+    const { status, stdout, stderr } = await finish("find", [directory, "-xdev", ...words]);
     assert.equal(status, 0, stderr);
     return stdout.split("\0").filter(Boolean);
 }
@@ -81,7 +81,7 @@ function processesOf(lab: HostsLab, host: string): string[] {
                 .split(" ")[19];
             return [`process ${pid}, started ${started}: ${words}`];
         } catch {
-            return []; // it ended meanwhile
+            return []; // the process has exited
         }
     });
 }

@@ -9,18 +9,18 @@ const STOP_MS = 120_000;
 
 /** Kills a process and all its descendants with SIGKILL, to simulate a crash of the machine. */
 export async function crash(child: ChildProcess): Promise<void> {
-    const ended = child.exitCode === null && child.signalCode === null ? once(child, "exit") : undefined;
+    const exited = child.exitCode === null && child.signalCode === null ? once(child, "exit") : undefined;
     // List them before the first kill, because orphans get another parent.
     treeOf(child.pid ?? -1).forEach(kill);
-    await ended;
+    await exited;
 }
 
 /** Sends SIGINT, as Ctrl-C would, and kills the process if it does not exit in time. */
 export async function interrupt(child: ChildProcess): Promise<void> {
     if (child.exitCode !== null || child.signalCode !== null) return;
-    const ended = once(child, "exit");
+    const exited = once(child, "exit");
     child.kill("SIGINT");
-    await Promise.race([ended, pause(STOP_MS, undefined, { ref: false })]);
+    await Promise.race([exited, pause(STOP_MS, undefined, { ref: false })]);
     await crash(child);
 }
 
@@ -46,6 +46,6 @@ function parentOf(pid: string): number {
                 .split(" ")[1],
         );
     } catch {
-        return 0; // ended meanwhile
+        return 0; // the process has exited
     }
 }

@@ -47,8 +47,8 @@ export class LabRegistry {
         this.server = this.lab.startProgram("docker-registry", "serve", this.at("config.json"));
         for (const stream of [this.server.stdout!, this.server.stderr!]) stream.resume();
         const trust = isSecure ? ["--cacert", this.at("ca.crt")] : [];
-        const ask = () => this.lab.program("curl", "-s", ...trust, `${this.scheme}://${REGISTRY}/v2/`);
-        await untilPrinted("the registry to answer", 60_000, ask, isSecure ? /UNAUTHORIZED/ : /\{\}/);
+        const sendRequest = () => this.lab.program("curl", "-s", ...trust, `${this.scheme}://${REGISTRY}/v2/`);
+        await untilPrinted("the registry to answer", 60_000, sendRequest, isSecure ? /UNAUTHORIZED/ : /\{\}/);
     }
 
     /** @returns the image's digest */

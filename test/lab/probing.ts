@@ -13,10 +13,15 @@ import type { ClusterLab } from "./clusterLab";
  * Generous prober limits. The cluster and its clients share two cores, and these tests do not measure the machine's
  * speed, so late requests and slow responses still count as successes.
  */
-const PATIENCE = { stall: "4s", answer: "15s" };
+const GENEROUS_LIMITS = { stall: "4s", answer: "15s" };
 /** The same limits, as options of `quorate probe` and of a run's prober. */
-export const PATIENT: readonly string[] = ["--max-stall", PATIENCE.stall, "--timeout", PATIENCE.answer];
-export const PATIENT_RUN: readonly string[] = ["--max-stall", PATIENCE.stall, "--probe-timeout", PATIENCE.answer];
+export const PATIENT: readonly string[] = ["--max-stall", GENEROUS_LIMITS.stall, "--timeout", GENEROUS_LIMITS.answer];
+export const PATIENT_RUN: readonly string[] = [
+    "--max-stall",
+    GENEROUS_LIMITS.stall,
+    "--probe-timeout",
+    GENEROUS_LIMITS.answer,
+];
 
 /**
  * Requests a second to the application during a run. Use `full` only in long tests: it needs two fast cores, and a
@@ -73,38 +78,38 @@ function counted({ targets, start, end, stalls }: ProbeReport): Counted {
 }
 
 /** The prober's report and output. */
-export interface Beside {
+export interface ProbeResult {
     readonly report: ProbeReport;
-    readonly said: string;
+    readonly output: string;
 }
 
 /** Runs `quorate probe` during some work, without asserting its result. @param options its targets and rates */
-export async function probeBeside(
+export async function probeDuring(
     lab: Pick<ClusterLab, "state" | "startQuorate">,
     name: string,
     work: (prober: ChildProcess) => Promise<void>,
     options: readonly string[],
-): Promise<Beside> {
+): Promise<ProbeResult> {
     const out = path.join(lab.state, "probes", name);
     const prober = lab.startQuorate("probe", ...options, "--out", out);
-    let said = "";
-    const ended = new Promise<number | null>((resolve) => prober.once("close", resolve));
+    let output = "";
+    const exited = new Promise<number | null>((resolve) => prober.once("close", resolve));
     const probing = new Promise<void>((resolve, reject) => {
         prober.stderr?.on("data", (data: Buffer) => {
-            said += data.toString();
-            if (said.includes("probing")) resolve();
+            output += data.toString();
+            if (output.includes("probing")) resolve();
         });
-        void ended.then((code) => reject(new Error(`the prober ended early with ${code}: ${said}`)));
+        void exited.then((code) => reject(new Error(`the prober ended early with ${code}: ${output}`)));
     });
-    prober.stdout?.on("data", (data: Buffer) => (said += data.toString()));
+    prober.stdout?.on("data", (data: Buffer) => (output += data.toString()));
     await probing;
     try {
         await work(prober);
     } finally {
         prober.kill("SIGTERM");
-        await ended;
+        await exited;
     }
-    return { report: probeReportSchema.parse(JSON.parse(readFileSync(path.join(out, "report.json"), "utf8"))), said };
+    return { report: probeReportSchema.parse(JSON.parse(readFileSync(path.join(out, "report.json"), "utf8"))), output };
 }
 
 /**
@@ -117,12 +122,12 @@ export async function whileProbing(
     work: () => Promise<void>,
     load = APPLICATION,
 ): Promise<ProbeReport> {
-    const { report, said } = await probeBeside(lab, name, work, [...load, ...PATIENT]);
+    const { report, output } = await probeDuring(lab, name, work, [...load, ...PATIENT]);
     const { sent, failed, seconds } = counted(report);
     const slowest = Math.max(...report.targets.filter((target) => target.counted).map(({ latency }) => latency.max));
     console.log(
         `      ${name}: ${failed} of ${sent} requests failed in ${seconds.toFixed(0)} s; the slowest took ${slowest.toFixed(0)} ms`,
     );
-    assert.equal(report.verdict, "within budget", said);
+    assert.equal(report.verdict, "within budget", output);
     return report;
 }

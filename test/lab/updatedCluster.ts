@@ -5,13 +5,13 @@ import { projectDirectory, stackConfigFile, workloadsStackName } from "../../lab
 import { PROBE_BODY_FILE } from "../../lab/cluster/quorate";
 import { until } from "../../lab/wait";
 import { QUORATE_VERSION } from "../../model/quorateVersion";
-import { Beside } from "./cluster/beside";
+import { BackgroundProcess } from "./cluster/backgroundProcess";
 import { healthy } from "./cluster/healthy";
 import { assertRestored, enableSnapshots, type MarkedSnapshot, markedSnapshot, restore } from "./cluster/restored";
 import { journal, runs } from "./cluster/runFolders";
-import { bootIds, HOSTS, lockHolder, nothingLeft } from "./cluster/traces";
+import { bootIds, HOSTS, lockHolder, assertNoLeftovers } from "./cluster/traces";
 import { assertNothingToUpgrade, PROCESSES } from "./cluster/upgraded";
-import { ClusterLab, madeCluster, orSkip } from "./clusterLab";
+import { ClusterLab, createCluster, orSkip } from "./clusterLab";
 import { applied } from "./preparedCluster";
 import { APPLICATION, whileProbing, ROUTE } from "./probing";
 import { type RELEASED_COMMITS, releasedCheckout } from "./releasedCheckout";
@@ -36,7 +36,7 @@ function updatesFrom(suite: Suite, commit: string, version: string): void {
         await orSkip(this);
         lab.checkout = await releasedCheckout(commit);
         await lab.start();
-        await madeCluster(lab);
+        await createCluster(lab);
         await enableSnapshots(lab);
         snapshot = await markedSnapshot(lab);
     });
@@ -54,7 +54,7 @@ function updatesFrom(suite: Suite, commit: string, version: string): void {
         assert.equal(runs(lab).length, 1);
         const after = await bootIds(lab);
         for (const host of HOSTS) assert.notEqual(after.get(host), before.get(host), host);
-        await nothingLeft(lab);
+        await assertNoLeftovers(lab);
     });
 
     it("restarts no container and fails no request in the first pulumi up, after which nothing is left to change", async () => {
@@ -96,7 +96,7 @@ function updatesFrom(suite: Suite, commit: string, version: string): void {
 
 /** Kills `quorate reboot` when the first control plane is drained, out of the load balancers, and told to reboot. */
 async function killDuringReboot(lab: ClusterLab): Promise<void> {
-    const run = new Beside(lab.startQuorate("reboot", ...ROUTE, "--no-probe"));
+    const run = new BackgroundProcess(lab.startQuorate("reboot", ...ROUTE, "--no-probe"));
     try {
         await until({
             what: "a control plane to reboot",
@@ -105,7 +105,7 @@ async function killDuringReboot(lab: ClusterLab): Promise<void> {
             observe: () => journal(lab),
             satisfied: (entries) =>
                 entries.some((entry) => entry.kind === "phase" && entry.phase === "reboot" && /^cp/.test(entry.host)),
-            describe: () => run.said.slice(-2000),
+            describe: () => run.output.slice(-2000),
         });
     } finally {
         run.signal("SIGKILL");

@@ -9,7 +9,7 @@ import { labCaPath } from "../../lab/cluster/tls";
 import { applicationHost } from "../../lab/cluster/workloadsConfig";
 import { Progress } from "../../lab/progress";
 import { labNetwork } from "../../lab/topology";
-import { Beside } from "./cluster/beside";
+import { BackgroundProcess } from "./cluster/backgroundProcess";
 import type { ClusterLab } from "./clusterLab";
 
 /** vegeta is an independent load generator: it shares no language, HTTP client, clock or scheduling with our prober. */
@@ -33,7 +33,7 @@ export interface Attack {
 }
 
 /** vegeta's results. */
-export interface Seen {
+export interface VegetaResults {
     readonly sent: number;
     readonly failed: number;
     /** The largest deviation of a request from its scheduled time, in seconds. */
@@ -47,7 +47,11 @@ interface Line {
 }
 
 /** Sends requests at a constant rate (open loop), with the prober's timeout. */
-export async function attack(lab: ClusterLab, program: string, { rate, connection, seconds }: Attack): Promise<Seen> {
+export async function attack(
+    lab: ClusterLab,
+    program: string,
+    { rate, connection, seconds }: Attack,
+): Promise<VegetaResults> {
     const words = [
         ...["attack", `-rate=${rate}/s`, `-duration=${seconds}s`, "-timeout=5s", "-redirects=-1", "-max-body=0"],
         ...[`-keepalive=${connection === "reused"}`, "-http2=false", `-header="Host: ${applicationHost}"`],
@@ -91,10 +95,10 @@ export function startPosts(lab: ClusterLab, program: string, { url, rate, http2 
         ...[`-targets=${file}.targets`, `-body=${PROBE_BODY_FILE}`, `-output=${file}`],
         ...[`-root-certs=${labCaPath()}`, `-connect-to=${route}`, "-dns-ttl=-1"],
     ];
-    const sender = new Beside(lab.startProgram(program, ...words));
+    const sender = new BackgroundProcess(lab.startProgram(program, ...words));
     return async () => {
         sender.signal("SIGINT");
-        assert.equal(await sender.ended, 0, sender.said);
+        assert.equal(await sender.ended, 0, sender.output);
         const results = parseLines((await lab.program(program, "encode", "--to=json", file)).stdout);
         const errors = results.filter(isFailure).map(({ timestamp, error }) => `${timestamp} ${error}`);
         return { sent: results.length, failed: errors.length, errors: errors.slice(0, 20) };

@@ -71,10 +71,10 @@ export async function ensureVelero(): Promise<BuiltVelero> {
     const programs = veleroImages.flatMap((recipe) => Object.values(recipe.programs).map(locate));
     const archives = await ensureCached(
         `artifacts/velero-images-${recipeHash(programs, veleroImages)}`,
-        async (folder) => {
+        async (directory) => {
             for (const recipe of veleroImages) {
                 const layers = await imageLayers(recipe, locate, progress);
-                await writeImageArchive(recipe, layers, path.join(folder, `${recipe.name}.tar`));
+                await writeImageArchive(recipe, layers, path.join(directory, `${recipe.name}.tar`));
             }
         },
     );
@@ -82,7 +82,11 @@ export async function ensureVelero(): Promise<BuiltVelero> {
 }
 
 /** Imports Velero's images on hosts, which cannot reach a registry. */
-export async function bringVelero(lab: HostsLab, { archives }: BuiltVelero, hosts: readonly string[]): Promise<void> {
+export async function importVeleroImages(
+    lab: HostsLab,
+    { archives }: BuiltVelero,
+    hosts: readonly string[],
+): Promise<void> {
     for (const archive of readdirSync(archives)) {
         for (const host of hosts) await lab.importImage(host, path.join(archives, archive));
     }

@@ -8,10 +8,10 @@ const PRODUCT = ["model", "steps", "components", "stacks", "maintenance", "polic
 
 type Arrows = ReadonlyMap<string, ReadonlySet<string>>;
 
-function filesIn(folder: string): string[] {
-    return readdirSync(path.join(ROOT, folder), { encoding: "utf8", recursive: true })
+function filesIn(directory: string): string[] {
+    return readdirSync(path.join(ROOT, directory), { encoding: "utf8", recursive: true })
         .filter((file) => file.endsWith(".ts"))
-        .map((file) => path.join(folder, file));
+        .map((file) => path.join(directory, file));
 }
 
 /** The project's modules that a file imports, without their extension. */
@@ -22,7 +22,7 @@ function importsOf(file: string): string[] {
 }
 
 /** The imports between directories of which neither contains the other. */
-function arrowsOf(files: readonly string[]): Arrows {
+function importEdges(files: readonly string[]): Arrows {
     const arrows = new Map<string, Set<string>>();
     for (const file of files) {
         const from = path.dirname(file);
@@ -37,7 +37,7 @@ function arrowsOf(files: readonly string[]): Arrows {
 const isWithin = (one: string, other: string): boolean => `${one}/`.startsWith(`${other}/`);
 
 /** An import cycle from a directory back to itself; undefined if there is none. */
-function circle(arrows: Arrows, start: string): readonly string[] | undefined {
+function findCycle(arrows: Arrows, start: string): readonly string[] | undefined {
     const ways = [[start]];
     const seen = new Set<string>();
     for (const way of ways) {
@@ -53,9 +53,9 @@ function circle(arrows: Arrows, start: string): readonly string[] | undefined {
 
 describe("directories", () => {
     it("import their siblings in one direction only", () => {
-        const arrows = arrowsOf(PRODUCT.flatMap(filesIn));
+        const arrows = importEdges(PRODUCT.flatMap(filesIn));
         assert.ok(arrows.size > 50, `${arrows.size} folders`);
-        const circles = [...arrows.keys()].flatMap((folder) => circle(arrows, folder)?.join(" -> ") ?? []);
+        const circles = [...arrows.keys()].flatMap((directory) => findCycle(arrows, directory)?.join(" -> ") ?? []);
         assert.deepEqual(circles, []);
     });
 
@@ -64,7 +64,7 @@ describe("directories", () => {
         const arrows = new Map(files.map((file) => [file, new Set(importsOf(file).map((name) => `${name}.ts`))]));
         assert.ok(arrows.get("maintenance/engine/run.ts")?.has("maintenance/engine/action.ts"));
         assert.deepEqual(
-            files.flatMap((file) => circle(arrows, file)?.join(" -> ") ?? []),
+            files.flatMap((file) => findCycle(arrows, file)?.join(" -> ") ?? []),
             [],
         );
     });
@@ -75,7 +75,7 @@ describe("directories", () => {
             ["b", new Set(["c"])],
             ["c", new Set(["b"])],
         ]);
-        assert.equal(circle(arrows, "a"), undefined);
-        assert.deepEqual(circle(arrows, "b"), ["b", "c", "b"]);
+        assert.equal(findCycle(arrows, "a"), undefined);
+        assert.deepEqual(findCycle(arrows, "b"), ["b", "c", "b"]);
     });
 });

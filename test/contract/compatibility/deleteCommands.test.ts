@@ -42,14 +42,14 @@ describe("a delete command that the released version stored", function () {
             },
         });
         try {
-            const here = (stored) => ({
+            const localized = (stored) => ({
                 ...stored,
                 address: "127.0.0.1",
                 ssh: { ...stored.ssh, port: server.port, hostKey: server.hostKey },
             });
             for (const key of ["hosts", "controlPlanes"])
-                request[key] &&= request[key].filter(({ name }) => name === "cp1").map(here);
-            request.host &&= here(request.host);
+                request[key] &&= request[key].filter(({ name }) => name === "cp1").map(localized);
+            request.host &&= localized(request.host);
             const child = spawn("/bin/sh", ["-c", inputs!.delete], {
                 cwd: CHECKOUT,
                 env: { ...process.env, XDG_STATE_HOME: host().at("/state") },

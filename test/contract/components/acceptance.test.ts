@@ -3,7 +3,7 @@ import { parseInventory } from "../../../model/inventory";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { readInput } from "../../../steps/remoteCommand";
 import { OTHER_HOST_KEY, configWith, hostInput } from "../../unit/model/sampleConfig";
-import { FOUNDING, REMOTE, record, usual } from "./support/recordedCluster";
+import { FOUNDING, REMOTE, record, defaultCluster } from "./support/recordedCluster";
 import { type Recorded, plain, settled } from "./support/recordedProgram";
 
 const recorded = (foundingId?: string) => clusterInventory(configWith(), "sha256:0a", foundingId);
@@ -17,9 +17,9 @@ const preflight = ({ inputs }) => inputs["environment"]["QUORATE_PREFLIGHT"];
 
 describe("the preflight checks of hosts", () => {
     it("mark every host with the cluster's ID", async () => {
-        const { program, cluster } = await usual();
-        const made = program.get("sample-founding");
-        assert.deepEqual(made.options.ignoreChanges, ["create"]);
+        const { program, cluster } = await defaultCluster();
+        const clusterIdStep = program.get("sample-founding");
+        assert.deepEqual(clusterIdStep.options.ignoreChanges, ["create"]);
         for (const host of ["lb1", "cp2", "w3"]) {
             const text = preflight(program.get(`${host}-accept`));
             assert.match(text, new RegExp(`^founding=${FOUNDING}$`, "m"));
@@ -52,7 +52,7 @@ describe("the preflight checks of hosts", () => {
     });
 
     it("write the ownership marker that every other step requires", async () => {
-        const { program } = await usual();
+        const { program } = await defaultCluster();
         const steps = program.ofType(REMOTE);
         assert.ok(steps.length > 0);
         for (const step of steps) assert.match(script(step), /^begin [a-z-]+ sample (lb|cp|w)\d$/m, step.name);

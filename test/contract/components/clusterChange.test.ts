@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import type { ClusterConfigInput } from "../../../model/clusterConfig";
 import { readInput } from "../../../steps/remoteCommand";
 import { hostInput } from "../../unit/model/sampleConfig";
-import { RECORDED, REMOTE, record, settledCluster } from "./support/recordedCluster";
+import { RECORDED, REMOTE, record, joinedCluster } from "./support/recordedCluster";
 import { type Recorded, type RecordedProgram, isSecret, plain } from "./support/recordedProgram";
 
 describe("a configuration change", () => {
     it("to the load balancers' health checks changes no other host, and updates the stored inventory", async () => {
         const [before, after] = [
-            await settledCluster(),
+            await joinedCluster(),
             await changedTo((input) => (input.endpoint.apiCheck = { interval: "500ms" })),
         ];
         assert.deepEqual(changed(before.program, after.program), [
@@ -20,7 +20,7 @@ describe("a configuration change", () => {
 
     it("that adds a worker changes only labels, checks, the join token and the CSR approvers' list on other hosts", async () => {
         const [before, after] = [
-            await settledCluster(),
+            await joinedCluster(),
             await changedTo((input) => input.hosts.push(hostInput("worker", "w4", 34)), ["w4"]),
         ];
         assert.deepEqual(changed(before.program, after.program), [
@@ -35,7 +35,7 @@ describe("a configuration change", () => {
 
     it("appears in the preview as the changed setting, without the host scripts", async () => {
         const [before, after] = [
-            await settledCluster(),
+            await joinedCluster(),
             await changedTo((input) => (input.kubelet = { ...input.kubelet, extraConfig: { maxPods: 99 } })),
         ];
         const [old, now] = [before, after].map(({ program }) =>
@@ -50,7 +50,7 @@ describe("a configuration change", () => {
     });
 
     it("that changes nothing renders identical scripts", async () => {
-        const [before, after] = [await settledCluster(), await changedTo(() => undefined)];
+        const [before, after] = [await joinedCluster(), await changedTo(() => undefined)];
         assert.deepEqual(changed(before.program, after.program), []);
     });
 });

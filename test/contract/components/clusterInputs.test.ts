@@ -24,8 +24,8 @@ async function run(settings, { preview = false, recorded = undefined, printed = 
     const machines = Object.fromEntries(Object.entries(printed).map(([name, stdout]) => [name, { stdout }]));
     const program = await RecordedProgram.of(
         async (options) => {
-            const made = new Map();
-            const vm = (name) => (made.get(name) ?? made.set(name, new local.Command(name, {})).get(name)).stdout;
+            const created = new Map();
+            const vm = (name) => (created.get(name) ?? created.set(name, new local.Command(name, {})).get(name)).stdout;
             cluster = new HaCluster("sample", await settings(vm), options);
             for (const output of [cluster.inventory, cluster.kubeconfig]) settled(output).catch(() => undefined);
             await settled(cluster.clusterIdentifier);

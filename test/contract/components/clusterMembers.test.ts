@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { ClusterConfigInput } from "../../../model/clusterConfig";
 import { readInput } from "../../../steps/remoteCommand";
 import { OTHER_HOST_KEY, hostInput } from "../../unit/model/sampleConfig";
-import { IDENTITY, RECORDED, REMOTE, record, settledCluster, usual } from "./support/recordedCluster";
+import { IDENTITY, RECORDED, REMOTE, record, joinedCluster, defaultCluster } from "./support/recordedCluster";
 import { type RecordedProgram, plain } from "./support/recordedProgram";
 
 const later = (joining: readonly string[], change?: (input: ClusterConfigInput) => void) =>
@@ -11,7 +11,7 @@ const stdin = (program: RecordedProgram, name: string) =>
     readInput(plain(program.get(name).inputs["stdin"]))?.stdin ?? "";
 
 /** The host steps that the engine would rerun, without regard to ignored inputs. */
-function again(before: RecordedProgram, after: RecordedProgram): readonly string[] {
+function rerunSteps(before: RecordedProgram, after: RecordedProgram): readonly string[] {
     const changed = ({
         name,
         inputs,
@@ -39,7 +39,7 @@ const TOKENS = ["sample-join-token", "sample-withdraw-tokens"];
 
 describe("a second pulumi up", () => {
     it("changes nothing if the first succeeded", async () => {
-        assert.deepEqual(again((await usual()).program, (await settledCluster()).program), []);
+        assert.deepEqual(rerunSteps((await defaultCluster()).program, (await joinedCluster()).program), []);
     });
 
     it("changes nothing if another control plane now creates the tokens, and no host joins", async () => {
@@ -47,18 +47,19 @@ describe("a second pulumi up", () => {
             input.hosts = input.hosts.filter(({ name }) => name !== "cp1");
             input.hosts.push(hostInput("control-plane", "cp4", 24));
         });
-        for (const name of TOKENS) assert.ok(!again((await usual()).program, moved.program).includes(name), name);
+        for (const name of TOKENS)
+            assert.ok(!rerunSteps((await defaultCluster()).program, moved.program).includes(name), name);
     });
 
     it("creates a new join token if the first up failed, however long ago", async () => {
         const retried = (await record()).program;
-        assert.deepEqual(again((await usual()).program, retried), TOKENS);
+        assert.deepEqual(rerunSteps((await defaultCluster()).program, retried), TOKENS);
         assert.deepEqual(retried.get("w1-joined").options.ignoreChanges ?? [], []);
     });
 
     it("creates a token for a new or reinstalled worker, and reruns only its join", async () => {
         const { program } = await later(["w2"]);
-        for (const name of TOKENS) assert.ok(again((await settledCluster()).program, program).includes(name), name);
+        for (const name of TOKENS) assert.ok(rerunSteps((await joinedCluster()).program, program).includes(name), name);
         assert.deepEqual(program.get("w2-joined").options.ignoreChanges ?? [], []);
         for (const name of ["w1-joined", "w3-joined", "cp1-identity"]) {
             assert.deepEqual(program.get(name).options.ignoreChanges, ["stdin"], name);
@@ -66,11 +67,11 @@ describe("a second pulumi up", () => {
     });
 
     it("gives a reinstalled node its labels and taints, and verifies the cluster again", async () => {
-        const anew = (name: string) => (input: ClusterConfigInput) => {
+        const reinstalled = (name: string) => (input: ClusterConfigInput) => {
             for (const host of input.hosts) if (host.name === name) host.hostKey = OTHER_HOST_KEY;
         };
-        const { program } = await later(["cp2"], anew("cp2"));
-        const run = again((await settledCluster()).program, program);
+        const { program } = await later(["cp2"], reinstalled("cp2"));
+        const run = rerunSteps((await joinedCluster()).program, program);
         for (const name of ["sample-control-plane-pki", "sample-nodes", "sample-verify"])
             assert.ok(run.includes(name), name);
         assert.ok(run.filter((name) => name.startsWith("cp2-")).length >= 7, run.join());
@@ -82,14 +83,14 @@ describe("a second pulumi up", () => {
 
     it("creates no token when only control planes join, because they create their own", async () => {
         const { program } = await later(["cp2"]);
-        assert.deepEqual(again((await usual()).program, program), ["cp2-identity"]);
+        assert.deepEqual(rerunSteps((await defaultCluster()).program, program), ["cp2-identity"]);
     });
 });
 
 describe("the identity of a cluster", () => {
     it("is given to the initial control planes, with the initial members", async () => {
         assert.equal(
-            stdin((await usual()).program, "cp2-identity"),
+            stdin((await defaultCluster()).program, "cp2-identity"),
             `founding cp1=x\netcd-token quorate-x\nidentity ${IDENTITY}\n`,
         );
     });

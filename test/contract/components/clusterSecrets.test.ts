@@ -1,13 +1,22 @@
 import assert from "node:assert/strict";
 import { readInput } from "../../../steps/remoteCommand";
 import { withExternalEtcd } from "../../unit/model/sampleConfig";
-import { IDENTITY, REMOTE, SECRETS, TOKEN, commands, record, settledCluster, usual } from "./support/recordedCluster";
+import {
+    IDENTITY,
+    REMOTE,
+    SECRETS,
+    TOKEN,
+    commands,
+    record,
+    joinedCluster,
+    defaultCluster,
+} from "./support/recordedCluster";
 import { type RecordedProgram, isSecret, plain, publicText } from "./support/recordedProgram";
 
 describe("secrets of a cluster", () => {
     let program: RecordedProgram;
     before(async () => {
-        ({ program } = await usual());
+        ({ program } = await defaultCluster());
     });
 
     it("appear nowhere in clear text", () => {
@@ -68,7 +77,7 @@ describe("secrets of a cluster", () => {
     });
 
     it("rerun no step on a joined host when they change", async () => {
-        const { program: settled } = await settledCluster();
+        const { program: settled } = await joinedCluster();
         for (const { name, inputs, options } of settled.ofType(REMOTE)) {
             if (isSecret(inputs["stdin"])) assert.deepEqual(options.ignoreChanges, ["stdin"], name);
         }

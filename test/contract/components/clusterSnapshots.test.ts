@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readInput } from "../../../steps/remoteCommand";
 import { RECIPIENTS } from "../../fakes/ageKeys";
-import { record, usual } from "./support/recordedCluster";
+import { record, defaultCluster } from "./support/recordedCluster";
 import { isSecret, plain, publicText, type RecordedProgram } from "./support/recordedProgram";
 
 const SECRET_KEY = "wJalrXUtnFEMI/K7MDENG";
@@ -11,7 +11,7 @@ const names = (program: RecordedProgram) =>
 
 describe("the snapshots of a cluster", () => {
     it("add no resource to a cluster without a snapshot policy", async () => {
-        const { program } = await usual();
+        const { program } = await defaultCluster();
         assert.deepEqual(names(program), []);
     });
 

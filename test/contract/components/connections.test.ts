@@ -4,18 +4,25 @@ import { answer, hostCommand } from "../../../components/command/hostCommand";
 import { hostsWithRole } from "../../../model/clusterConfig";
 import { readInput, remoteCommand } from "../../../steps/remoteCommand";
 import { configWith } from "../../unit/model/sampleConfig";
-import { REMOTE, behindBastion, connections, forAdmin, record, usual } from "./support/recordedCluster";
+import {
+    REMOTE,
+    clusterBehindBastion,
+    connections,
+    withSudoUser,
+    record,
+    defaultCluster,
+} from "./support/recordedCluster";
 import { RecordedProgram, plain, settled } from "./support/recordedProgram";
 
 describe("connections to hosts", () => {
     it("pin every host's key (TRAPS 60)", async () => {
-        const { program } = await usual();
+        const { program } = await defaultCluster();
         assert.ok(connections(program).length > 0);
         for (const { host, hostKey } of connections(program)) assert.match(hostKey ?? "", /^ssh-ed25519 AAAA/, host);
     });
 
     it("pin the bastion's key too", async () => {
-        const { program } = await behindBastion();
+        const { program } = await clusterBehindBastion();
         for (const { proxy } of connections(program)) {
             assert.equal(proxy?.host, "bastion.example");
             assert.match(proxy.hostKey ?? "", /^ssh-ed25519 AAAA/);
@@ -23,7 +30,7 @@ describe("connections to hosts", () => {
     });
 
     it("have no field that is unknown to the plugin, whose error would print all fields", async () => {
-        const { program } = await behindBastion();
+        const { program } = await clusterBehindBastion();
         const known = ["dialErrorLimit", "host", "hostKey", "perDialTimeout", "port", "privateKey", "user"];
         for (const { proxy, ...connection } of connections(program)) {
             assert.deepEqual(Object.keys(connection).sort(), known);
@@ -32,7 +39,7 @@ describe("connections to hosts", () => {
     });
 
     it("always have a timeout (TRAPS 61)", async () => {
-        const { program } = await usual();
+        const { program } = await defaultCluster();
         for (const { dialErrorLimit, perDialTimeout } of connections(program)) {
             assert.ok(dialErrorLimit > 0 && perDialTimeout > 0);
         }
@@ -49,7 +56,7 @@ const withoutRun = (text: string) => text.replace(/^run=.*$/m, "run=");
 
 describe("steps", () => {
     it("use the same command on all hosts, with their scripts as its input", async () => {
-        for (const { program } of [await usual(), await forAdmin()]) {
+        for (const { program } of [await defaultCluster(), await withSudoUser()]) {
             const steps = program.ofType(REMOTE);
             assert.equal(new Set(steps.map(({ inputs }) => inputs["create"])).size, 1);
             for (const { inputs, name } of steps) assert.ok(readInput(plain(inputs["stdin"])), name);
@@ -57,7 +64,7 @@ describe("steps", () => {
     });
 
     it("are the same for a non-root user with passwordless sudo", async () => {
-        const [root, admin] = [await usual(), await forAdmin()];
+        const [root, admin] = [await defaultCluster(), await withSudoUser()];
         for (const { name, inputs } of admin.program.ofType(REMOTE)) {
             assert.equal(inputs["create"], remoteCommand("admin"));
             // This step differs because it records the login user.
@@ -73,31 +80,31 @@ describe("steps", () => {
         ["a step of which only the beginning came", "\nquorate:answer\nsha256:", /earlier version of quorate/],
     ] as const) {
         it(`have no result after ${what}`, async () => {
-            const asked = await askedAfter({ stdout });
-            await assert.rejects(settled(asked), message);
+            const result = await resultAfter({ stdout });
+            await assert.rejects(settled(result), message);
         });
     }
 
     it("have an empty result if they were skipped", async () => {
-        assert.equal(await settled(await askedAfter({ stdout: undefined })), "");
+        assert.equal(await settled(await resultAfter({ stdout: undefined })), "");
     });
 });
 
 /** Returns a step's parsed result, given its host's output. */
-async function askedAfter(said: object): Promise<pulumi.Output<string>> {
+async function resultAfter(outputs: object): Promise<pulumi.Output<string>> {
     const config = configWith();
-    let asked: pulumi.Output<string> | undefined;
+    let result: pulumi.Output<string> | undefined;
     await RecordedProgram.of(
         (options) => {
             const [host] = hostsWithRole(config, "control-plane");
             assert.ok(host);
             const script = () => ({ step: "test", body: "true" });
-            asked = answer(
+            result = answer(
                 hostCommand("cp1-test", { host, access: { cluster: config.name, ssh: config.ssh }, script }, options),
             );
         },
-        { outputs: { "cp1-test": said } },
+        { outputs: { "cp1-test": outputs } },
     );
-    assert.ok(asked);
-    return asked;
+    assert.ok(result);
+    return result;
 }

@@ -3,20 +3,20 @@ import type { Resource } from "@pulumi/pulumi";
 import type { ClusterConfigInput } from "../../../model/clusterConfig";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { configWith, hostInput, onControlPlanes } from "../../unit/model/sampleConfig";
-import { FOUNDING, RECORDED, REMOTE, record, settledCluster, usual } from "./support/recordedCluster";
+import { FOUNDING, RECORDED, REMOTE, record, joinedCluster, defaultCluster } from "./support/recordedCluster";
 import { type RecordedProgram, settled } from "./support/recordedProgram";
 
 describe("the order of a cluster's creation", () => {
     let program: RecordedProgram;
     before(async () => {
-        ({ program } = await usual());
+        ({ program } = await defaultCluster());
     });
-    const inTurn = (...names: readonly string[]) => {
+    const assertSequential = (...names: readonly string[]) => {
         for (const [index, name] of names.slice(1).entries()) {
             assert.ok(program.inTurn(names[index] ?? "", name), `${name} did not wait for ${names[index]}`);
         }
     };
-    const together = (...names: readonly string[]) => {
+    const assertConcurrent = (...names: readonly string[]) => {
         for (const left of names) {
             for (const right of names)
                 if (left !== right) assert.ok(!program.inTurn(left, right), `${right} waited for ${left}`);
@@ -25,51 +25,51 @@ describe("the order of a cluster's creation", () => {
 
     it("runs every host's preflight checks first, concurrently", () => {
         const hosts = ["lb1", "lb2", "cp1", "cp2", "cp3", "w1", "w2", "w3"];
-        together(...hosts.map((name) => `${name}-accept`));
+        assertConcurrent(...hosts.map((name) => `${name}-accept`));
         const steps = program.ofType(REMOTE).filter(({ name }) => !name.endsWith("-accept"));
         for (const host of hosts) {
             const first = `${host}-accept`;
             const own = steps.filter(({ name }) => name.startsWith(`${host}-`));
             assert.ok(own.length > 0);
-            for (const { name } of own) inTurn(first, name);
+            for (const { name } of own) assertSequential(first, name);
         }
     });
 
     it("prepares all hosts at the same time", () => {
-        together(...["lb1", "lb2", "cp1", "cp2", "cp3", "w1", "w2", "w3"].map((name) => `${name}-prepare`));
+        assertConcurrent(...["lb1", "lb2", "cp1", "cp2", "cp3", "w1", "w2", "w3"].map((name) => `${name}-prepare`));
     });
 
     it("prepares each node before it installs the container runtime", () => {
-        for (const name of ["cp1", "w3"]) inTurn(`${name}-prepare`, `${name}-runtime`);
+        for (const name of ["cp1", "w3"]) assertSequential(`${name}-prepare`, `${name}-runtime`);
     });
 
     it("sets up load balancers one at a time", () => {
-        inTurn("lb1-prepare", "lb1-load-balancer", "lb2-load-balancer");
+        assertSequential("lb1-prepare", "lb1-load-balancer", "lb2-load-balancer");
     });
 
     it("creates the identity first, and bootstraps all members with it concurrently", () => {
-        inTurn("cp1-runtime", "sample-control-plane-pki", "cp2-identity", "cp2-found");
-        inTurn("cp2-runtime", "cp2-identity");
-        together("cp1-found", "cp2-found", "cp3-found");
+        assertSequential("cp1-runtime", "sample-control-plane-pki", "cp2-identity", "cp2-found");
+        assertSequential("cp2-runtime", "cp2-identity");
+        assertConcurrent("cp1-found", "cp2-found", "cp3-found");
     });
 
     it("changes one member at a time", () => {
-        inTurn("cp1-found", "cp1-member", "cp2-member", "cp3-member");
-        inTurn("cp3-found", "cp3-member");
+        assertSequential("cp1-found", "cp1-member", "cp2-member", "cp3-member");
+        assertSequential("cp3-found", "cp3-member");
     });
 
     it("creates the cluster's objects once, after the members and load balancers are ready", () => {
         for (const name of ["cp1-found", "cp2-found", "cp3-found", "lb1-load-balancer", "lb2-load-balancer"]) {
-            inTurn(name, "sample-control-plane-initialise");
+            assertSequential(name, "sample-control-plane-initialise");
         }
     });
 
     it("joins all workers concurrently, once the control plane is up", () => {
         for (const name of ["w1", "w2", "w3"]) {
-            inTurn("sample-control-plane-initialise", "sample-join-token", `${name}-joined`);
-            inTurn(`${name}-joined`, "sample-withdraw-tokens");
+            assertSequential("sample-control-plane-initialise", "sample-join-token", `${name}-joined`);
+            assertSequential(`${name}-joined`, "sample-withdraw-tokens");
         }
-        together("w1-joined", "w2-joined", "w3-joined");
+        assertConcurrent("w1-joined", "w2-joined", "w3-joined");
     });
 
     it("deletes the tokens once the cluster is bootstrapped, even if no worker joins", async () => {
@@ -80,9 +80,9 @@ describe("the order of a cluster's creation", () => {
     });
 
     it("finishes with labels and a verification of the cluster", () => {
-        inTurn("w3-joined", "sample-nodes", "sample-verify");
-        inTurn("cp3-finalize", "sample-nodes");
-        inTurn("sample-control-plane-initialise", "sample-network-addons", "sample-verify");
+        assertSequential("w3-joined", "sample-nodes", "sample-verify");
+        assertSequential("cp3-finalize", "sample-nodes");
+        assertSequential("sample-control-plane-initialise", "sample-network-addons", "sample-verify");
     });
 });
 
@@ -205,17 +205,17 @@ describe("the order in which nodes get node-local load balancers", () => {
 
     it("registers each one's removal before its creation, and none if they are disabled", async () => {
         const { program } = await record(local, { joining: [], recorded: RECORDED });
-        const ends = ["cp1", "cp2", "cp3", "w1", "w2", "w3"].map((name) => `${name}-local-balancer-end`);
-        for (const [index, name] of ends.entries()) {
+        const lastSteps = ["cp1", "cp2", "cp3", "w1", "w2", "w3"].map((name) => `${name}-local-balancer-end`);
+        for (const [index, name] of lastSteps.entries()) {
             const { inputs, options, dependsOn } = program.get(name);
             assert.deepEqual([typeof inputs["create"], typeof inputs["delete"]], ["undefined", "string"]);
-            assert.deepEqual(dependsOn, ends.slice(0, index).slice(-1), "they do not end one after the other");
+            assert.deepEqual(dependsOn, lastSteps.slice(0, index).slice(-1), "they do not end one after the other");
             const { urn } = options.deletedWith as Resource;
             assert.match(await settled(urn), new RegExp(`::${name.split("-")[0]}-departure$`));
         }
-        assert.deepEqual(program.get("sample-proxy-server-end").dependsOn, ends, "kube-proxy is not told first");
+        assert.deepEqual(program.get("sample-proxy-server-end").dependsOn, lastSteps, "kube-proxy is not told first");
         assert.ok(program.inTurn("sample-proxy-server-end", "w1-local-balancer"));
-        const without = await settledCluster();
+        const without = await joinedCluster();
         assert.deepEqual(
             [...without.program.resources.keys()].filter((name) => /balancer-end|-server/.test(name)),
             [],

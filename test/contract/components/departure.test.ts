@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import type * as pulumi from "@pulumi/pulumi";
-import { FOUNDING, LOCAL, record, usual } from "./support/recordedCluster";
+import { FOUNDING, LOCAL, record, defaultCluster } from "./support/recordedCluster";
 import { type RecordedProgram, plain, settled } from "./support/recordedProgram";
 
 describe("the removal of hosts", () => {
-    const departure = (program: RecordedProgram, host: string) => program.get(`${host}-departure`);
+    const removalOf = (program: RecordedProgram, host: string) => program.get(`${host}-departure`);
 
     /** Everything that a removal depends on. Deletions run in the reverse order. */
     const waitsFor = (program: RecordedProgram, name: string): readonly string[] => {
@@ -21,9 +21,9 @@ describe("the removal of hosts", () => {
     };
 
     it("is one request for each host, which runs locally and only on deletion", async () => {
-        const { program } = await usual();
+        const { program } = await defaultCluster();
         for (const host of ["lb1", "cp1", "w3"]) {
-            const { type, inputs } = departure(program, host);
+            const { type, inputs } = removalOf(program, host);
             assert.equal(type, LOCAL);
             assert.equal(inputs["delete"], `node -e "require('quorate/leave')"`);
             assert.equal(inputs["create"], undefined);
@@ -35,7 +35,7 @@ describe("the removal of hosts", () => {
     });
 
     it("removes control planes one at a time", async () => {
-        const { program } = await usual();
+        const { program } = await defaultCluster();
         chained(program, ["cp1", "cp2", "cp3"]);
     });
 
@@ -49,31 +49,31 @@ describe("the removal of hosts", () => {
     });
 
     it("removes control planes one at a time if one between them stays", async () => {
-        const { program } = await usual();
-        assert.ok(departure(program, "cp3").dependsOn.includes("cp1-departure"));
+        const { program } = await defaultCluster();
+        assert.ok(removalOf(program, "cp3").dependsOn.includes("cp1-departure"));
     });
 
     it("runs in parallel for workers", async () => {
-        const { program } = await usual();
-        for (const host of ["w1", "w2", "w3"]) assert.deepEqual(departure(program, host).dependsOn, [`${host}-accept`]);
+        const { program } = await defaultCluster();
+        for (const host of ["w1", "w2", "w3"]) assert.deepEqual(removalOf(program, host).dependsOn, [`${host}-accept`]);
     });
 
     it("depends on its host's preflight checks, so a refused host is never reset", async () => {
-        const { program } = await usual();
+        const { program } = await defaultCluster();
         for (const host of ["lb1", "lb2", "cp1", "cp2", "cp3", "w1", "w2", "w3"]) {
-            assert.ok(departure(program, host).dependsOn.includes(`${host}-accept`), host);
+            assert.ok(removalOf(program, host).dependsOn.includes(`${host}-accept`), host);
             assert.ok(program.inTurn(`${host}-accept`, `${host}-departure`), host);
         }
     });
 
     it("of the whole cluster depends on no host, so that it exists even if one is refused", async () => {
-        const { program } = await usual();
+        const { program } = await defaultCluster();
         assert.deepEqual(program.get("sample-departure").dependsOn, []);
         assert.ok(!program.inTurn("w1-accept", "sample-departure"));
     });
 
     it("names the cluster ID in its hosts' ownership markers", async () => {
-        const { program } = await usual();
+        const { program } = await defaultCluster();
         for (const name of ["lb1-departure", "w3-departure", "sample-departure"]) {
             const request = JSON.parse(plain<string>(program.get(name).inputs["stdin"])) as { cluster: object };
             assert.deepEqual(request.cluster, { name: "sample", foundingId: FOUNDING });
@@ -81,13 +81,16 @@ describe("the removal of hosts", () => {
     });
 
     it("is a single request for all hosts when the whole cluster is destroyed", async () => {
-        const { program } = await usual();
-        const whole = program.get("sample-departure");
-        const request = JSON.parse(plain<string>(whole.inputs["stdin"])) as { purpose: string; hosts: object[] };
+        const { program } = await defaultCluster();
+        const clusterRemoval = program.get("sample-departure");
+        const request = JSON.parse(plain<string>(clusterRemoval.inputs["stdin"])) as {
+            purpose: string;
+            hosts: object[];
+        };
         assert.equal(request.purpose, "destroy");
         assert.equal(request.hosts.length, 8);
         for (const host of ["lb1", "cp2", "w3"]) {
-            const { deletedWith } = departure(program, host).options;
+            const { deletedWith } = removalOf(program, host).options;
             assert.ok(deletedWith, host);
             assert.match(await settled((deletedWith as pulumi.Resource).urn), /::sample-departure$/);
         }

@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import type { HaCluster } from "../../../components/cluster/haCluster";
 import { parseInventory } from "../../../model/inventory";
-import { KUBECONFIG, LOCAL, REMOTE, SECRETS, commands, record, usual } from "./support/recordedCluster";
+import { KUBECONFIG, LOCAL, REMOTE, SECRETS, commands, record, defaultCluster } from "./support/recordedCluster";
 import { type RecordedProgram, awaited, settled } from "./support/recordedProgram";
 
 describe("the resources of a cluster", () => {
     let program: RecordedProgram;
     let cluster: HaCluster;
     before(async () => {
-        ({ program, cluster } = await usual());
+        ({ program, cluster } = await defaultCluster());
     });
 
     it("number only a few for each host, plus some for the cluster", () => {

@@ -9,9 +9,9 @@ describe("load balancers with Pound", () => {
     });
 
     it("get certificates that the first control plane signs, as a secret", () => {
-        const made = program.get("sample-control-plane-balancer-certificates");
-        assert.ok(made.options.additionalSecretOutputs?.includes("stdout"));
-        assert.equal(made.inputs["logging"], "none");
+        const signingStep = program.get("sample-control-plane-balancer-certificates");
+        assert.ok(signingStep.options.additionalSecretOutputs?.includes("stdout"));
+        assert.equal(signingStep.inputs["logging"], "none");
         for (const name of ["lb1", "lb2"]) {
             assert.ok(isSecret(program.get(`${name}-load-balancer-certificates`).inputs["stdin"]));
         }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { ClusterConfigInput } from "../../../model/clusterConfig";
 import { parseLeaveRequest } from "../../../model/leaveRequest";
 import { OTHER_HOST_KEY } from "../../unit/model/sampleConfig";
-import { RECORDED, record, settledCluster } from "./support/recordedCluster";
+import { RECORDED, record, joinedCluster } from "./support/recordedCluster";
 import { type RecordedProgram, plain } from "./support/recordedProgram";
 
 const REPLACE = "sample-replace";
@@ -40,7 +40,7 @@ describe("the step that removes replaced machines", () => {
     });
 
     it("shows no change in the preview after a replacement", async () => {
-        const { program } = await settledCluster();
+        const { program } = await joinedCluster();
         assert.deepEqual(program.get(REPLACE).options.ignoreChanges, ["stdin"]);
     });
 });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { ClusterConfigInput } from "../../../model/clusterConfig";
 import { parseLeaveRequest } from "../../../model/leaveRequest";
 import { hostInput } from "../../unit/model/sampleConfig";
-import { LOCAL, RECORDED, SECRETS, record, settledCluster, usual } from "./support/recordedCluster";
+import { LOCAL, RECORDED, SECRETS, record, joinedCluster, defaultCluster } from "./support/recordedCluster";
 import { type RecordedProgram, isSecret, plain, publicText, settled } from "./support/recordedProgram";
 
 const TURN = "sample-turn";
@@ -15,7 +15,7 @@ describe("the guard step of pulumi up", () => {
     const stdin = (program: RecordedProgram) => plain<string>(program.get(TURN).inputs["stdin"]);
 
     it("runs quorate locally, and shows no secret", async () => {
-        const { program } = await usual();
+        const { program } = await defaultCluster();
         const { type, inputs } = program.get(TURN);
         assert.equal(type, LOCAL);
         assert.equal(inputs["create"], program.get("lb1-departure").inputs["delete"]);
@@ -25,7 +25,7 @@ describe("the guard step of pulumi up", () => {
     });
 
     it("names the control planes that can report maintenance, and the configured load balancers", async () => {
-        const request = parseLeaveRequest(stdin((await usual()).program));
+        const request = parseLeaveRequest(stdin((await defaultCluster()).program));
         assert.ok(request.purpose === "change");
         assert.deepEqual(
             request.controlPlanes.map(({ name }) => name),
@@ -35,7 +35,7 @@ describe("the guard step of pulumi up", () => {
     });
 
     it("runs before every step on active load balancers and control planes, and blocks no worker", async () => {
-        const { program } = await settledCluster();
+        const { program } = await joinedCluster();
         for (const host of ["lb1", "lb2", "cp1", "cp2", "cp3"])
             assert.ok(program.inTurn(TURN, `${host}-prepare`), host);
         // Checks dependencies, not timing: a step without dependencies may still start late.
@@ -45,7 +45,7 @@ describe("the guard step of pulumi up", () => {
     });
 
     it("blocks no step while there is no cluster", async () => {
-        const { program } = await usual();
+        const { program } = await defaultCluster();
         for (const { name, dependsOn } of program.resources.values()) assert.ok(!dependsOn.includes(TURN), name);
     });
 
@@ -55,7 +55,7 @@ describe("the guard step of pulumi up", () => {
     });
 
     it("drains each API server right before its step, and again after an up that has not finished", async () => {
-        const { program } = await settledCluster();
+        const { program } = await joinedCluster();
         const order = [
             "lb2-load-balancer",
             ...["cp1", "cp2", "cp3"].flatMap((host) => [`${host}-api-drain`, `${host}-member`]),
@@ -74,11 +74,11 @@ describe("the guard step of pulumi up", () => {
 
     describe("runs again", () => {
         let turn: string | undefined;
-        let asked: string;
+        let request: string;
         before(async () => {
-            const { program, cluster } = await settledCluster();
+            const { program, cluster } = await joinedCluster();
             turn = (await settled(cluster.inventory)).turn;
-            asked = stdin(program);
+            request = stdin(program);
         });
         const after = async (change?: (input: ClusterConfigInput) => void) => {
             const { program } = await record(change, { joining: [], recorded: { ...RECORDED, turn } });
@@ -92,17 +92,17 @@ describe("the guard step of pulumi up", () => {
                 (input) => (input.kubelet = { allowCgroupV1: true }),
                 (input) => input.hosts.push(hostInput("load-balancer", "lb3", 13)),
             ];
-            for (const change of changes) assert.notEqual(await after(change), asked, String(change));
+            for (const change of changes) assert.notEqual(await after(change), request, String(change));
         });
 
         it("with unchanged settings, after an unfinished up", async () => {
             const { program } = await record(undefined, { joining: [], recorded: RECORDED });
-            assert.notEqual(stdin(program), asked);
+            assert.notEqual(stdin(program), request);
         });
 
         it("never while those hosts have nothing to change", async () => {
-            assert.equal(await after(), asked);
-            assert.equal(await after((input) => input.hosts.push(hostInput("worker", "w4", 34))), asked);
+            assert.equal(await after(), request);
+            assert.equal(await after((input) => input.hosts.push(hostInput("worker", "w4", 34))), request);
         });
     });
 });

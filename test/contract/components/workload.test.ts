@@ -111,14 +111,14 @@ async function providers(build: Build): Promise<ReadonlyMap<string, string>> {
             return { id: `${args.name}-id`, state: args.inputs as object };
         },
     });
-    const made: pulumi.Resource[] = [];
+    const created: pulumi.Resource[] = [];
     const record: pulumi.ResourceTransformation = ({ resource }) => {
-        made.push(resource);
+        created.push(resource);
         return undefined;
     };
     const provider = new kubernetes.Provider("cluster", { kubeconfig: "{}" });
     build({ provider, transformations: [record] });
-    await Promise.all(made.map(({ urn }) => settled(urn)));
+    await Promise.all(created.map(({ urn }) => settled(urn)));
     return found;
 }
 

@@ -84,13 +84,13 @@ function seriesOf(report) {
 
 describe("the metrics and alerting rules, with promtool", function () {
     this.timeout(300_000);
-    let program, folder;
+    let program, directory;
     before(async function () {
         if (missingForLab() !== undefined) this.skip();
         program = await promtool();
-        folder = mkdtempSync(path.join(os.tmpdir(), "quorate-alerts-"));
+        directory = mkdtempSync(path.join(os.tmpdir(), "quorate-alerts-"));
     });
-    after(() => folder && rmSync(folder, { recursive: true }));
+    after(() => directory && rmSync(directory, { recursive: true }));
 
     function succeeds(words, input = "") {
         const { status, stdout, stderr } = spawnSync(program[0], [...program.slice(1), ...words], { input });
@@ -116,10 +116,10 @@ describe("the metrics and alerting rules, with promtool", function () {
             };
             const tests = [{ interval: "1m", input_series: seriesOf(report), promql_expr_test: [query] }];
             writeFileSync(
-                path.join(folder, "test.yaml"),
+                path.join(directory, "test.yaml"),
                 stringify({ rule_files: [RULES], evaluation_interval: report?.minutes ? "1h" : "1m", tests }),
             );
-            succeeds(["test", "rules", path.join(folder, "test.yaml")]);
+            succeeds(["test", "rules", path.join(directory, "test.yaml")]);
         });
     }
 });

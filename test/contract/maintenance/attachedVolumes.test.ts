@@ -45,6 +45,6 @@ describe("volumes that a drained node waits for", () => {
 
     it("are empty, without an API query, if no evicted pod had a volume", async () => {
         assert.deepEqual(await (await open()).volumesAttached("w1", []), []);
-        assert.deepEqual(server?.asked, []);
+        assert.deepEqual(server?.requests, []);
     });
 });

@@ -16,7 +16,7 @@ import { REBOOT_W1 } from "../../unit/maintenance/actions/reboot/sampleRebootOpt
 import { simCluster } from "../../unit/maintenance/cli/simExecution";
 import { random } from "../../unit/maintenance/engine/simulation/random";
 import { simPorts } from "../../unit/maintenance/engine/simulation/simPorts";
-import { quietWorld } from "../../unit/maintenance/engine/simulation/world";
+import { idleWorld } from "../../unit/maintenance/engine/simulation/world";
 import { isReady } from "../../unit/maintenance/engine/simulation/worldRules";
 import { list, refusal, startRebootApi } from "./rebootApi";
 
@@ -36,7 +36,7 @@ const OPTIONS = {
  * while quorate waits. All objects are in the namespace `shop`.
  */
 export class ClusterInUse {
-    world = quietWorld(sampleInventory());
+    world = idleWorld(sampleInventory());
     pods = [];
     /** Each with `name`, `selects(pod)`, `maxUnavailable` and optionally `disruptedPods`. */
     budgets = [];
@@ -61,7 +61,7 @@ export class ClusterInUse {
 
     async start() {
         this.folder = mkdtempSync(join(tmpdir(), "quorate-in-use-"));
-        this.server = await startRebootApi((asked) => this.answer(asked));
+        this.server = await startRebootApi((request) => this.answer(request));
         const { api } = this.server;
         this.ports = {
             ...simPorts(this.world, random(1), () => undefined),

@@ -1,7 +1,7 @@
 import { openServiceReadings } from "../../../maintenance/adapters/kubernetes/serviceReadings";
 import { EXCLUSION_LABEL } from "../../../model/drainLabel";
 import { sampleInventory } from "../../fakes/sampleCluster";
-import { quietWorld } from "../../unit/maintenance/engine/simulation/world";
+import { idleWorld } from "../../unit/maintenance/engine/simulation/world";
 import { ClusterInUse, WORKERS } from "./clusterInUse";
 
 export const NODE_PORT = 30080;
@@ -67,7 +67,7 @@ class ClusterWithService extends ClusterInUse {
 
 /** HAProxy sends to the Service's NodePort on every worker. */
 export class ClusterBehindNodePort extends ClusterWithService {
-    world = quietWorld(inventoryWithNodePort());
+    world = idleWorld(inventoryWithNodePort());
     hasService = true;
     /** Nodes that the load balancers cannot reach. */
     firewalled = [];

@@ -36,34 +36,34 @@ const SHELLS = {
 
 for (const shell of ["bash", "zsh", "fish"] as const) {
     describe(`completions for ${shell}`, () => {
-        let folder: string;
+        let directory: string;
         before(async function () {
             this.timeout(10 * 60_000);
             await ensurePrograms([shell], new Progress()).catch((error: unknown) =>
                 console.log(`    skipped: ${String(error)}`),
             );
             if (spawnSync(shell, ["-c", "true"]).status !== 0) this.skip();
-            folder = mkdtempSync(join(tmpdir(), "quorate completions "));
-            writeFileSync(join(folder, "script"), completions(shell, quorate));
-            writeFileSync(join(folder, "an outputs file"), "");
-            writeFileSync(join(folder, "other.yaml"), CLUSTER_FILE);
+            directory = mkdtempSync(join(tmpdir(), "quorate completions "));
+            writeFileSync(join(directory, "script"), completions(shell, quorate));
+            writeFileSync(join(directory, "an outputs file"), "");
+            writeFileSync(join(directory, "other.yaml"), CLUSTER_FILE);
             writeFileSync(
-                join(folder, "quorate"),
+                join(directory, "quorate"),
                 `#!/usr/bin/env node\n${await buildScript()}`.replace(/\n#!.*/, ""),
                 { mode: 0o755 },
             );
         });
-        after(() => folder && rmSync(folder, { recursive: true }));
+        after(() => directory && rmSync(directory, { recursive: true }));
 
         function offered(line: string): string[] {
             const { stdout, stderr } = spawnSync(shell, ["-c", SHELLS[shell](line)], {
-                cwd: folder,
+                cwd: directory,
                 encoding: "utf8",
                 env: {
                     ...process.env,
-                    HOME: folder,
-                    PATH: `${folder}:${process.env.PATH}`,
-                    COMPLETIONS: join(folder, "script"),
+                    HOME: directory,
+                    PATH: `${directory}:${process.env.PATH}`,
+                    COMPLETIONS: join(directory, "script"),
                 },
             });
             assert.equal(stderr, "");

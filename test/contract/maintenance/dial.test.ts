@@ -4,12 +4,12 @@ import { Agent, createServer, get } from "node:https";
 import { text } from "node:stream/consumers";
 import { dialDirectly, useDial } from "../../../maintenance/adapters/kubernetes/dial";
 import { Duration } from "../../../model/duration";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 
 describe("an HTTPS agent with a custom dial function", () => {
     let server;
     before(async () => {
-        const identity = testAuthority().issue("127.0.0.1", new Date(Date.now() + 3_600_000));
+        const identity = testCa().issue("127.0.0.1", new Date(Date.now() + 3_600_000));
         server = createServer(identity, (_, response) => response.end("ok"));
         await once(server.listen(0, "127.0.0.1"), "listening");
     });

@@ -5,7 +5,7 @@ import { closedIngress, ingressCheck } from "../../../maintenance/adapters/proof
 import { balancerServers } from "../../../maintenance/checks/balancerServers";
 import { unservedBackends } from "../../../maintenance/endpoints/unserved";
 import { LOCAL_SHELL } from "../../unit/maintenance/adapters/proofs/ingressProxies";
-import { quietWorld } from "../../unit/maintenance/engine/simulation/world";
+import { idleWorld } from "../../unit/maintenance/engine/simulation/world";
 import { ClusterBehindNodePort, inventoryWithNodePort } from "./clusterWithTraffic";
 
 describe("ingress servers of an existing cluster that are down before a run", function () {
@@ -15,7 +15,7 @@ describe("ingress servers of an existing cluster that are down before a run", fu
     /** A DaemonSet serves the backend on these workers. */
     async function serving(workers, listed = ["w1", "w2", "w3"]) {
         const inventory = { ...inventoryWithNodePort(), installer: "kubeadm" };
-        cluster = Object.assign(new ClusterBehindNodePort(), { world: quietWorld(inventory) });
+        cluster = Object.assign(new ClusterBehindNodePort(), { world: idleWorld(inventory) });
         for (const backend of inventory.loadBalancers.flatMap(({ backends }) => backends))
             if (backend.purpose === "ingress")
                 backend.servers = backend.servers.filter(({ name }) => listed.includes(name));

@@ -49,7 +49,7 @@ describe("quorate export and import", function () {
     let parent: string;
     let from: ObjectApi;
     let to: ObjectApi;
-    const folder = () => path.join(parent, "objects");
+    const directory = () => path.join(parent, "objects");
     beforeEach(async () => {
         parent = mkdtempSync(path.join(tmpdir(), "quorate-objects-"));
         [from, to] = await Promise.all([ObjectApi.start(), ObjectApi.start()]);
@@ -64,16 +64,16 @@ describe("quorate export and import", function () {
 
     async function exported(options: Partial<ExportOptions> = {}) {
         const { io, printed } = fakeIo();
-        const code = await exportCluster(from.api, folder(), { ...OPTIONS, secrets: false, ...options }, io);
+        const code = await exportCluster(from.api, directory(), { ...OPTIONS, secrets: false, ...options }, io);
         return { code, ...printed() };
     }
     async function imported(options: Partial<ImportOptions> = {}) {
         const { io, printed } = fakeIo();
         const chosen = { ...OPTIONS, dryRun: false, forceConflicts: false, ...options };
-        return { code: await importInto(to.api, await readObjects(folder()), chosen, io), ...printed() };
+        return { code: await importInto(to.api, await readObjects(directory()), chosen, io), ...printed() };
     }
     const files = () =>
-        readdirSync(folder(), { recursive: true, encoding: "utf8" })
+        readdirSync(directory(), { recursive: true, encoding: "utf8" })
             .filter((name) => /\/.*\/.*\.yaml$/.test(name))
             .sort();
     const choices = ({ objects }: ObjectApi) => [...objects].sort().map(([, object]) => declared(object));
@@ -106,16 +106,16 @@ describe("quorate export and import", function () {
         const { out, err } = await exported();
         assert.match(out, /secrets +would be written unencrypted/);
         assert.equal(err.includes("unencrypted"), false);
-        assert.equal(existsSync(path.join(folder(), "shop/secrets")), false);
+        assert.equal(existsSync(path.join(directory(), "shop/secrets")), false);
     });
 
     it("export one namespace, or the objects with a label together with their namespace", async () => {
         await exported({ namespace: ["other"] });
         assert.deepEqual(files(), ["other/configmaps/settings.yaml", "other/namespaces/other.yaml"]);
-        rmSync(folder(), { recursive: true });
+        rmSync(directory(), { recursive: true });
         await exported({ selector: "app=web" });
         assert.deepEqual(files(), ["shop/configmaps/settings.yaml", "shop/namespaces/shop.yaml"]);
-        rmSync(folder(), { recursive: true });
+        rmSync(directory(), { recursive: true });
         await assert.rejects(exported({ namespace: ["shpo"] }), /--namespace shpo: the cluster has no such namespace/);
     });
 
@@ -159,7 +159,7 @@ describe("quorate export and import", function () {
         await exported();
         from.silent.add("metrics.example.org/v1");
         await assert.rejects(exported(), /cannot list metrics\.example\.org\/v1: .*the earlier export was kept/);
-        rmSync(folder(), { recursive: true });
+        rmSync(directory(), { recursive: true });
         const { code, out } = await exported();
         assert.equal(code, EXIT.unhealthy);
         assert.match(out, /NOT READ metrics\.example\.org\/v1: /);
@@ -210,7 +210,7 @@ describe("quorate export and import", function () {
         await exported({ namespace: ["other"] });
         const spec = { containers: [], ephemeralContainers: [{ name: "debugger" }] };
         const pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "web", namespace: "other" }, spec };
-        writeFileSync(path.join(folder(), "pod.json"), JSON.stringify(pod));
+        writeFileSync(path.join(directory(), "pod.json"), JSON.stringify(pod));
         assert.match((await imported()).out, /DIFFERS Pod other\/web: .* \.spec\.ephemeralContainers/);
         assert.deepEqual(to.objects.get("/api/v1/namespaces/other/pods/web")?.["spec"], { containers: [] });
     });
@@ -219,7 +219,7 @@ describe("quorate export and import", function () {
         const web = from.objects.get("/apis/apps/v1/namespaces/shop/deployments/web")!;
         const managedFields = [{ manager: "helm" }, { manager: "kube-controller-manager", subresource: "scale" }];
         Object.assign(web.metadata, { managedFields });
-        const text = () => readFileSync(path.join(folder(), "shop/deployments.apps/web.yaml"), "utf8");
+        const text = () => readFileSync(path.join(directory(), "shop/deployments.apps/web.yaml"), "utf8");
         await exported();
         assert.match(text(), /replicas: 2/);
         const autoscaler = { apiVersion: "autoscaling/v1", kind: "HorizontalPodAutoscaler" };
@@ -239,7 +239,7 @@ describe("quorate export and import", function () {
 
     it("replace an export that was checked out with CRLF, but not one of a newer format", async () => {
         await exported();
-        const marker = path.join(folder(), "quorate-export.yaml");
+        const marker = path.join(directory(), "quorate-export.yaml");
         writeFileSync(marker, "secrets: false\r\n");
         assert.equal((await exported()).code, EXIT.ok);
         writeFileSync(marker, "formatVersion: 2\nsecrets: false\n");
@@ -265,7 +265,7 @@ describe("quorate export and import", function () {
 
     it("write the same text for the same objects", async () => {
         await exported();
-        const texts = () => files().map((name) => readFileSync(path.join(folder(), name), "utf8"));
+        const texts = () => files().map((name) => readFileSync(path.join(directory(), name), "utf8"));
         const before = texts();
         await exported();
         assert.deepEqual(texts(), before);

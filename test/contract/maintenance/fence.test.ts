@@ -4,7 +4,7 @@ import { openRunLease } from "../../../maintenance/adapters/kubernetes/runRecord
 import { LockLostError } from "../../../maintenance/base/lockErrors";
 import { RunLock } from "../../../maintenance/engine/lock/runLock";
 import { fakeClock } from "../../fakes/fakeClock";
-import { list, refusal, startRebootApi, type Answer, type Asked, type RebootApi } from "./rebootApi";
+import { list, refusal, startRebootApi, type FakeResponse, type ReceivedRequest, type RebootApi } from "./rebootApi";
 
 const LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
 const MINUTE = 60_000;
@@ -16,13 +16,13 @@ describe("the lock check on Kubernetes API writes", () => {
     /** Called before each response about the node. */
     let onNode: () => void;
 
-    const answer = ({ method, path, body }: Asked): Answer => {
+    const respond = ({ method, path, body }: ReceivedRequest): FakeResponse => {
         if (path.startsWith(LEASES)) {
             if (method === "GET") return lease === undefined ? refusal(404, "not found") : { body: lease };
             const { metadata, spec } = body as unknown as NonNullable<typeof lease>;
             if (lease !== undefined && metadata.resourceVersion !== lease.metadata.resourceVersion)
                 return refusal(409, "the object has been modified");
-            lease = { metadata: { resourceVersion: String(server.asked.length) }, spec };
+            lease = { metadata: { resourceVersion: String(server.requests.length) }, spec };
             return { body: lease };
         }
         if (path !== "/api/v1/nodes/w1") return list();
@@ -33,7 +33,7 @@ describe("the lock check on Kubernetes API writes", () => {
 
     beforeEach(async () => {
         lease = undefined;
-        server = await startRebootApi(answer);
+        server = await startRebootApi(respond);
     });
     afterEach(() => server.close());
 
@@ -45,15 +45,15 @@ describe("the lock check on Kubernetes API writes", () => {
             isAlive: () => true,
             hasEnded: () => false,
         });
-        let asked = 0;
+        let requests = 0;
         onNode = () => {
             void clock.pause(MINUTE);
-            if (++asked === 4) lease = { metadata: { resourceVersion: "taken" }, spec: { holderIdentity: "" } };
+            if (++requests === 4) lease = { metadata: { resourceVersion: "taken" }, spec: { holderIdentity: "" } };
         };
         const cordon = () => openNodeControl(server.api).cordon("w1", "run-1");
         await assert.rejects(lock.guard(cordon), LockLostError);
-        assert.equal(asked, 4);
-        const renewals = server.asked.filter(({ method, path }) => method === "PUT" && path.startsWith(LEASES));
+        assert.equal(requests, 4);
+        const renewals = server.requests.filter(({ method, path }) => method === "PUT" && path.startsWith(LEASES));
         assert.equal(renewals.length, 4);
     });
 });

@@ -7,7 +7,7 @@ import { systemClock } from "../../../maintenance/base/clock";
 import { Duration } from "../../../model/duration";
 import { startApiServer } from "../../fakes/apiServer";
 import { sampleInventory } from "../../fakes/sampleCluster";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { missingForLab } from "../../runner/steps";
 import { simDrill } from "../../unit/maintenance/actions/drill/simDrill";
 import { runGated } from "../../unit/maintenance/engine/simulation/gatedCluster";
@@ -157,16 +157,16 @@ describe("gates on a Service with two real replicas, of which one has just resta
 describe("gates behind a proxy", function () {
     this.timeout(120_000);
     const EMPTY = { status: "success", data: { resultType: "vector", result: [] } };
-    let authority, server, directory;
+    let ca, server, directory;
     const file = (name, text) => (writeFileSync(join(directory, name), text), join(directory, name));
     const at = (path, keys = {}) => ({
-        prometheus: { url: server.url + path, query: "up", caFile: file("ca", authority.pem), ...keys },
+        prometheus: { url: server.url + path, query: "up", caFile: file("ca", ca.pem), ...keys },
     });
 
     before(async () => {
         directory = mkdtempSync(join(tmpdir(), "quorate-gates-"));
-        authority = testAuthority();
-        server = await startApiServer(authority, {
+        ca = testCa();
+        server = await startApiServer(ca, {
             "/api/v1/query": { body: EMPTY },
             "/partial/api/v1/query": { body: { ...EMPTY, warnings: ["a store is down"] } },
             "/victoria/api/v1/query": { body: { ...EMPTY, isPartial: true } },

@@ -93,13 +93,13 @@ const HOSTS = [
 describe("a hand-written HAProxy", function () {
     this.timeout(180_000);
     let programs: BalancerPrograms;
-    let folder: string;
+    let directory: string;
     let master: ChildProcess;
     let servers: http.Server[];
     let unready: string[];
     let outputs: string[];
     let inventory: ClusterInventory;
-    const file = (name: string) => path.join(folder, name);
+    const file = (name: string) => path.join(directory, name);
 
     /**
      * A fake SSH port on which only lb1 runs commands. Its shell has no socat, and cannot see this machine's keepalived
@@ -197,7 +197,7 @@ describe("a hand-written HAProxy", function () {
         programs = await balancerPrograms();
     });
     beforeEach(async () => {
-        folder = mkdtempSync(path.join(tmpdir(), "hand-written-"));
+        directory = mkdtempSync(path.join(tmpdir(), "hand-written-"));
         [unready, outputs, inventory] = [[], [], undefined!];
         mkdirSync(file("bin"));
         [...TOOLS, "perl"].forEach(install);
@@ -225,7 +225,7 @@ describe("a hand-written HAProxy", function () {
     afterEach(async () => {
         await stop();
         servers.forEach((server) => server.close().closeAllConnections());
-        rmSync(folder, { recursive: true });
+        rmSync(directory, { recursive: true });
     });
 
     it("is discovered without an admin socket, by its servers' addresses, and shows no password", () => {

@@ -8,7 +8,7 @@ const ROOT = join(__dirname, "../../..");
 const HEAVY = ["@kubernetes/client-node", "@pulumi/", "ssh2", "cli-table3", "p-limit"];
 
 /** quorate's own modules that commands load only when they run. */
-const WORK = ["phases", "adapters", "engine"].map((folder) => join(ROOT, "maintenance", folder));
+const WORK = ["phases", "adapters", "engine"].map((directory) => join(ROOT, "maintenance", directory));
 
 /** Every file that a command line loads, in a separate process. Packages' files are relative to node_modules. */
 function loadedFiles(args: readonly string[]): string[] {

@@ -133,7 +133,7 @@ describe("a plan's forecast of user impact", () => {
             add("Deployment/web", TWO);
             cluster.admission = () => answer;
             assert.match(await effects(), expected);
-            const created = cluster.server.asked.filter(
+            const created = cluster.server.requests.filter(
                 ({ method, path }) => method === "POST" && path.endsWith("/pods"),
             );
             assert.deepEqual(

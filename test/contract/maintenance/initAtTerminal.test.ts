@@ -9,31 +9,31 @@ const ROOT = join(__dirname, "../../..");
 
 describe("quorate init at a terminal", function () {
     this.timeout(0);
-    let folder: string;
+    let directory: string;
     before(() => {
-        folder = mkdtempSync(join(tmpdir(), "quorate-terminal-"));
-        writeFileSync(join(folder, "Pulumi.yaml"), "name: shop\nruntime: nodejs\n");
+        directory = mkdtempSync(join(tmpdir(), "quorate-terminal-"));
+        writeFileSync(join(directory, "Pulumi.yaml"), "name: shop\nruntime: nodejs\n");
     });
-    after(() => rmSync(folder, { recursive: true }));
+    after(() => rmSync(directory, { recursive: true }));
 
     it("prompts for any number of answers in order, and prints nothing else", async () => {
         const node = [process.execPath, ...TYPESCRIPT, "maintenance/cli/main.ts"];
-        const words = [...node, "init", "--cwd", folder].join(" ");
-        const terminal = spawn("script", ["--quiet", "--return", "--command", words, "/dev/null"], {
+        const commandLine = [...node, "init", "--cwd", directory].join(" ");
+        const terminal = spawn("script", ["--quiet", "--return", "--command", commandLine, "/dev/null"], {
             cwd: ROOT,
             stdio: ["pipe", "pipe", "ignore"],
         });
-        let said = "";
-        let questions = 0;
+        let output = "";
+        let prompts = 0;
         terminal.stdout.on("data", (piece: Buffer) => {
-            said += piece.toString();
-            if (!said.endsWith(": ")) return;
-            questions += 1;
+            output += piece.toString();
+            if (!output.endsWith(": ")) return;
+            prompts += 1;
             terminal.stdin.write("\n");
         });
         const code = await new Promise((resolve) => terminal.once("close", resolve));
-        assert.equal(code, 2, said);
-        assert.equal(questions, 14, "all nine, then the hosts, the endpoint and the network again");
-        assert.doesNotMatch(said, /Warning/);
+        assert.equal(code, 2, output);
+        assert.equal(prompts, 14, "all nine, then the hosts, the endpoint and the network again");
+        assert.doesNotMatch(output, /Warning/);
     });
 });

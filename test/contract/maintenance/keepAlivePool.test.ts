@@ -8,11 +8,11 @@ import { readBody } from "../../../maintenance/adapters/kubernetes/apiRead";
 import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/kubeconfig";
 import { fenced } from "../../../maintenance/base/fence";
 import { Duration } from "../../../model/duration";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { kubeconfigFor } from "./rebootApi";
 
-const authority = testAuthority();
-const QUESTION = { path: "/api/v1/nodes" };
+const ca = testCa();
+const QUERY = { path: "/api/v1/nodes" };
 const EMPTY = '{"items":[]}';
 
 /** What a server does with a request. */
@@ -22,13 +22,13 @@ describe("connections to the Kubernetes API", () => {
     let servers: Server[];
     let connections: Socket[];
     /** The method of each request, with the index of the server that received it. */
-    let asked: string[];
+    let requests: string[];
     let behaviour: (server: number, request: IncomingMessage, isReused: boolean) => Behaviour;
 
     beforeEach(() => {
         servers = [];
         connections = [];
-        asked = [];
+        requests = [];
         behaviour = () => "answers";
     });
     afterEach(() => {
@@ -41,7 +41,7 @@ describe("connections to the Kubernetes API", () => {
     async function start(count = 1, timeout = Duration.seconds(10)): Promise<ApiCaller> {
         const urls = await Promise.all(Array.from({ length: count }, (_, index) => startServer(index)));
         return openApiCaller(
-            readKubeconfig({ subject: "test", text: kubeconfigFor(urls[0] ?? "", authority.pem) }),
+            readKubeconfig({ subject: "test", text: kubeconfigFor(urls[0] ?? "", ca.pem) }),
             urls,
             timeout,
         );
@@ -49,9 +49,9 @@ describe("connections to the Kubernetes API", () => {
 
     async function startServer(index: number): Promise<string> {
         const seen = new Set<Socket>();
-        const identity = authority.issue("127.0.0.1", new Date(Date.now() + 3_600_000));
+        const identity = ca.issue("127.0.0.1", new Date(Date.now() + 3_600_000));
         const server = createServer(identity, (request, response) => {
-            asked.push(`${request.method} ${index}`);
+            requests.push(`${request.method} ${index}`);
             const does = behaviour(index, request, seen.has(request.socket));
             seen.add(request.socket);
             if (does === "closes") request.socket.destroy();
@@ -68,7 +68,7 @@ describe("connections to the Kubernetes API", () => {
 
     it("are shared by consecutive reads, through any client", async () => {
         const api = await start();
-        await readBody(api, QUESTION);
+        await readBody(api, QUERY);
         await api.call(CoreV1Api, (core, options) => core.listNode({}, options));
         await create(api, { dryRun: "All" });
         assert.equal(connections.length, 1);
@@ -76,46 +76,46 @@ describe("connections to the Kubernetes API", () => {
 
     it("are closed soon after the last response, so that the next poll reaches the current server", async () => {
         const api = await start();
-        await readBody(api, QUESTION);
+        await readBody(api, QUERY);
         await new Promise((resolve) => connections[0]?.once("close", resolve));
-        await readBody(api, QUESTION);
+        await readBody(api, QUERY);
         assert.equal(connections.length, 2);
     });
 
     it("are replaced when the server has closed an idle connection", async () => {
         const api = await start();
         behaviour = (_, __, isReused) => (isReused ? "closes" : "answers");
-        await readBody(api, QUESTION);
-        assert.equal(String(await readBody(api, QUESTION)), EMPTY);
+        await readBody(api, QUERY);
+        assert.equal(String(await readBody(api, QUERY)), EMPTY);
         assert.equal(connections.length, 2);
     });
 
     it("are replaced only after the lock is verified again", async () => {
         const api = await start();
         behaviour = (_, __, isReused) => (isReused ? "closes" : "answers");
-        await readBody(api, QUESTION);
+        await readBody(api, QUERY);
         const lost = new Error("the lock is lost");
-        let looks = 0;
-        const look = () => (++looks === 2 ? Promise.reject(lost) : Promise.resolve());
-        const question = fenced(look, () => readBody(api, QUESTION));
-        await assert.rejects(question, lost);
-        assert.equal(asked.length, 2);
+        let lockChecks = 0;
+        const verifyLock = () => (++lockChecks === 2 ? Promise.reject(lost) : Promise.resolve());
+        const read = fenced(verifyLock, () => readBody(api, QUERY));
+        await assert.rejects(read, lost);
+        assert.equal(requests.length, 2);
     });
 
     it("are not reused for a write, which is not resent if the server closes without a response", async () => {
         const api = await start();
-        await readBody(api, QUESTION);
+        await readBody(api, QUERY);
         behaviour = () => "closes";
         await assert.rejects(create(api), NoAnswerError);
-        assert.deepEqual(asked, ["GET 0", "POST 0"]);
+        assert.deepEqual(requests, ["GET 0", "POST 0"]);
         assert.equal(connections.length, 2);
     });
 
     it("cost a read only one timeout if the server has become unreachable", async () => {
         const api = await start(2, Duration.seconds(1));
-        await readBody(api, QUESTION);
+        await readBody(api, QUERY);
         behaviour = (server) => (server === 0 ? "says nothing" : "answers");
-        assert.equal(String(await readBody(api, QUESTION)), EMPTY);
-        assert.deepEqual(asked, ["GET 0", "GET 0", "GET 1"]);
+        assert.equal(String(await readBody(api, QUERY)), EMPTY);
+        assert.deepEqual(requests, ["GET 0", "GET 0", "GET 1"]);
     });
 });

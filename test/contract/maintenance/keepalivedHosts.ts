@@ -2,7 +2,7 @@ import { type ChildProcess, execFile, execFileSync, spawn } from "node:child_pro
 import { once } from "node:events";
 import { cpSync } from "node:fs";
 import type { ExecResult, Remote } from "../../../maintenance/adapters/ssh/remote";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { BashHost } from "../../unit/steps/bashHost";
 import { debianProgram } from "../steps/balancerPrograms";
 
@@ -53,7 +53,7 @@ export class KeepalivedHosts implements Remote {
     /** @param root the directory with the unpacked Debian packages of keepalived and nginx */
     async start(root: string): Promise<void> {
         const { files } = this;
-        const { cert, key } = testAuthority().issue(VIP, new Date(Date.now() + 3600_000));
+        const { cert, key } = testCa().issue(VIP, new Date(Date.now() + 3600_000));
         cpSync(`${root}/etc/keepalived`, files.at("keepalived"), { recursive: true });
         execFileSync("cp", ["-a", "/etc/alternatives", files.at("/")]);
         for (const [name, text] of Object.entries({ ...FILES, "server.pem": cert + key }))

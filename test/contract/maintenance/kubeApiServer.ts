@@ -9,7 +9,7 @@ import { systemClock } from "../../../maintenance/base/clock";
 import { errorLine } from "../../../maintenance/base/errorLine";
 import { until } from "../../../maintenance/base/until";
 import { Duration } from "../../../model/duration";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { freePort } from "../steps/freePort";
 import { killAndWait } from "../steps/killAndWait";
 import { loopbackKubeconfig } from "./probeCluster";
@@ -38,16 +38,16 @@ export class KubeApiServer {
         programs: { readonly etcd: string; readonly apiServer: string },
         flags: readonly string[] = [ISSUER],
     ): Promise<KubeApiServer> {
-        const folder = mkdtempSync(path.join(tmpdir(), "quorate-api-"));
-        const at = (name: string) => path.join(folder, name);
+        const directory = mkdtempSync(path.join(tmpdir(), "quorate-api-"));
+        const at = (name: string) => path.join(directory, name);
         const [client, peer, port] = await Promise.all([freePort(), freePort(), freePort()]);
-        const authority = testAuthority();
-        const { cert, key } = authority.issue("127.0.0.1", new Date(Date.now() + 86_400_000));
+        const ca = testCa();
+        const { cert, key } = ca.issue("127.0.0.1", new Date(Date.now() + 86_400_000));
         const signing = execFileSync("openssl", ["genrsa", "2048"], { encoding: "utf8", stdio: "pipe" });
         for (const [name, text] of Object.entries({ cert, key, signing, tokens: ADMINISTRATOR }))
             writeFileSync(at(name), text, { mode: 0o600 });
         const kubeconfig = at("kubeconfig");
-        const text = loopbackKubeconfig(`https://127.0.0.1:${port}`, authority);
+        const text = loopbackKubeconfig(`https://127.0.0.1:${port}`, ca);
         writeFileSync(kubeconfig, text, { mode: 0o600 });
         const etcd = `http://127.0.0.1:${client}`;
         const start = (program: string, options: Readonly<Record<string, string>>, more: readonly string[] = []) =>
@@ -85,7 +85,7 @@ export class KubeApiServer {
         children.push(startWith(flags));
         const access = readKubeconfig({ subject: "test", text: readFileSync(kubeconfig, "utf8") });
         const api = openApiCaller(access, [access.server], Duration.seconds(30));
-        const server = new KubeApiServer(api, kubeconfig, folder, children, startWith);
+        const server = new KubeApiServer(api, kubeconfig, directory, children, startWith);
         await server.ready().catch(async (error: unknown) => {
             await server.stop();
             throw error;

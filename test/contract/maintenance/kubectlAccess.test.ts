@@ -14,7 +14,7 @@ import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/kubecon
 import { Duration } from "../../../model/duration";
 import { shellQuote } from "../../../steps/shellQuote";
 import { kubeconfigOf, startApiServer } from "../../fakes/apiServer";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { TYPESCRIPT } from "../../runner/typescript";
 import { freePort } from "../steps/freePort";
 
@@ -22,11 +22,11 @@ const timeout = Duration.seconds(60);
 
 describe("a kubeconfig that works with kubectl", function () {
     this.timeout(300_000);
-    let api, authority, directory;
+    let api, ca, directory;
 
     before(async () => {
-        authority = testAuthority();
-        api = await startApiServer(authority, {
+        ca = testCa();
+        api = await startApiServer(ca, {
             "/readyz": { body: "ok" },
             "/version": { body: {} },
             get "/revoked"() {
@@ -39,7 +39,7 @@ describe("a kubeconfig that works with kubectl", function () {
     afterEach(() => rmSync(directory, { recursive: true }));
 
     const open = (cluster, user?) =>
-        readKubeconfig({ subject: "test", directory, text: kubeconfigOf(api.url, authority.pem, cluster, user) });
+        readKubeconfig({ subject: "test", directory, text: kubeconfigOf(api.url, ca.pem, cluster, user) });
     const relay = (socket) => pipeline(socket, connect(api.port, "127.0.0.1"), socket, () => undefined);
     const proxies = {
         "http://ann:p%40ss@": () =>

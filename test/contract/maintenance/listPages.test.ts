@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import { freshReads } from "../../../maintenance/adapters/kubernetes/clusterReads";
-import { refusal, startRebootApi, type Answer, type RebootApi } from "./rebootApi";
+import { refusal, startRebootApi, type FakeResponse, type RebootApi } from "./rebootApi";
 
 /** A page with the objects of these names, and its continue token. */
-const page = (next: string, ...names: readonly string[]): Answer => ({
+const page = (next: string, ...names: readonly string[]): FakeResponse => ({
     body: { metadata: { continue: next }, items: names.map((name) => ({ metadata: { name } })) },
 });
 
 describe("long lists over the Kubernetes API", () => {
     let server: RebootApi | undefined;
     afterEach(() => server?.close());
-    const names = async (answer: (next: string | null) => Answer) => {
+    const names = async (answer: (next: string | null) => FakeResponse) => {
         server = await startRebootApi(({ query }) => answer(query.get("continue")));
         const nodes = await freshReads(server.api).list("v1/nodes");
         return nodes.map(({ metadata }) => metadata?.name);
@@ -20,7 +20,7 @@ describe("long lists over the Kubernetes API", () => {
         const seen = await names((next) => (next === null ? page("two", "w1", "w2") : page("", "w3")));
         assert.deepEqual(seen, ["w1", "w2", "w3"]);
         assert.deepEqual(
-            server?.asked.map(({ query }) => Object.fromEntries(query)),
+            server?.requests.map(({ query }) => Object.fromEntries(query)),
             [{ limit: "500" }, { limit: "500", continue: "two" }],
         );
     });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { openNodeControl } from "../../../maintenance/adapters/kubernetes/nodeControl";
 import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
-import { list, startRebootApi, type Asked, type RebootApi } from "./rebootApi";
+import { list, startRebootApi, type ReceivedRequest, type RebootApi } from "./rebootApi";
 
 const controlledBy = (kind: string, name: string) => ({
     ownerReferences: [{ kind, name, uid: `uid-${name}`, controller: true, apiVersion: "apps/v1" }],
@@ -31,20 +31,20 @@ describe("querying a large cluster over the Kubernetes API", () => {
     });
     afterEach(() => server.close());
 
-    const questions = () =>
-        server.asked.map(
-            ({ path, query }: Asked) => `${path.split("/").at(-1)} ${query.get("fieldSelector") ?? "all"}`,
+    const requests = () =>
+        server.requests.map(
+            ({ path, query }: ReceivedRequest) => `${path.split("/").at(-1)} ${query.get("fieldSelector") ?? "all"}`,
         );
     const owners = async () => (await openPodControl(server.api).evictable(["w1"])).map(({ owner }) => owner);
 
     it("reads the pods of one node and their own ReplicaSets, each once and without its template", async () => {
         assert.deepEqual(await owners(), ["Deployment/web", "Deployment/web", "ReplicaSet/api-a"]);
-        assert.deepEqual(questions().sort(), [
+        assert.deepEqual(requests().sort(), [
             "pods spec.nodeName=w1",
             "replicasets metadata.name=api-a",
             "replicasets metadata.name=web-a",
         ]);
-        const forms = server.asked.filter(({ path }) => path.endsWith("/replicasets")).map(({ accept }) => accept);
+        const forms = server.requests.filter(({ path }) => path.endsWith("/replicasets")).map(({ accept }) => accept);
         assert.ok(forms.every((form) => form?.includes("as=PartialObjectMetadataList")));
     });
 
@@ -64,8 +64,8 @@ describe("querying a large cluster over the Kubernetes API", () => {
         const nodes = openNodeControl(server.api);
         const [found] = await nodes.list({ withRequests: false });
         assert.deepEqual([found?.requested, found?.freePodSlots], [{ cpu: Infinity, memory: Infinity }, 0]);
-        assert.deepEqual(questions(), ["nodes all"]);
-        const [asked] = await nodes.list();
-        assert.deepEqual([asked?.requested, asked?.freePodSlots], [{ cpu: 3000, memory: 0 }, 5]);
+        assert.deepEqual(requests(), ["nodes all"]);
+        const [node1] = await nodes.list();
+        assert.deepEqual([node1?.requested, node1?.freePodSlots], [{ cpu: 3000, memory: 0 }, 5]);
     });
 });

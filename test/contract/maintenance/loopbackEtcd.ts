@@ -178,8 +178,8 @@ export class LoopbackEtcd {
             exec: async ({ name }, command, { stdin = "" } = {}) => {
                 const machine = this.members.get(name)?.host;
                 if (machine === undefined) throw new UnreachableError(name, "no SSH");
-                const { code, ...said } = machine.run(command, stdin);
-                return Promise.resolve({ code: code ?? 255, ...said });
+                const { code, ...output } = machine.run(command, stdin);
+                return Promise.resolve({ code: code ?? 255, ...output });
             },
             close: () => undefined,
         };

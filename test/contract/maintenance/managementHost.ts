@@ -35,7 +35,7 @@ export class ManagementHost {
 
     async start(world, ports) {
         this.home = mkdtempSync(join(tmpdir(), "quorate-timer-"));
-        this.api = await startRebootApi((asked) => this.configMap(asked));
+        this.api = await startRebootApi((request) => this.configMap(request));
         this.store = openUnattendedStore(this.api.api);
         Object.assign(this, { world, ports });
         this.webhook = createServer((request, response) => {
@@ -47,7 +47,7 @@ export class ManagementHost {
         await once(this.webhook.listen(0, "127.0.0.1"), "listening");
         this.url = `http://127.0.0.1:${this.webhook.address().port}/`;
         unload();
-        replace("proberProcess", { startProber: async (folder) => this.prober(folder) });
+        replace("proberProcess", { startProber: async (directory) => this.prober(directory) });
         replace("session", { withCluster: (_options, io, work) => work(io.cluster) });
         return this;
     }
@@ -63,14 +63,14 @@ export class ManagementHost {
     async quorate(...words) {
         let isDead = false;
         const killed = new Promise((resolve) => (this.kill = () => resolve((isDead = true) && "killed")));
-        const mortal =
+        const killable =
             (request, work) =>
             async (...args) => {
                 if (!isDead) await this.before(request, ...args);
                 return isDead ? new Promise(() => undefined) : work(...args);
             };
         const ports = mapValues({ ...this.ports, unattended: this.store }, (name, port) =>
-            name === "clock" ? port : mapValues(port, (method, work) => mortal(`${name}.${method}`, work)),
+            name === "clock" ? port : mapValues(port, (method, work) => killable(`${name}.${method}`, work)),
         );
         const cluster = simCluster(this.world, ports);
         const lanes = mapValues(
@@ -87,9 +87,9 @@ export class ManagementHost {
         return { code, text: printed().out + printed().err };
     }
 
-    prober(folder) {
-        mkdirSync(join(folder, "availability"), { recursive: true });
-        writeFileSync(join(folder, "availability/samples.ndjson"), "");
+    prober(directory) {
+        mkdirSync(join(directory, "availability"), { recursive: true });
+        writeFileSync(join(directory, "availability/samples.ndjson"), "");
         return {
             exceededSoFar: async () => this.exceeded(),
             stop: async () => ({

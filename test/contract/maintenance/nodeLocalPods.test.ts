@@ -154,7 +154,7 @@ describe("a node's DaemonSet and static pods over the Kubernetes API", () => {
             pod("c-1", "True"),
         ];
         assert.deepEqual(await nodes.removeEnded("w1"), ["kube-system/terminated", "kube-system/rejected"]);
-        const deletions = server.asked.filter(({ method }) => method === "DELETE");
+        const deletions = server.requests.filter(({ method }) => method === "DELETE");
         assert.deepEqual(
             deletions.map(({ path, body }) => [path.split("/").at(-1), body["preconditions"]]),
             [

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { nodeStates } from "../../../maintenance/adapters/kubernetes/nodeStates";
-import { refusal, startRebootApi, type Answer, type RebootApi } from "./rebootApi";
+import { refusal, startRebootApi, type FakeResponse, type RebootApi } from "./rebootApi";
 
-const TABLE: Answer = {
+const TABLE: FakeResponse = {
     body: {
         kind: "Table",
         apiVersion: "meta.k8s.io/v1",
@@ -18,11 +18,11 @@ describe("states of nodes over the Kubernetes API", () => {
     it("are requested as a table without objects, from the server's cache", async () => {
         server = await startRebootApi(() => TABLE);
         assert.deepEqual(await nodeStates(server.api), [{ name: "w1", condition: "Ready", cordoned: true }]);
-        const [asked, ...more] = server.asked;
+        const [request, ...more] = server.requests;
         assert.equal(more.length, 0);
-        assert.equal(asked?.path, "/api/v1/nodes");
-        assert.equal(asked?.accept, "application/json;as=Table;v=v1;g=meta.k8s.io");
-        assert.deepEqual(Object.fromEntries(asked?.query ?? []), { includeObject: "None", resourceVersion: "0" });
+        assert.equal(request?.path, "/api/v1/nodes");
+        assert.equal(request?.accept, "application/json;as=Table;v=v1;g=meta.k8s.io");
+        assert.deepEqual(Object.fromEntries(request?.query ?? []), { includeObject: "None", resourceVersion: "0" });
     });
 
     it("come from the next API server if one is unreachable", async () => {

@@ -4,7 +4,7 @@ import { declared } from "../../../maintenance/objects/declared";
 import { collectionPath, type ApiResource } from "../../../maintenance/adapters/kubernetes/apiResources";
 import { parse } from "yaml";
 import { canonicalJson } from "./awkwardValues";
-import { refusal, startRebootApi, type Answer, type Asked, type RebootApi } from "./rebootApi";
+import { refusal, startRebootApi, type FakeResponse, type ReceivedRequest, type RebootApi } from "./rebootApi";
 
 const VERBS = ["create", "get", "list", "patch"];
 const kind = (apiVersion: string, name: string, kindName: string, namespaced = true): ApiResource => {
@@ -41,8 +41,8 @@ export class ObjectApi {
 
     static async start(objects: readonly ApiObject[] = []): Promise<ObjectApi> {
         const started = new ObjectApi();
-        started.server = await startRebootApi((asked) => {
-            const answer = started.answer(asked);
+        started.server = await startRebootApi((request) => {
+            const answer = started.answer(request);
             // JSON.stringify cannot write a bigint.
             return started.isExact ? { ...answer, body: Buffer.from(canonicalJson(answer.body)) } : answer;
         });
@@ -56,7 +56,7 @@ export class ObjectApi {
 
     /** The paths of the changed objects, in order. */
     get applied(): readonly string[] {
-        return this.server!.asked.filter(({ method, query }) => method !== "GET" && !query.has("dryRun")).map(
+        return this.server!.requests.filter(({ method, query }) => method !== "GET" && !query.has("dryRun")).map(
             ({ path }) => path,
         );
     }
@@ -75,8 +75,8 @@ export class ObjectApi {
         return stored;
     }
 
-    private answer(asked: Asked): Answer {
-        const { path, query } = asked;
+    private answer(request: ReceivedRequest): FakeResponse {
+        const { path, query } = request;
         if (path === "/apis") return { body: { groups: this.groups() } };
         const apiVersion = path.replace(/^\/apis?\//, "");
         const served = this.kinds.filter((resource) => resource.apiVersion === apiVersion);
@@ -85,8 +85,9 @@ export class ObjectApi {
         const [, name] = /\/v1\/(?:namespaces\/[^/]+\/(?=.))?([^/]+)/.exec(path) ?? [];
         const resource = this.kinds.find((one) => one.name === name && path.includes(`/${one.apiVersion}/`));
         if (resource === undefined) return refusal(404, "the server could not find the requested resource");
-        if (asked.method === "POST") return { status: 201, body: this.put(asked.body as ApiObject, "quorate-import") };
-        if (asked.method === "PATCH") return this.apply(asked);
+        if (request.method === "POST")
+            return { status: 201, body: this.put(request.body as ApiObject, "quorate-import") };
+        if (request.method === "PATCH") return this.apply(request);
         if (!path.endsWith(`/${resource.name}`)) {
             const found = this.objects.get(path);
             return found === undefined ? refusal(404, `${path} not found`) : { body: found };
@@ -108,7 +109,7 @@ export class ObjectApi {
         });
     }
 
-    private apply({ path, query, body, text }: Asked): Answer {
+    private apply({ path, query, body, text }: ReceivedRequest): FakeResponse {
         if (this.applyError !== undefined) return refusal(500, this.applyError);
         // The real server parses the body as YAML 1.1, which rejects or folds these characters.
         if (/[\x7f-\x9f\u2028\u2029\ufffe\uffff]/.test(text)) return refusal(400, "control characters are not allowed");

@@ -40,31 +40,31 @@ done <<<"$line;"
 
 describe("the hook of an external load balancer", function () {
     this.timeout(60_000);
-    let folder: string;
+    let directory: string;
     const environment = { ...process.env };
     beforeEach(() => {
-        folder = mkdtempSync(join(tmpdir(), "hook-"));
-        mkdirSync(join(folder, "bin"));
+        directory = mkdtempSync(join(tmpdir(), "hook-"));
+        mkdirSync(join(directory, "bin"));
         program("bin/ssh", SSH);
         Object.assign(process.env, {
-            FOLDER: folder,
-            HOME: folder,
-            PATH: `${join(folder, "bin")}:${process.env.PATH}`,
+            FOLDER: directory,
+            HOME: directory,
+            PATH: `${join(directory, "bin")}:${process.env.PATH}`,
         });
     });
     afterEach(() => {
         Object.assign(process.env, environment);
-        rmSync(folder, { recursive: true });
+        rmSync(directory, { recursive: true });
     });
 
     function program(name: string, text: string): string {
-        const file = join(folder, name);
+        const file = join(directory, name);
         writeFileSync(file, text);
         chmodSync(file, 0o755);
         return file;
     }
     const cp1 = { backend: "k8s-api", name: "cp1", address: "10.0.0.21", port: 6443 };
-    const isDrained = (balancer: string) => existsSync(join(folder, balancer, "k8s-api,cp1"));
+    const isDrained = (balancer: string) => existsSync(join(directory, balancer, "k8s-api,cp1"));
     const drained = () => ["lb-a.example.org", "lb-b.example.org"].map(isDrained);
 
     describe("that the manual shows", () => {
@@ -100,23 +100,26 @@ describe("the hook of an external load balancer", function () {
 
         it("finishes the work of a call that was killed between two load balancers", async () => {
             const hook = { program: example() };
-            writeFileSync(join(folder, "stuck"), "");
+            writeFileSync(join(directory, "stuck"), "");
             const limits = { state: Duration.seconds(2), drain: Duration.seconds(2), ready: Duration.seconds(2) };
             await assert.rejects(callHook(hook, limits)("drain", [cp1]), /own-balancer 1 drain timed out after 2s/);
             assert.deepEqual(drained(), [true, false]);
-            rmSync(join(folder, "stuck"));
+            rmSync(join(directory, "stuck"));
             await callHook(hook)("drain", [cp1]);
             assert.deepEqual(drained(), [true, true]);
         });
 
         it("names a server that a load balancer does not know", async () => {
             const call = callHook({ program: example() });
-            const stranger = [{ ...cp1, name: "cp9" }];
+            const unknownServer = [{ ...cp1, name: "cp9" }];
             await assert.rejects(
-                call("ready", stranger),
+                call("ready", unknownServer),
                 /exit status 1 \(lb-a\.example\.org says: No such server\.\)/,
             );
-            await assert.rejects(call("state", stranger), /exit status 1 \(k8s-api\/cp9 is not on every balancer\)/);
+            await assert.rejects(
+                call("state", unknownServer),
+                /exit status 1 \(k8s-api\/cp9 is not on every balancer\)/,
+            );
         });
     });
 
@@ -157,11 +160,14 @@ describe("the hook of an external load balancer", function () {
                 callHook({ program: failing })("ready", [cp1]),
                 /failing 1 ready exited with exit status 7 \(no such pool\); expected 0/,
             );
-            await assert.rejects(callHook({ program: join(folder, "none") })("state", []), /cannot be run: .*ENOENT/);
+            await assert.rejects(
+                callHook({ program: join(directory, "none") })("state", []),
+                /cannot be run: .*ENOENT/,
+            );
         });
 
         it("leaves no process running", async () => {
-            const file = join(folder, "pid");
+            const file = join(directory, "pid");
             const leaving = program("leaving", `#!/bin/bash\nsleep 600 & echo $! >'${file}'`);
             assert.equal(await callHook({ program: leaving })("drain", [cp1]), "");
             const pid = readFileSync(file, "utf8").trim();

@@ -1,7 +1,7 @@
-import { list, type Answer } from "./rebootApi";
+import { list, type FakeResponse } from "./rebootApi";
 
 /** The API's responses, by the last part of the path. */
-export type Answers = Readonly<Record<string, Answer>>;
+export type Responses = Readonly<Record<string, FakeResponse>>;
 
 const MINUTE = 60_000;
 const ago = (minutes: number) => new Date(Date.now() - minutes * MINUTE).toISOString();
@@ -44,7 +44,7 @@ const released = {
     spec: { claimRef: { namespace: "shop", name: "data-web-1" }, nodeAffinity: { required: onlyOn("w1") } },
     status: { phase: "Released" },
 };
-const itemsOf = ({ body }: Answer) => (body as { readonly items: readonly object[] }).items;
+const itemsOf = ({ body }: FakeResponse) => (body as { readonly items: readonly object[] }).items;
 const quota = (used: string, hard: string) =>
     list({
         metadata: { name: "q", namespace: "shop" },
@@ -54,7 +54,7 @@ const quota = (used: string, hard: string) =>
 const HOSTNAME = "kubernetes.io/hostname";
 const web = { matchLabels: { app: "web" } };
 /** The response to a pod list that is filtered by node: only the first pod, which is the pod under test. */
-export const onlyFirst = (answer: Answer) => list(...itemsOf(answer).slice(0, 1));
+export const onlyFirst = (answer: FakeResponse) => list(...itemsOf(answer).slice(0, 1));
 /** The pod under test and its sibling replicas on these nodes, all with the same scheduling rule. */
 const replicas = (spec: object, ...others: readonly string[]) =>
     list(
@@ -82,7 +82,7 @@ const tainted = node("cp1", { taints: [{ key: "node-role.kubernetes.io/control-p
  * Test cases: a title, the API objects in addition to two default workers, and the expected findings. `!` marks a
  * finding that blocks a drain.
  */
-export const CASES: readonly (readonly [title: string, around: Answers, expected: readonly RegExp[]])[] = [
+export const CASES: readonly (readonly [title: string, around: Responses, expected: readonly RegExp[]])[] = [
     ["nothing of a plain pod", { pods: list(pod()) }, []],
     [
         "nothing of a pod for its node alone that tolerates the cordon, and so comes back",

@@ -1,24 +1,24 @@
 import assert from "node:assert/strict";
 import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
-import { CASES, node, onlyFirst, type Answers } from "./podObstacleCases";
+import { CASES, node, onlyFirst, type Responses } from "./podObstacleCases";
 import { list, startRebootApi, type RebootApi } from "./rebootApi";
 
 describe("reasons why a pod cannot be moved, derived from API objects", () => {
     let server: RebootApi | undefined;
     afterEach(() => server?.close());
 
-    for (const [title, around, expected] of CASES) {
+    for (const [title, objects, expected] of CASES) {
         it(`include ${title}`, async () => {
-            const answers: Answers = { nodes: list(node("w1"), node("w2")), ...around };
+            const responses: Responses = { nodes: list(node("w1"), node("w2")), ...objects };
             server = await startRebootApi(({ path, query }) => {
-                const answer = answers[path.split("/").at(-1) ?? ""] ?? list();
-                return query.has("fieldSelector") ? onlyFirst(answer) : answer;
+                const response = responses[path.split("/").at(-1) ?? ""] ?? list();
+                return query.has("fieldSelector") ? onlyFirst(response) : response;
             });
-            const found = await openPodControl(server.api).obstacles(["w1"]);
-            const words = found.map(({ isPermanent, why, next }) => `${isPermanent ? "! " : ""}${why}: ${next}`);
-            assert.equal(words.length, expected.length, words.join("\n"));
-            expected.forEach((pattern, index) => assert.match(words[index] ?? "", pattern));
-            assert.ok(found.every((one) => one.pod === "shop/web-1" && one.node === "w1"));
+            const obstacles = await openPodControl(server.api).obstacles(["w1"]);
+            const messages = obstacles.map(({ isPermanent, why, next }) => `${isPermanent ? "! " : ""}${why}: ${next}`);
+            assert.equal(messages.length, expected.length, messages.join("\n"));
+            expected.forEach((pattern, index) => assert.match(messages[index] ?? "", pattern));
+            assert.ok(obstacles.every((one) => one.pod === "shop/web-1" && one.node === "w1"));
         });
     }
 
@@ -30,16 +30,16 @@ describe("reasons why a pod cannot be moved, derived from API objects", () => {
                 matchConstraints: { resourceRules: [{ apiGroups: ["*"], operations: ["*"], resources: ["*/*"] }] },
             },
         });
-        for (const [answers, isWatched] of [
+        for (const [responses, isWatched] of [
             [{}, false],
             [{ validatingwebhookconfigurations: hook(["pods", "*"]) }, false],
             [{ validatingwebhookconfigurations: hook(["pods/eviction"], { operations: ["DELETE"] }) }, false],
             [{ validatingwebhookconfigurations: hook(["pods/eviction"]) }, true],
             [{ mutatingwebhookconfigurations: hook(["pods/*"]) }, true],
             [{ validatingadmissionpolicies: policy }, true],
-        ] as readonly (readonly [Answers, boolean])[]) {
-            server = await startRebootApi(({ path }) => answers[path.split("/").at(-1) ?? ""] ?? list());
-            assert.equal(await openPodControl(server.api).evictionsAreWatched(), isWatched, JSON.stringify(answers));
+        ] as readonly (readonly [Responses, boolean])[]) {
+            server = await startRebootApi(({ path }) => responses[path.split("/").at(-1) ?? ""] ?? list());
+            assert.equal(await openPodControl(server.api).evictionsAreWatched(), isWatched, JSON.stringify(responses));
             await server.close();
         }
     });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
-import { list, refusal, startRebootApi, type Answer, type RebootApi } from "./rebootApi";
+import { list, refusal, startRebootApi, type FakeResponse, type RebootApi } from "./rebootApi";
 
 const owned = (kind: string, name: string, apiVersion = "apps/v1") => ({
     ownerReferences: [{ kind, name, uid: `uid-${name}`, controller: true, apiVersion }],
@@ -21,7 +21,7 @@ describe("owners of evicted pods over the Kubernetes API", () => {
         return (await openPodControl(server.api).evictable(["w1"])).map(({ owner }) => owner);
     }
 
-    async function unsettled(owner: string, answer: (path: string) => Answer): Promise<readonly string[]> {
+    async function unsettled(owner: string, answer: (path: string) => FakeResponse): Promise<readonly string[]> {
         server = await startRebootApi(({ path }) => answer(path));
         return openPodControl(server.api).unsettled([{ namespace: "shop", name: "web-1", owner }]);
     }
@@ -50,7 +50,7 @@ describe("owners of evicted pods over the Kubernetes API", () => {
         server = await startRebootApi(({ path }) => list(...(path.endsWith("/deployments") ? deployments : pods)));
         const owners = (await openPodControl(server.api).evictable(["w1"])).map(({ owner }) => owner);
         assert.deepEqual(owners, [...many.map((name) => `Deployment/${name}`), "ReplicaSet/orphan-5d4f"]);
-        assert.ok(!server.asked.some(({ path }) => path.endsWith("/replicasets")));
+        assert.ok(!server.requests.some(({ path }) => path.endsWith("/replicasets")));
     });
 
     it("have their group in the name unless it is built in, so that equal kinds are not confused", async () => {
@@ -72,7 +72,9 @@ describe("owners of evicted pods over the Kubernetes API", () => {
         it(`are waited for until they have all their pods: ${owner}`, async () => {
             const metadata = { generation: 1 };
             const body = { metadata, spec: { replicas: 2 }, status: { observedGeneration: 1, availableReplicas: 1 } };
-            const short = await unsettled(owner, (asked) => (asked === path ? { body } : refusal(404, "not found")));
+            const short = await unsettled(owner, (requested) =>
+                requested === path ? { body } : refusal(404, "not found"),
+            );
             assert.deepEqual(short, [`${owner.replace("/", " shop/")} has 1 of 2 pods available`]);
         });
     }
@@ -80,12 +82,12 @@ describe("owners of evicted pods over the Kubernetes API", () => {
     it("are not queried for replicas if their kind is unknown, nor are built-in kinds of the same name", async () => {
         for (const owner of ["CloneSet.apps.kruise.io/web", "StatefulSet.apps.kruise.io/db", "Rollout/web", ""]) {
             assert.deepEqual(await unsettled(owner, () => refusal(500, "asked")), []);
-            assert.deepEqual(server?.asked, []);
+            assert.deepEqual(server?.requests, []);
             await server?.close();
         }
     });
 
-    for (const [kind, selector, asked] of [
+    for (const [kind, selector, requested] of [
         ["Deployment", { matchLabels: { app: "web", tier: "x" } }, "app=web,tier=x"],
         [
             "StatefulSet",
@@ -115,7 +117,7 @@ describe("owners of evicted pods over the Kubernetes API", () => {
             const owner = { namespace: "shop", owner: `${kind}/web` };
             const lacking = () => openPodControl(server!.api).lacking(owner);
             assert.deepEqual(await lacking(), [`${kind} shop/web has 1 of 2 pods ready`]);
-            assert.equal(server.asked.at(-1)?.query.get("labelSelector"), asked);
+            assert.equal(server.requests.at(-1)?.query.get("labelSelector"), requested);
             pods.push({ metadata: { name: "c" }, status: ready });
             assert.deepEqual(await lacking(), []);
             status.availableReplicas = 1;

@@ -1,7 +1,7 @@
 import { createServer } from "node:https";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { TestAuthority } from "../../fakes/testCertificates";
+import type { TestCa } from "../../fakes/testCertificates";
 
 /** An API server that can create, read, patch, watch and delete ConfigMaps. */
 export interface ProbeApi {
@@ -28,11 +28,11 @@ export class ApiState {
     /** How many objects can be created. */
     quota = Infinity;
     /** Whether watches get events for patches. */
-    telling = true;
+    sendsEvents = true;
     /** If set, every read and write fails with this HTTP status. */
     failing: number | undefined;
     /** Called after each read and write, with their number so far. */
-    onAnswered: (count: number) => void = () => undefined;
+    onResponse: (count: number) => void = () => undefined;
     answered = 0;
     private version = 1;
     private oldest = 0;
@@ -57,9 +57,9 @@ export class ApiState {
     }
 
     make(object: ConfigMap): ConfigMap {
-        const made = { metadata: { ...object.metadata, resourceVersion: String(this.version) }, data: {} };
-        this.objects.set(made.metadata.name, made);
-        return made;
+        const created = { metadata: { ...object.metadata, resourceVersion: String(this.version) }, data: {} };
+        this.objects.set(created.metadata.name, created);
+        return created;
     }
 
     patch(object: ConfigMap, change: Pick<ConfigMap, "data">): void {
@@ -68,52 +68,53 @@ export class ApiState {
         this.written.set(Number(change.data["sequence"]), object.metadata.name);
         Object.assign(object.data, change.data);
         object.metadata.resourceVersion = String(this.version);
-        if (this.telling) this.watches.forEach((response) => tell(response, "MODIFIED", object));
+        if (this.sendsEvents) this.watches.forEach((response) => sendEvent(response, "MODIFIED", object));
     }
 
     watch(from: string | null, response: ServerResponse): void {
         response.writeHead(200, { "content-type": "application/json" }).flushHeaders();
         if (from !== null && Number(from) < this.oldest) {
-            tell(response, "ERROR", { kind: "Status", code: 410, reason: "Expired" });
+            sendEvent(response, "ERROR", { kind: "Status", code: 410, reason: "Expired" });
             response.end();
             return;
         }
-        if (from === null) this.objects.forEach((object) => tell(response, "ADDED", object));
+        if (from === null) this.objects.forEach((object) => sendEvent(response, "ADDED", object));
         this.watches.add(response);
         response.on("close", () => this.watches.delete(response));
     }
 }
 
-function tell(response: ServerResponse, type: string, object: unknown): void {
+function sendEvent(response: ServerResponse, type: string, object: unknown): void {
     response.write(`${JSON.stringify({ type, object })}\n`);
 }
 
 function serve(state: ApiState, request: IncomingMessage, response: ServerResponse, body: string): void {
     const url = new URL(request.url ?? "", "https://localhost");
     const name = url.pathname.split("/")[6];
-    const say = (status: number, object: unknown) => void response.writeHead(status).end(JSON.stringify(object));
+    const respond = (status: number, object: unknown) => void response.writeHead(status).end(JSON.stringify(object));
     if (url.pathname === "/readyz") return void response.end("ok");
     if (url.pathname.startsWith("/apis/")) {
         response.setHeader("content-type", "application/json");
         const items = url.pathname.endsWith("/ingresses") ? state.ingresses : undefined;
-        return say(items ? 200 : 403, { items });
+        return respond(items ? 200 : 403, { items });
     }
-    if (request.method === "POST" && state.objects.size >= state.quota) return say(403, { message: "exceeded quota" });
-    if (request.method === "POST") return say(201, state.make(JSON.parse(body) as ConfigMap));
+    if (request.method === "POST" && state.objects.size >= state.quota)
+        return respond(403, { message: "exceeded quota" });
+    if (request.method === "POST") return respond(201, state.make(JSON.parse(body) as ConfigMap));
     if (name === undefined) return state.watch(url.searchParams.get("resourceVersion"), response);
-    if (request.method === "DELETE") return say(state.objects.delete(name) ? 200 : 404, {});
+    if (request.method === "DELETE") return respond(state.objects.delete(name) ? 200 : 404, {});
     const object = state.objects.get(name);
-    if (object === undefined) return say(404, { message: `configmaps "${name}" not found` });
-    if (state.failing !== undefined) return say(state.failing, { message: "etcdserver: leader changed" });
+    if (object === undefined) return respond(404, { message: `configmaps "${name}" not found` });
+    if (state.failing !== undefined) return respond(state.failing, { message: "etcdserver: leader changed" });
     if (request.method === "PATCH") state.patch(object, JSON.parse(body) as ConfigMap);
-    say(200, object);
-    state.onAnswered((state.answered += 1));
+    respond(200, object);
+    state.onResponse((state.answered += 1));
 }
 
 /** Starts the API server with a certificate from this CA. */
-export async function startProbeApi(authority: TestAuthority): Promise<ProbeApi> {
+export async function startProbeApi(ca: TestCa): Promise<ProbeApi> {
     const state = new ApiState();
-    const credentials = authority.issue("127.0.0.1", new Date(Date.now() + 3600_000));
+    const credentials = ca.issue("127.0.0.1", new Date(Date.now() + 3600_000));
     const server = createServer({ ...credentials, keepAliveTimeout: 90_000 }, (request, response) => {
         const chunks: Buffer[] = [];
         request.on("data", (chunk: Buffer) => chunks.push(chunk));

@@ -3,25 +3,25 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { probeReportSchema } from "../../../maintenance/probe/reportShape";
 import { sampleSchema } from "../../../maintenance/probe/sample";
-import { testAuthority, type TestAuthority } from "../../fakes/testCertificates";
+import { testCa, type TestCa } from "../../fakes/testCertificates";
 import { startProbeApi, type ApiState } from "./probeApi";
-import { PATIENT, pause, ProbedCluster } from "./probedCluster";
+import { GENEROUS_LIMITS, pause, ProbedCluster } from "./probedCluster";
 import { badGateway, hang, type ProbeServer } from "./probeServer";
 
 describe("quorate probe", function () {
     this.timeout(10 * 60_000);
-    let authority: TestAuthority;
+    let ca: TestCa;
     let cluster: ProbedCluster;
     let web: ProbeServer;
     let api: { readonly state: ApiState };
     let folder: string;
 
     before(() => {
-        authority = testAuthority();
+        ca = testCa();
     });
 
     beforeEach(async () => {
-        cluster = await ProbedCluster.start(authority);
+        cluster = await ProbedCluster.start(ca);
         ({ web, api, folder } = cluster);
     });
 
@@ -64,7 +64,7 @@ describe("quorate probe", function () {
     });
 
     it("reports failures with their phase", async () => {
-        web.manner = badGateway;
+        web.handler = badGateway;
         const events = join(folder, "events.ndjson");
         const started = { time: Date.now() - 1000, host: "w1", phase: "drain", state: "started" };
         writeFileSync(events, JSON.stringify(started));
@@ -75,7 +75,7 @@ describe("quorate probe", function () {
     });
 
     it("prints an application's escape sequences as text, and reads UTF-16 events", async () => {
-        web.manner = ({ response }) => void response.writeHead(502).end("\u001b[2J\u001b[32m\u001b]0;x\u0007fine\r");
+        web.handler = ({ response }) => void response.writeHead(502).end("\u001b[2J\u001b[32m\u001b]0;x\u0007fine\r");
         const events = join(folder, "events.ndjson");
         const started = { time: Date.now() - 1000, host: "w1", phase: "drain", state: "started" };
         writeFileSync(events, `\uFEFF${JSON.stringify(started)}\r\n`, "utf16le");
@@ -85,7 +85,7 @@ describe("quorate probe", function () {
     });
 
     it("passes with exactly as many failures as the budget allows", async () => {
-        web.manner = badGateway;
+        web.handler = badGateway;
         const args = [...ingress(), "--no-api", "--duration", "1s"];
         assert.equal((await probe(...args, "--budget-failed", "40")).code, 0);
         assert.equal((await probe(...args, "--budget-failed", "39")).code, 1);
@@ -93,7 +93,7 @@ describe("quorate probe", function () {
     });
 
     it("keeps sending while nothing responds: an open loop", async () => {
-        web.manner = hang;
+        web.handler = hang;
         const { stdout } = await probe(...ingress(), "--no-api", "--duration", "1s", "--timeout", "3s", "--json");
         const { targets, closedLoop } = probeReportSchema.parse(JSON.parse(stdout));
         const counted = targets.filter((target) => target.counted);
@@ -108,7 +108,7 @@ describe("quorate probe", function () {
     });
 
     it("is invalid if too many requests are in flight, whatever it found", async () => {
-        web.manner = hang;
+        web.handler = hang;
         const limits = ["--max-in-flight", "10", "--timeout", "2s"];
         const { code, stdout } = await probe(...ingress(), "--no-api", "--duration", "1s", ...limits);
         assert.equal(code, 2);
@@ -116,7 +116,7 @@ describe("quorate probe", function () {
     });
 
     it("detects successful writes that the watch does not deliver", async () => {
-        api.state.telling = false;
+        api.state.sendsEvents = false;
         const { code, stdout } = await probe("--duration", "1s", "--timeout", "3s");
         assert.equal(code, 1);
         assert.match(stdout, /api-watch: unseen the watch did not deliver write \d+ within 3000 ms/);
@@ -150,7 +150,7 @@ describe("quorate probe", function () {
             stderr,
             /cannot create the probe's ConfigMap default\/quorate-probe-\w+-0 at 127\.0\.0\.1:\d+: refused: /,
         );
-        cluster.api = await startProbeApi(authority);
+        cluster.api = await startProbeApi(ca);
     });
 
     for (const [what, args, message] of [
@@ -169,7 +169,7 @@ describe("quorate probe", function () {
 
     for (const signal of ["SIGINT", "SIGTERM"] as const) {
         it(`stops on ${signal} with its report and its verdict`, async () => {
-            const { child, ended } = await cluster.startProber(PATIENT);
+            const { child, ended } = await cluster.startProber(GENEROUS_LIMITS);
             child.kill(signal);
             assert.equal(await ended, 0);
             assert.equal(cluster.report().verdict, "within budget");

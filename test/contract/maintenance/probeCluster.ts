@@ -1,6 +1,6 @@
 import type { ClusterInventory } from "../../../model/inventory";
 import { sampleInventory } from "../../fakes/sampleCluster";
-import type { TestAuthority } from "../../fakes/testCertificates";
+import type { TestCa } from "../../fakes/testCertificates";
 
 /** The sample cluster with one load balancer, whose endpoint and only servers are on loopback. */
 export function loopbackInventory({ web, api }: { readonly web: number; readonly api: number }): ClusterInventory {
@@ -24,7 +24,7 @@ export function loopbackInventory({ web, api }: { readonly web: number; readonly
 }
 
 /** A kubeconfig with a token for a server on loopback. */
-export function loopbackKubeconfig(url: string, authority: TestAuthority): string {
+export function loopbackKubeconfig(url: string, authority: TestCa): string {
     const ca = Buffer.from(authority.pem).toString("base64");
     return JSON.stringify({
         clusters: [{ name: "c", cluster: { server: url, "certificate-authority-data": ca } }],

@@ -4,7 +4,16 @@ import { preciseNow } from "../../../maintenance/probe/preciseClock";
 import { unwatched } from "../../../maintenance/probe/stallWatch";
 import type { HttpTarget } from "../../../maintenance/probe/target";
 import { toSample } from "../../../maintenance/probe/toSample";
-import { answer, badGateway, cut, hang, reset, resetKept, startProbeServer, type ProbeServer } from "./probeServer";
+import {
+    respondOk,
+    badGateway,
+    cut,
+    hang,
+    reset,
+    resetReusedConnection,
+    startProbeServer,
+    type ProbeServer,
+} from "./probeServer";
 
 describe("requests to a server that misbehaves", () => {
     let server: ProbeServer;
@@ -22,13 +31,13 @@ describe("requests to a server that misbehaves", () => {
 
     /** Sends requests to the same target one at a time. */
     function client(connection: "new" | "reused") {
-        const asked = target(connection);
-        const caller = openCaller(asked, false, unwatched);
+        const probeTarget = target(connection);
+        const caller = openCaller(probeTarget, false, unwatched);
         callers.push(caller);
         return async (method: "GET" | "PATCH" = "GET", timeoutMs = 5000) => {
             const planned = preciseNow();
-            const call = await caller.call({ ...asked.endpoint, method }, 0, timeoutMs);
-            return toSample(asked, { channel: 0, planned, timeoutMs }, call);
+            const call = await caller.call({ ...probeTarget.endpoint, method }, 0, timeoutMs);
+            return toSample(probeTarget, { channel: 0, planned, timeoutMs }, call);
         };
     }
 
@@ -50,19 +59,19 @@ describe("requests to a server that misbehaves", () => {
         const fresh = client("new");
         for (let count = 0; count < 3; count += 1) assert.equal((await fresh()).connection, "new");
         assert.equal(server.connections, 3);
-        const kept = client("reused");
-        const used = [await kept(), await kept(), await kept()].map(({ connection }) => connection);
+        const keepAlive = client("reused");
+        const used = [await keepAlive(), await keepAlive(), await keepAlive()].map(({ connection }) => connection);
         assert.deepEqual(used, ["new", "reused", "reused"]);
         assert.equal(server.connections, 4);
     });
 
-    for (const [what, manner, error, status, detail] of [
+    for (const [what, handler, error, status, detail] of [
         ["resets", reset, "reset", null, /ECONNRESET|hang up/],
         ["answers 502", badGateway, "status", 502, /^no server$/],
         ["breaks off in the middle of an answer", cut, "cut", 200, /response was truncated/],
     ] as const) {
         it(`fail when it ${what}`, async () => {
-            server.manner = manner;
+            server.handler = handler;
             const sample = await client("new")();
             assert.deepEqual([sample.ok, sample.error, sample.status], [false, error, status]);
             assert.match(sample.detail, detail);
@@ -70,9 +79,9 @@ describe("requests to a server that misbehaves", () => {
     }
 
     it("fail on a closed port", async () => {
-        const ask = client("new");
+        const send = client("new");
         await server.close();
-        const sample = await ask();
+        const sample = await send();
         assert.deepEqual([sample.ok, sample.error], [false, "refused"]);
         server = await startProbeServer();
     });
@@ -82,8 +91,8 @@ describe("requests to a server that misbehaves", () => {
             response.writeHead(200);
             response.write("some");
         };
-        for (const manner of [hang, halfway]) {
-            server.manner = manner;
+        for (const handler of [hang, halfway]) {
+            server.handler = handler;
             const { ok, error, planned, end } = await client("new")("GET", 200);
             assert.deepEqual([ok, error], [false, "timeout"]);
             assert.ok(end - planned >= 199, `${end - planned}`);
@@ -91,52 +100,52 @@ describe("requests to a server that misbehaves", () => {
     });
 
     it("do not queue on a busy keep-alive connection, but open a second one", async () => {
-        const kept = client("reused");
-        await kept();
-        server.manner = hang;
-        const stuck = kept("GET", 500);
+        const keepAlive = client("reused");
+        await keepAlive();
+        server.handler = hang;
+        const stuck = keepAlive("GET", 500);
         while (server.requests < 2) await new Promise(setImmediate);
-        server.manner = answer;
-        const beside = await kept();
-        assert.deepEqual([beside.ok, beside.connection], [true, "new"]);
+        server.handler = respondOk;
+        const concurrent = await keepAlive();
+        assert.deepEqual([concurrent.ok, concurrent.connection], [true, "new"]);
         assert.equal((await stuck).error, "timeout");
     });
 
     describe("when it resets keep-alive connections at their second request", () => {
         beforeEach(() => {
-            server.manner = resetKept;
+            server.handler = resetReusedConnection;
         });
 
         it("are retried once on a new connection, which is recorded", async () => {
-            const kept = client("reused");
-            await kept();
-            const second = await kept();
+            const keepAlive = client("reused");
+            await keepAlive();
+            const second = await keepAlive();
             assert.deepEqual([second.ok, second.retriedOnFreshConnection, second.connection], [true, true, "new"]);
             assert.equal(server.requests, 3);
         });
 
         it("are not retried if they write", async () => {
-            const kept = client("reused");
-            await kept();
-            const second = await kept("PATCH");
+            const keepAlive = client("reused");
+            await keepAlive();
+            const second = await keepAlive("PATCH");
             assert.deepEqual([second.ok, second.error, second.retriedOnFreshConnection], [false, "reset", false]);
         });
 
         it("are retried only once", async () => {
-            const kept = client("reused");
-            await kept();
-            server.manner = reset;
-            const second = await kept();
+            const keepAlive = client("reused");
+            await keepAlive();
+            server.handler = reset;
+            const second = await keepAlive();
             assert.deepEqual([second.ok, second.error, second.retriedOnFreshConnection], [false, "reset", true]);
             assert.equal(server.requests, 3);
         });
     });
 
     it("are not retried once the response has started", async () => {
-        const kept = client("reused");
-        await kept();
-        server.manner = cut;
-        const second = await kept();
+        const keepAlive = client("reused");
+        await keepAlive();
+        server.handler = cut;
+        const second = await keepAlive();
         assert.deepEqual([second.ok, second.error, second.retriedOnFreshConnection], [false, "cut", false]);
     });
 });

@@ -4,7 +4,7 @@ import { createSecureContext } from "node:tls";
 import { parseEndpoint } from "../../../maintenance/probe/clusterTargets";
 import { http2Caller } from "../../../maintenance/probe/http2Caller";
 import { unwatched } from "../../../maintenance/probe/stallWatch";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { pause } from "./probedCluster";
 import { startTlsServer, type TlsServer, TOMORROW } from "./probeTlsServer";
 
@@ -18,9 +18,9 @@ describe("the prober's HTTP/2 client", function () {
     let requests: number;
 
     before(() => {
-        const authority = testAuthority();
-        certificate = authority.issue("127.0.0.1", TOMORROW);
-        secureContext = createSecureContext({ ca: authority.pem });
+        const ca = testCa();
+        certificate = ca.issue("127.0.0.1", TOMORROW);
+        secureContext = createSecureContext({ ca: ca.pem });
     });
     beforeEach(async () => {
         web = await startTlsServer(certificate);
@@ -41,8 +41,8 @@ describe("the prober's HTTP/2 client", function () {
         };
     }
     async function post(timeout = 20_000) {
-        const ask = { ...parseEndpoint(web.url, undefined), method: "POST", body: "order", secureContext } as const;
-        const { error, reused, retriedOnFreshConnection: resent } = await caller.call(ask, 0, timeout);
+        const request = { ...parseEndpoint(web.url, undefined), method: "POST", body: "order", secureContext } as const;
+        const { error, reused, retriedOnFreshConnection: resent } = await caller.call(request, 0, timeout);
         return { error, reused, resent };
     }
     const [FRESH, KEPT] = [false, true].map((reused) => ({ error: null, reused, resent: false }));
@@ -148,8 +148,8 @@ describe("the prober's HTTP/2 client", function () {
     it("falls back to HTTP/1.1 if the server lacks HTTP/2, and reports that", async () => {
         await web.close();
         web = await startTlsServer(certificate, { http2: false });
-        const ask = { ...parseEndpoint(web.url, undefined), method: "GET", secureContext } as const;
-        const { status, fellBack } = await caller.call(ask, 0, 20_000);
+        const request = { ...parseEndpoint(web.url, undefined), method: "GET", secureContext } as const;
+        const { status, fellBack } = await caller.call(request, 0, 20_000);
         assert.deepEqual([status, fellBack], [200, true]);
     });
 });

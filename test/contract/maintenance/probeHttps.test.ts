@@ -8,23 +8,23 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { rootCertificates, type TLSSocket } from "node:tls";
 import { runVerdict } from "../../../maintenance/report/runVerdict";
-import { type TestAuthority, testAuthority } from "../../fakes/testCertificates";
+import { type TestCa, testCa } from "../../fakes/testCertificates";
 import { TYPESCRIPT } from "../../runner/typescript";
 import { Operator } from "../../unit/maintenance/preflight/operator";
 import { loopbackInventory } from "./probeCluster";
-import { PATIENT, ProbedCluster } from "./probedCluster";
+import { GENEROUS_LIMITS, ProbedCluster } from "./probedCluster";
 import { startTlsServer, type TlsServer, TOMORROW } from "./probeTlsServer";
 
 describe("quorate probe over TLS", function () {
     this.timeout(180_000);
-    let authority: TestAuthority;
+    let ca: TestCa;
     let cluster: ProbedCluster;
     let web: TlsServer;
 
-    before(() => void (authority = testAuthority()));
+    before(() => void (ca = testCa()));
     beforeEach(async () => {
-        cluster = await ProbedCluster.start(authority);
-        web = await startTlsServer(authority.issue("shop.test", TOMORROW));
+        cluster = await ProbedCluster.start(ca);
+        web = await startTlsServer(ca.issue("shop.test", TOMORROW));
     });
     afterEach(() => Promise.all([cluster.stop(), web.close()]));
 
@@ -32,7 +32,7 @@ describe("quorate probe over TLS", function () {
         writeFileSync(join(cluster.folder, "ca"), content);
         return join(cluster.folder, "ca");
     }
-    const trusted = () => ["--ca-file", file(authority.pem)];
+    const trusted = () => ["--ca-file", file(ca.pem)];
     const shop = (url = web.url) => ["--ingress-url", url, "--ingress-host-header", "shop.test"];
     const brief = () => ["--no-api", "--rate", "16", "--duration", "1s", "--timeout", "20s", "--out", cluster.folder];
     const probe = (...args: string[]) => cluster.probe(...brief(), ...args);
@@ -81,7 +81,7 @@ describe("quorate probe over TLS", function () {
     });
 
     it("gives HTTP/1.1 the whole rate where HTTP/2 is not offered", async () => {
-        await serve(authority.issue("shop.test", TOMORROW), { http2: false });
+        await serve(ca.issue("shop.test", TOMORROW), { http2: false });
         assert.equal((await probe(...shop(), ...trusted())).code, 0);
         assert.deepEqual(
             counted().map(({ name, ok }) => `${name} ${ok}`),
@@ -136,7 +136,7 @@ describe("quorate probe over TLS", function () {
     });
 
     it("verifies an address in the host option, without sending it as SNI", async () => {
-        await serve(authority.issue("192.0.2.7", TOMORROW));
+        await serve(ca.issue("192.0.2.7", TOMORROW));
         const names = new Set();
         web.server.on("secureConnection", ({ servername }) => names.add(servername));
         const { code, stderr } = await probe(
@@ -151,10 +151,10 @@ describe("quorate probe over TLS", function () {
 
     for (const variable of ["NODE_EXTRA_CA_CERTS", "NODE_TLS_REJECT_UNAUTHORIZED"]) {
         it(`obeys ${variable}, and exits without being killed`, async () => {
-            const env = { ...process.env, [variable]: variable.endsWith("CERTS") ? file(authority.pem) : "0" };
+            const env = { ...process.env, [variable]: variable.endsWith("CERTS") ? file(ca.pem) : "0" };
             const main = [...TYPESCRIPT, join(__dirname, "../../../maintenance/cli/main.ts")];
             const urls = [...shop(), "--ingress-url", web.url.replace("https", "wss")];
-            const args = ["probe", "--outputs", cluster.outputs, ...PATIENT, ...brief(), ...urls];
+            const args = ["probe", "--outputs", cluster.outputs, ...GENEROUS_LIMITS, ...brief(), ...urls];
             const child = spawn(process.execPath, [...main, ...args], { env, stdio: ["ignore", "ignore", "pipe"] });
             const [stderr, [code]] = await Promise.all([text(child.stderr), once(child, "exit")]);
             assert.equal(code, 0, stderr);
@@ -170,9 +170,9 @@ describe("quorate probe over TLS", function () {
         }
 
         for (const [certificate, message] of [
-            [() => testAuthority().issue("shop.test", TOMORROW), /is signed by an unknown CA .*--probe-ca-file/],
-            [() => authority.issue("blog.test", TOMORROW), /is for another name .*DNS:blog.test.*--probe-ingress-host/],
-            [() => authority.issue("shop.test", new Date("2020-01-01")), /has expired.*renew it/],
+            [() => testCa().issue("shop.test", TOMORROW), /is signed by an unknown CA .*--probe-ca-file/],
+            [() => ca.issue("blog.test", TOMORROW), /is for another name .*DNS:blog.test.*--probe-ingress-host/],
+            [() => ca.issue("shop.test", new Date("2020-01-01")), /has expired.*renew it/],
             [selfSigned, /is self-signed .*--probe-ca-file/],
         ] as const) {
             it(`stops before the first request: ${message.source}`, async () => {
@@ -197,7 +197,7 @@ describe("quorate probe over TLS", function () {
                 const run = await operator.quorate(reboot);
                 assert.deepEqual([run.code, run.text], [2, run.error]);
                 assert.match(run.error, cause);
-                const withCa = await operator.quorate(`${reboot} --dry-run --probe-ca-file ${file(authority.pem)}`);
+                const withCa = await operator.quorate(`${reboot} --dry-run --probe-ca-file ${file(ca.pem)}`);
                 assert.doesNotMatch(withCa.text, /certificate/);
             } finally {
                 operator.close();
@@ -206,13 +206,13 @@ describe("quorate probe over TLS", function () {
 
         it("keeps measuring if only some handshakes get that certificate", async () => {
             web.server.setSecureContext(selfSigned());
-            const good = authority.issue("shop.test", TOMORROW);
+            const good = ca.issue("shop.test", TOMORROW);
             web.server.once("connection", () => setImmediate(() => web.server.setSecureContext(good)));
             assert.equal((await probe(...shop(), ...trusted())).code, 0);
         });
 
         it("trusts the server's own certificate as the CA file", async () => {
-            for (const certificate of [selfSigned(), authority.issue("shop.test", TOMORROW)]) {
+            for (const certificate of [selfSigned(), ca.issue("shop.test", TOMORROW)]) {
                 await serve(certificate);
                 const { code, stderr } = await probe(...shop(), "--ca-file", file(certificate.cert));
                 assert.equal(code, 0, stderr);
@@ -222,12 +222,12 @@ describe("quorate probe over TLS", function () {
 
     describe("with a CA file", () => {
         for (const [what, content] of Object.entries({
-            "CRLF and a byte order mark": () => `\uFEFF${authority.pem.replaceAll("\n", "\r\n")}`,
-            "UTF-16": () => Buffer.from(`\uFEFF${authority.pem}`, "utf16le"),
+            "CRLF and a byte order mark": () => `\uFEFF${ca.pem.replaceAll("\n", "\r\n")}`,
+            "UTF-16": () => Buffer.from(`\uFEFF${ca.pem}`, "utf16le"),
             "an indented bundle with comments": () =>
-                `# public\n${rootCertificates[0]}\n# ours\n${authority.pem}`.replace(/^/gm, "  "),
-            DER: () => new X509Certificate(authority.pem).raw,
-            "the key before the certificate": () => authority.key + authority.pem,
+                `# public\n${rootCertificates[0]}\n# ours\n${ca.pem}`.replace(/^/gm, "  "),
+            DER: () => new X509Certificate(ca.pem).raw,
+            "the key before the certificate": () => ca.key + ca.pem,
         })) {
             it(`reads ${what}`, async () => {
                 const { code, stderr } = await probe(...shop(), "--ca-file", file(content()));
@@ -236,14 +236,10 @@ describe("quorate probe over TLS", function () {
         }
 
         for (const [what, content, message] of [
-            ["a key", () => authority.key, /contains a private key, not a certificate/],
-            [
-                "a DER key",
-                () => createPrivateKey(authority.key).export({ format: "der", type: "pkcs8" }),
-                /a private key/,
-            ],
-            ["half a certificate", () => authority.pem.slice(0, 200), /certificate 1 is truncated or damaged/],
-            ["half a DER file", () => new X509Certificate(authority.pem).raw.subarray(0, 99), /no PEM or DER cert/],
+            ["a key", () => ca.key, /contains a private key, not a certificate/],
+            ["a DER key", () => createPrivateKey(ca.key).export({ format: "der", type: "pkcs8" }), /a private key/],
+            ["half a certificate", () => ca.pem.slice(0, 200), /certificate 1 is truncated or damaged/],
+            ["half a DER file", () => new X509Certificate(ca.pem).raw.subarray(0, 99), /no PEM or DER cert/],
             ["nothing", () => "", /contains no PEM or DER certificate/],
         ] as const) {
             it(`refuses ${what}, and quotes none of it`, async () => {

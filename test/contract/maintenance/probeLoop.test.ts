@@ -44,14 +44,14 @@ describe("the prober's open-loop request scheduler", () => {
 
     it("keeps sending while nothing responds, and finally waits for the requests in flight", async () => {
         const answers: (() => void)[] = [];
-        let ended = false;
+        let finished = false;
         const send = () => new Promise<void>((resolve) => answers.push(resolve));
         const running = openLoop(loop([lane(send)])).then((dispatch) => {
-            ended = true;
+            finished = true;
             return dispatch;
         });
         while (answers.length < 50) await new Promise((resolve) => setTimeout(resolve, 10));
-        assert.equal(ended, false);
+        assert.equal(finished, false);
         answers.forEach((resolve) => resolve());
         assert.deepEqual((await running).get("x"), { planned: 50, crowded: 0, missed: 0 });
     });
@@ -69,12 +69,12 @@ describe("the prober's open-loop request scheduler", () => {
     });
 
     it("does not send requests that became overdue during a stall", async () => {
-        const begun = preciseNow();
-        const start = begun - 10_000;
+        const startedAt = preciseNow();
+        const start = startedAt - 10_000;
         let sent = 0;
         const send = ({ planned }: { planned: number }) => {
             sent += 1;
-            assert.ok(planned >= begun - 5000);
+            assert.ok(planned >= startedAt - 5000);
             return Promise.resolve();
         };
         const dispatch = await openLoop(loop([lane(send, 10)], { start, end: start + 10_000 }));

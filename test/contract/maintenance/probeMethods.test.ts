@@ -7,17 +7,17 @@ import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { NaiveClient } from "../../../maintenance/probe/naiveClient";
 import { unwatched } from "../../../maintenance/probe/stallWatch";
-import { type TestAuthority, testAuthority } from "../../fakes/testCertificates";
+import { type TestCa, testCa } from "../../fakes/testCertificates";
 import { ProbedCluster } from "./probedCluster";
-import { resetKept } from "./probeServer";
+import { resetReusedConnection } from "./probeServer";
 
 describe("quorate probe --method", function () {
     this.timeout(120_000);
-    let authority: TestAuthority;
+    let ca: TestCa;
     let cluster: ProbedCluster;
 
-    before(() => void (authority = testAuthority()));
-    beforeEach(async () => void (cluster = await ProbedCluster.start(authority)));
+    before(() => void (ca = testCa()));
+    beforeEach(async () => void (cluster = await ProbedCluster.start(ca)));
     afterEach(() => cluster.stop());
 
     function probe(body: string | Buffer = "order", ...more: string[]) {
@@ -30,7 +30,7 @@ describe("quorate probe --method", function () {
 
     it("shares the rate among the methods, counts each separately, and sends the body unchanged", async () => {
         const seen = new Set<string>();
-        cluster.web.manner = ({ request, response }) =>
+        cluster.web.handler = ({ request, response }) =>
             void buffer(request).then((body) => {
                 seen.add(`${request.method} ${request.headers["content-type"]} ${body.toString("hex")}`);
                 response.end();
@@ -45,19 +45,19 @@ describe("quorate probe --method", function () {
     });
 
     it("fails the next POST, but no GET, when the server closes an idle connection", async () => {
-        cluster.web.manner = ({ response, socket }) => void response.end("ok", () => socket.end());
+        cluster.web.handler = ({ response, socket }) => void response.end("ok", () => socket.end());
         assert.equal((await probe()).code, 1);
         assert.deepEqual(failingTargets(), ["ingress/post-reused"]);
     });
 
     it("does not retry a POST whose connection is reset", async () => {
-        cluster.web.manner = resetKept;
+        cluster.web.handler = resetReusedConnection;
         await probe();
         assert.deepEqual(failingTargets(), ["ingress/post-reused"]);
     });
 
     it("reconnects after Connection: close", async () => {
-        cluster.web.manner = ({ response, count }) =>
+        cluster.web.handler = ({ response, count }) =>
             void response.writeHead(200, count === 2 ? { connection: "close" } : {}).end("ok");
         assert.equal((await probe()).code, 0);
     });
@@ -69,7 +69,7 @@ describe("quorate probe --method", function () {
             () => ({ ...unwatched(), at: elapsed, awake: elapsed }),
         );
         let last: Socket;
-        cluster.web.manner = ({ response, socket }) => {
+        cluster.web.handler = ({ response, socket }) => {
             last = socket;
             response.end();
         };
@@ -88,7 +88,7 @@ describe("quorate probe --method", function () {
         [400, 2],
     ] as const) {
         it(`reveals nothing of a body that the application repeats with ${status}`, async () => {
-            cluster.web.manner = ({ request, response }) =>
+            cluster.web.handler = ({ request, response }) =>
                 void request.pipe(response.writeHead(request.method === "GET" ? 200 : status));
             const result = await probe("pod=hunter2");
             assert.equal(result.code, code);

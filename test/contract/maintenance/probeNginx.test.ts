@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { debianProgram } from "../steps/balancerPrograms";
 import { freePort } from "../steps/freePort";
 import { servicePrograms } from "../steps/servicePrograms";
@@ -32,11 +32,11 @@ describe("quorate probe against nginx with a request limit per connection", func
     before(async function () {
         skipWithoutRoot(this);
         const [program, ...words] = debianProgram(await servicePrograms(), "usr/sbin/nginx");
-        const authority = testAuthority();
-        const { cert, key } = authority.issue("127.0.0.1", TOMORROW);
-        [cluster, port] = await Promise.all([ProbedCluster.start(authority), freePort()]);
+        const ca = testCa();
+        const { cert, key } = ca.issue("127.0.0.1", TOMORROW);
+        [cluster, port] = await Promise.all([ProbedCluster.start(ca), freePort()]);
         // Larger than a flow-control window, so that data still flows after GOAWAY.
-        const files = { pem: cert + key, ca: authority.pem, conf: configuration(port), large: "x".repeat(200_000) };
+        const files = { pem: cert + key, ca: ca.pem, conf: configuration(port), large: "x".repeat(200_000) };
         for (const [name, text] of Object.entries(files)) writeFileSync(at(name), text);
         nginx = spawn(program, [...words, "-p", cluster.folder, "-e", "stderr", "-c", "conf"], { stdio: "inherit" });
         while (!existsSync(at("pid")) && nginx.exitCode === null) await pause(20);

@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { AddressInfo, Socket } from "node:net";
 
 /** A request handler. `count` is the request's number on its connection, starting at 1. */
-export type Manner = (exchange: {
+export type RequestHandler = (exchange: {
     readonly request: IncomingMessage;
     readonly response: ServerResponse;
     readonly socket: Socket;
@@ -17,31 +17,32 @@ export interface ProbeServer {
     readonly requests: number;
     /** The connections accepted so far. */
     readonly connections: number;
-    manner: Manner;
+    handler: RequestHandler;
     close(): Promise<void>;
 }
 
-export const answer: Manner = ({ response }) => void response.end("Hostname: web-1\n");
+export const respondOk: RequestHandler = ({ response }) => void response.end("Hostname: web-1\n");
 /** Accepts the request and never responds. */
-export const hang: Manner = () => undefined;
+export const hang: RequestHandler = () => undefined;
 /** Closes with RST before any byte of a response. */
-export const reset: Manner = ({ socket }) => void socket.resetAndDestroy();
-export const badGateway: Manner = ({ response }) => void response.writeHead(502).end("no server\nsecond line");
+export const reset: RequestHandler = ({ socket }) => void socket.resetAndDestroy();
+export const badGateway: RequestHandler = ({ response }) => void response.writeHead(502).end("no server\nsecond line");
 /** Responds with a redirect. */
-export const redirect: Manner = ({ response }) =>
+export const redirect: RequestHandler = ({ response }) =>
     void response.writeHead(308, { location: "https://shop.test/" }).end("Permanent Redirect\n");
 /** Responds after this many milliseconds. */
 export const late =
-    (milliseconds: number): Manner =>
+    (milliseconds: number): RequestHandler =>
     (exchange) =>
-        void setTimeout(() => answer(exchange), milliseconds);
+        void setTimeout(() => respondOk(exchange), milliseconds);
 /** Sends a shorter body than its Content-Length. */
-export const cut: Manner = ({ response, socket }) => {
+export const cut: RequestHandler = ({ response, socket }) => {
     response.writeHead(200, { "content-length": "100" });
     response.write("part", () => socket.destroy());
 };
 /** Serves the first request of a connection and resets at the second, as when idle connections are closed too early. */
-export const resetKept: Manner = (exchange) => (exchange.count === 1 ? answer(exchange) : reset(exchange));
+export const resetReusedConnection: RequestHandler = (exchange) =>
+    exchange.count === 1 ? respondOk(exchange) : reset(exchange);
 
 /** Starts the server, which responds normally until a test changes that. */
 export async function startProbeServer(): Promise<ProbeServer> {
@@ -52,7 +53,7 @@ export async function startProbeServer(): Promise<ProbeServer> {
         const count = (counts.get(socket) ?? 0) + 1;
         counts.set(socket, count);
         seen.requests += 1;
-        started.manner({ request, response, socket, count });
+        started.handler({ request, response, socket, count });
     });
     server.on("connection", () => (seen.connections += 1));
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -66,7 +67,7 @@ export async function startProbeServer(): Promise<ProbeServer> {
         get connections() {
             return seen.connections;
         },
-        manner: answer,
+        handler: respondOk,
         close: () =>
             new Promise((resolve) => {
                 server.close(() => resolve());

@@ -6,7 +6,7 @@ import { SUCCESS } from "../../../maintenance/probe/servedStatuses";
 import { unwatched } from "../../../maintenance/probe/stallWatch";
 import { type HeldSessions, holdSessions } from "../../../maintenance/probe/webSocketSessions";
 import { sampleInventory } from "../../fakes/sampleCluster";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { pause } from "./probedCluster";
 import { startTlsServer, type TlsServer, TOMORROW } from "./probeTlsServer";
 
@@ -28,11 +28,11 @@ describe("the prober's WebSocket sessions", function () {
     const NONE = { held: 3, closed: 0, reset: 0, silent: 0, failed: [] };
 
     beforeEach(async () => {
-        const authority = testAuthority();
-        web = await startTlsServer(authority.issue("shop.test", TOMORROW));
+        const ca = testCa();
+        web = await startTlsServer(ca.issue("shop.test", TOMORROW));
         const plan = { ingressUrl: web.url.replace("https", "wss"), ingressHost: "shop.test", ingressServed: SUCCESS };
         const [target] = ingressTargets(sampleInventory(), { ...plan, ingressRate: 1, apiRate: 0, backendRate: 0 });
-        const endpoint = { ...target.endpoint, secureContext: createSecureContext({ ca: authority.pem }) };
+        const endpoint = { ...target.endpoint, secureContext: createSecureContext({ ca: ca.pem }) };
         samples = [];
         const recorder = { add: (sample: Sample) => void samples.push(sample), moment: unwatched };
         held = holdSessions({ ...target, channels: 3, endpoint }, 3000, recorder);

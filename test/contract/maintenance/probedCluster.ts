@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { run } from "../../../maintenance/cli/main";
 import { type ProbeReport, probeReportSchema } from "../../../maintenance/probe/reportShape";
-import type { TestAuthority } from "../../fakes/testCertificates";
+import type { TestCa } from "../../fakes/testCertificates";
 import { startProbeApi, type ProbeApi } from "./probeApi";
 import { loopbackInventory, loopbackKubeconfig } from "./probeCluster";
 import { startProbeServer, type ProbeServer } from "./probeServer";
@@ -12,7 +12,7 @@ import { startProbeServer, type ProbeServer } from "./probeServer";
 const ROOT = join(__dirname, "../../..");
 
 /** Generous prober limits, because the test machine may be busy. Stall detection has separate tests. */
-export const PATIENT = ["--max-stall", "1m", "--min-rate", "0.1"];
+export const GENEROUS_LIMITS = ["--max-stall", "1m", "--min-rate", "0.1"];
 
 /** What a command line printed, and its exit status. */
 export interface Probed {
@@ -37,16 +37,16 @@ export class ProbedCluster {
         readonly outputs: string,
     ) {}
 
-    static async start(authority: TestAuthority): Promise<ProbedCluster> {
-        const [web, api] = await Promise.all([startProbeServer(), startProbeApi(authority)]);
-        const folder = mkdtempSync(join(tmpdir(), "quorate-probe-"));
-        const outputs = join(folder, "outputs.json");
-        const kubeconfig = loopbackKubeconfig(api.url, authority);
+    static async start(ca: TestCa): Promise<ProbedCluster> {
+        const [web, api] = await Promise.all([startProbeServer(), startProbeApi(ca)]);
+        const directory = mkdtempSync(join(tmpdir(), "quorate-probe-"));
+        const outputs = join(directory, "outputs.json");
+        const kubeconfig = loopbackKubeconfig(api.url, ca);
         writeFileSync(
             outputs,
             JSON.stringify({ inventory: loopbackInventory({ web: web.port, api: api.port }), kubeconfig }),
         );
-        return new ProbedCluster(web, api, folder, outputs);
+        return new ProbedCluster(web, api, directory, outputs);
     }
 
     async stop(): Promise<void> {
@@ -70,7 +70,7 @@ export class ProbedCluster {
             readStdin: () => Promise.resolve(""),
             exit: () => undefined,
         };
-        const code = await run(["probe", "--outputs", this.outputs, ...PATIENT, ...args], io);
+        const code = await run(["probe", "--outputs", this.outputs, ...GENEROUS_LIMITS, ...args], io);
         return { code, stdout: out.join(""), stderr: err.join("") };
     }
 

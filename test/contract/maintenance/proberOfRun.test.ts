@@ -10,7 +10,7 @@ import { readStackOutputs } from "../../../maintenance/adapters/pulumi/stackOutp
 import { startProber } from "../../../maintenance/cli/proberProcess";
 import type { Prober } from "../../../maintenance/engine/prober";
 import { Duration } from "../../../model/duration";
-import { type TestAuthority, testAuthority } from "../../fakes/testCertificates";
+import { type TestCa, testCa } from "../../fakes/testCertificates";
 import { TYPESCRIPT } from "../../runner/typescript";
 import { badGateway } from "./probeServer";
 import { startTlsServer, TOMORROW } from "./probeTlsServer";
@@ -18,17 +18,17 @@ import { pause, ProbedCluster } from "./probedCluster";
 
 describe("the prober of a run", function () {
     this.timeout(10 * 60_000);
-    let authority: TestAuthority;
+    let ca: TestCa;
     let cluster: ProbedCluster;
 
     before(() => {
-        authority = testAuthority();
+        ca = testCa();
         // The prober inherits this process's Node.js options.
         process.execArgv.push(...TYPESCRIPT);
     });
     after(() => void process.execArgv.splice(-TYPESCRIPT.length));
     beforeEach(async () => {
-        cluster = await ProbedCluster.start(authority);
+        cluster = await ProbedCluster.start(ca);
     });
     afterEach(() => cluster.stop());
 
@@ -71,7 +71,7 @@ describe("the prober of a run", function () {
             http: { paths: [{ path: "/cart" }] },
         }));
         cluster.api.state.ingresses = [{ spec: { rules } }];
-        cluster.web.manner = ({ request, response }) =>
+        cluster.web.handler = ({ request, response }) =>
             void response
                 .writeHead(`${request.headers.host}${request.url}` === "shop.example.org/cart" ? 200 : 404)
                 .end();
@@ -109,7 +109,7 @@ describe("the prober of a run", function () {
         const parsed = command.parse([...flags, "--probe-ingress", web.url], { from: "user" }).opts();
         rmSync(pipe);
         const seen = new Set<string>();
-        web.manner = ({ request, response }) =>
+        web.handler = ({ request, response }) =>
             void text(request).then((body) => {
                 seen.add(`${request.method} ${request.headers["content-type"]} ${body}`);
                 response.end();
@@ -121,10 +121,10 @@ describe("the prober of a run", function () {
 
     it("forwards each URL with its host name, and a CA that the run has read from a pipe", async () => {
         const { folder, outputs } = cluster;
-        const secure = await startTlsServer(authority.issue("shop.test", TOMORROW));
+        const secure = await startTlsServer(ca.issue("shop.test", TOMORROW));
         const pipe = join(folder, "ca.pipe");
         execFileSync("mkfifo", [pipe]);
-        spawn("sh", ["-c", 'printf %s "$1" >"$0"', pipe, authority.pem]);
+        spawn("sh", ["-c", 'printf %s "$1" >"$0"', pipe, ca.pem]);
         const command = new Command();
         ingressOptions().forEach((option) => command.addOption(option));
         const urls = [cluster.web.url, secure.url.replace("https", "wss")].flatMap((url) => ["--probe-ingress", url]);
@@ -145,7 +145,7 @@ describe("the prober of a run", function () {
         const prober = await started(40);
         await untilMeasured();
         assert.equal(await prober.exceededSoFar(), "");
-        cluster.web.manner = badGateway;
+        cluster.web.handler = badGateway;
         await untilMeasured();
         assert.match(await prober.exceededSoFar(), /^\d+ failed requests; the error budget is 0$/);
         const { code, exceeded } = await prober.stop();
@@ -161,7 +161,7 @@ describe("the prober of a run", function () {
         while (counts.requests < 20) await pause(20);
         assert.equal(counts.failed, 0);
         let failures = 0;
-        cluster.web.manner = (exchange) => (failures++ < 30 ? badGateway(exchange) : void exchange.response.end());
+        cluster.web.handler = (exchange) => (failures++ < 30 ? badGateway(exchange) : void exchange.response.end());
         while (failures <= 30 || counts.failed === 0) await pause(20);
         await untilMeasured();
         await prober.exceededSoFar();

@@ -50,9 +50,9 @@ describe("kube-proxy over the API and its health port", () => {
         const proxies = await open(({ method }) => (method === "POST" ? refusal(409, "exists") : { body: {} }));
         await proxies.sendChange();
         assert.deepEqual(
-            server.asked.map(({ method }) => method),
+            server.requests.map(({ method }) => method),
             ["POST", "DELETE"],
         );
-        assert.ok(server.asked[1].path.endsWith(`/endpointslices/${server.asked[0].body.metadata.name}`));
+        assert.ok(server.requests[1].path.endsWith(`/endpointslices/${server.requests[0].body.metadata.name}`));
     });
 });

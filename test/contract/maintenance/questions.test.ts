@@ -10,21 +10,21 @@ const CTRL_D = "\u0004";
 
 describe("prompts at a terminal", function () {
     this.timeout(300_000);
-    let folder: string;
-    beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "quorate-questions-"))));
-    afterEach(() => rmSync(folder, { recursive: true }));
+    let directory: string;
+    beforeEach(() => (directory = mkdtempSync(join(tmpdir(), "quorate-questions-"))));
+    afterEach(() => rmSync(directory, { recursive: true }));
 
     for (const [redirection, options, answer, boots] of [
         ["2>&1 | tee /dev/null", {}, "no", 0],
         [">/dev/null 2>&1", { json: true }, "yes", 1],
     ] as const)
         it(`show the plan and wait for the answer with ${redirection}`, async () => {
-            writeFileSync(join(folder, "options.json"), JSON.stringify({ ...options, yes: false }));
+            writeFileSync(join(directory, "options.json"), JSON.stringify({ ...options, yes: false }));
             const command = [
                 process.execPath,
                 ...TYPESCRIPT,
                 require.resolve("./simulatedReboot"),
-                folder,
+                directory,
                 redirection,
             ];
             const terminal = spawn("script", ["--quiet", "--command", command.join(" "), "/dev/null"], { cwd: ROOT });
@@ -34,13 +34,13 @@ describe("prompts at a terminal", function () {
             });
             await new Promise((resolve) => terminal.on("close", resolve));
             assert.equal(shown.match(/Would reboot[^]*?Continue\?/g)?.length, 1, shown);
-            assert.equal(JSON.parse(readFileSync(join(folder, "state.json"), "utf8")).boots, boots);
+            assert.equal(JSON.parse(readFileSync(join(directory, "state.json"), "utf8")).boots, boots);
         });
 
     it("all get empty answers after Ctrl-D, and the exit status shows that nothing was done", async () => {
-        writeFileSync(join(folder, "Pulumi.yaml"), "name: shop\nruntime: nodejs\n");
+        writeFileSync(join(directory, "Pulumi.yaml"), "name: shop\nruntime: nodejs\n");
         const quorate = `${process.execPath} ${TYPESCRIPT.join(" ")} maintenance/cli/main.ts`;
-        const command = `exec ${quorate} init --cwd ${folder}`;
+        const command = `exec ${quorate} init --cwd ${directory}`;
         const terminal = spawn("script", ["--quiet", "--return", "--command", command, "/dev/null"], {
             cwd: ROOT,
             env: { ...process.env, TERM: "xterm" },
@@ -54,6 +54,6 @@ describe("prompts at a terminal", function () {
         const code = await new Promise((resolve) => terminal.on("close", resolve));
         assert.equal(code, 2, shown);
         assert.match(shown, /no hosts; list at least three control planes/);
-        assert.deepEqual(readdirSync(folder), ["Pulumi.yaml"]);
+        assert.deepEqual(readdirSync(directory), ["Pulumi.yaml"]);
     });
 });

@@ -5,10 +5,10 @@ import { setTimeout } from "node:timers/promises";
 import { Duration } from "../../../model/duration";
 import { openApiCaller, type ApiCaller } from "../../../maintenance/adapters/kubernetes/apiCaller";
 import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/kubeconfig";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 
 /** A request that the fake API server has received. */
-export interface Asked {
+export interface ReceivedRequest {
     readonly method: string;
     /** The URL path, without the query string. */
     readonly path: string;
@@ -20,7 +20,7 @@ export interface Asked {
     readonly text: string;
 }
 
-export interface Answer {
+export interface FakeResponse {
     readonly status?: number;
     /** The response body. A Buffer is sent unchanged. */
     readonly body: object | Buffer;
@@ -31,35 +31,35 @@ export interface Answer {
 /** An API server that computes each response with a function, and records its requests. */
 export interface RebootApi {
     readonly api: ApiCaller;
-    readonly asked: readonly Asked[];
+    readonly requests: readonly ReceivedRequest[];
     close(): Promise<void>;
 }
 
 /** A Kubernetes error response. */
-export function refusal(code: number, message: string, causes: readonly object[] = []): Answer {
+export function refusal(code: number, message: string, causes: readonly object[] = []): FakeResponse {
     return { status: code, body: { kind: "Status", status: "Failure", code, message, details: { causes } } };
 }
 
 /** A list of objects. */
-export function list(...items: readonly object[]): Answer {
+export function list(...items: readonly object[]): FakeResponse {
     return { body: { kind: "List", apiVersion: "v1", metadata: {}, items } };
 }
 
-const authority = testAuthority();
+const ca = testCa();
 
 /**
  * @param deadServersFirst servers that refuse connections, listed before the working one
  * @param timeout the timeout of each request
  */
 export async function startRebootApi(
-    answer: (asked: Asked) => Answer,
+    answer: (request: ReceivedRequest) => FakeResponse,
     deadServersFirst = 0,
     timeout = Duration.seconds(10),
 ): Promise<RebootApi> {
-    const asked: Asked[] = [];
-    const server = createServer(authority.issue("127.0.0.1", new Date(Date.now() + 3_600_000)), (request, response) => {
+    const requests: ReceivedRequest[] = [];
+    const server = createServer(ca.issue("127.0.0.1", new Date(Date.now() + 3_600_000)), (request, response) => {
         void readRequest(request).then(async (read) => {
-            asked.push(read);
+            requests.push(read);
             const { status = 200, body, milliseconds } = answer(read);
             if (milliseconds !== undefined) await setTimeout(milliseconds);
             response.writeHead(status, { "content-type": "application/json" });
@@ -69,10 +69,10 @@ export async function startRebootApi(
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
     const dead = Array.from({ length: deadServersFirst }, () => "https://127.0.0.1:1");
-    const access = readKubeconfig({ subject: "test", text: kubeconfigFor(url, authority.pem) });
+    const access = readKubeconfig({ subject: "test", text: kubeconfigFor(url, ca.pem) });
     return {
         api: openApiCaller(access, [...dead, url], timeout),
-        asked,
+        requests,
         close: () =>
             new Promise((resolve) => {
                 server.close(() => resolve());
@@ -81,7 +81,7 @@ export async function startRebootApi(
     };
 }
 
-async function readRequest(request: IncomingMessage): Promise<Asked> {
+async function readRequest(request: IncomingMessage): Promise<ReceivedRequest> {
     const chunks: Buffer[] = [];
     for await (const chunk of request) chunks.push(chunk as Buffer);
     const { pathname, searchParams } = new URL(request.url ?? "", "https://localhost");

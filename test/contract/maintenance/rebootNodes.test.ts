@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Duration } from "../../../model/duration";
 import { AVOIDED_TAINT, CORDONED_BY, openNodeControl } from "../../../maintenance/adapters/kubernetes/nodeControl";
-import { list, refusal, startRebootApi, type Answer, type Asked, type RebootApi } from "./rebootApi";
+import { list, refusal, startRebootApi, type FakeResponse, type ReceivedRequest, type RebootApi } from "./rebootApi";
 
 interface TestNode {
     metadata: {
@@ -28,19 +28,19 @@ function node(change: Partial<TestNode["spec"]> = {}, annotations: Record<string
 
 /** A server that keeps one node and merges patches into it, as the API does. */
 class SingleNodeApi {
-    others: ((asked: Asked) => Answer | undefined) | undefined;
+    others: ((request: ReceivedRequest) => FakeResponse | undefined) | undefined;
     conflicts = 0;
 
     constructor(readonly node: TestNode) {}
 
-    readonly answer = (asked: Asked): Answer => {
-        const other = this.others?.(asked);
+    readonly answer = (request: ReceivedRequest): FakeResponse => {
+        const other = this.others?.(request);
         if (other !== undefined) return other;
-        if (asked.path === "/api/v1/pods") return list();
-        if (asked.path !== "/api/v1/nodes/w1") return refusal(404, "not found");
-        if (asked.method === "PATCH") {
+        if (request.path === "/api/v1/pods") return list();
+        if (request.path !== "/api/v1/nodes/w1") return refusal(404, "not found");
+        if (request.method === "PATCH") {
             if (this.conflicts-- > 0) return refusal(409, "the object has been modified");
-            const { metadata = {}, spec = {} } = asked.body as { metadata?: { annotations?: object }; spec?: object };
+            const { metadata = {}, spec = {} } = request.body as { metadata?: { annotations?: object }; spec?: object };
             for (const field of ["annotations", "labels"])
                 for (const [key, value] of Object.entries(metadata[field] ?? {})) {
                     if (value === null) delete this.node.metadata[field][key];
@@ -108,7 +108,7 @@ describe("nodes over the Kubernetes API", () => {
 
     describe("the exclusion from remediation", () => {
         const LABEL = "remediation.medik8s.io/exclude-from-remediation";
-        const patches = () => server!.asked.filter(({ method }) => method === "PATCH").length;
+        const patches = () => server!.requests.filter(({ method }) => method === "PATCH").length;
 
         it("is set and removed in the same patch as the cordon, so that a kill cannot separate them", async () => {
             const cluster = new SingleNodeApi(node());
@@ -156,7 +156,7 @@ describe("nodes over the Kubernetes API", () => {
         cluster.conflicts = 2;
         await (await open(cluster)).cordon("w1", "run-1");
         assert.equal(cluster.node.spec.unschedulable, true);
-        const patches = server!.asked.filter(({ method }) => method === "PATCH");
+        const patches = server!.requests.filter(({ method }) => method === "PATCH");
         assert.equal(patches.length, 3);
         assert.equal(patches[0]?.contentType, "application/merge-patch+json");
         assert.equal((patches[0]?.body["metadata"] as { resourceVersion: string }).resourceVersion, "1");
@@ -166,8 +166,8 @@ describe("nodes over the Kubernetes API", () => {
         const cluster = new SingleNodeApi(node());
         const busy = ["storage is (re)initializing", "Too many requests, please try again later."];
         cluster.others = () => {
-            const words = busy.shift();
-            return words === undefined ? undefined : refusal(429, words);
+            const message = busy.shift();
+            return message === undefined ? undefined : refusal(429, message);
         };
         await (await open(cluster)).cordon("w1", "run-1");
         assert.equal(cluster.node.spec.unschedulable, true);
@@ -175,23 +175,23 @@ describe("nodes over the Kubernetes API", () => {
 
     it("retries shortly if etcd has just lost its leader, but not if it is full", async () => {
         const cluster = new SingleNodeApi(node());
-        const said = ["etcdserver: leader changed", "etcdserver: request timed out"];
+        const errors = ["etcdserver: leader changed", "etcdserver: request timed out"];
         cluster.others = ({ method }) => {
-            const words = method === "PATCH" ? said.shift() : undefined;
-            return words === undefined ? undefined : refusal(500, words);
+            const message = method === "PATCH" ? errors.shift() : undefined;
+            return message === undefined ? undefined : refusal(500, message);
         };
         const nodes = await open(cluster);
         await nodes.cordon("w1", "run-1");
         assert.equal(cluster.node.spec.unschedulable, true);
-        said.push("etcdserver: mvcc: database space exceeded");
+        errors.push("etcdserver: mvcc: database space exceeded");
         await assert.rejects(nodes.uncordon("w1", "run-1"), /500: etcdserver: mvcc: database space exceeded/);
     });
 
     it("allows the API server time to call admission webhooks", async () => {
         const cluster = new SingleNodeApi(node());
-        const answer = (asked: Asked) => ({
-            ...cluster.answer(asked),
-            ...(asked.method === "PATCH" && { milliseconds: 3000 }),
+        const answer = (request: ReceivedRequest) => ({
+            ...cluster.answer(request),
+            ...(request.method === "PATCH" && { milliseconds: 3000 }),
         });
         server = await startRebootApi(answer, 0, Duration.seconds(2));
         await openNodeControl(server.api).cordon("w1", "run-1");

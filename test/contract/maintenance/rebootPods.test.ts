@@ -3,7 +3,7 @@ import type { EvictablePod } from "../../../maintenance/cluster/pods";
 import { Duration } from "../../../model/duration";
 import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
 import { openRunLease, openRunMirror } from "../../../maintenance/adapters/kubernetes/runRecords";
-import { list, refusal, startRebootApi, type Answer, type Asked, type RebootApi } from "./rebootApi";
+import { list, refusal, startRebootApi, type FakeResponse, type ReceivedRequest, type RebootApi } from "./rebootApi";
 
 const owner = (kind: string, name: string) => [
     { kind, name, uid: `${kind}-${name}`, controller: true, apiVersion: "v1" },
@@ -38,7 +38,7 @@ describe("pods over the Kubernetes API", () => {
     let server: RebootApi | undefined;
     afterEach(() => server?.close());
 
-    async function open(answer: (asked: Asked) => Answer) {
+    async function open(answer: (request: ReceivedRequest) => FakeResponse) {
         server = await startRebootApi(answer);
         return openPodControl(server.api);
     }
@@ -85,7 +85,7 @@ describe("pods over the Kubernetes API", () => {
         const pods = await open(() => ({ status: 201, body: { kind: "Status", status: "Success" } }));
         assert.deepEqual(await pods.evict(shop1, { dryRun: true }), { kind: "evicted" });
         await pods.evict(shop1, { dryRun: false });
-        const [tried, done] = server!.asked;
+        const [tried, done] = server!.requests;
         assert.equal(tried?.path, "/api/v1/namespaces/shop/pods/shop-1/eviction");
         assert.equal(tried?.query.get("dryRun"), "All");
         assert.deepEqual(tried?.body["deleteOptions"], { preconditions: { uid: "uid-shop-1" }, dryRun: ["All"] });
@@ -93,7 +93,7 @@ describe("pods over the Kubernetes API", () => {
         assert.deepEqual(done?.body["deleteOptions"], { preconditions: { uid: "uid-shop-1" } });
     });
 
-    const evictionRefused = (answer: Answer, ...budgets: object[]) =>
+    const evictionRefused = (answer: FakeResponse, ...budgets: object[]) =>
         open(({ path }) => {
             if (path.endsWith("/eviction")) return answer;
             return path.endsWith("/poddisruptionbudgets") ? list(...budgets) : list(pod("shop-1"));
@@ -306,7 +306,7 @@ describe("the run's Lease and its mirror in a ConfigMap", () => {
             openRunLease(server.api).create(record),
             /no API server is available: .*503: shutting down/,
         );
-        assert.equal(server.asked.length, 1);
+        assert.equal(server.requests.length, 1);
     });
 
     it("creates the mirror if it is missing, and tolerates deleting a missing one", async () => {

@@ -7,7 +7,7 @@ import { bmcPrograms, ensurePrograms } from "../../../lab/programs";
 import { Progress } from "../../../lab/progress";
 import { recipeHash } from "../../../lab/settings";
 import { until } from "../../../lab/wait";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { freePort } from "../steps/freePort";
 
 const SUSHY_TOOLS = "sushy-tools==2.2.0";
@@ -34,7 +34,7 @@ export class RedfishServer {
             return path.join(directory, name);
         };
         this.port = await freePort();
-        const { cert, key } = testAuthority().issue("127.0.0.1", new Date(Date.now() + 86_400_000));
+        const { cert, key } = testCa().issue("127.0.0.1", new Date(Date.now() + 86_400_000));
         const settings = {
             LISTEN_IP: "127.0.0.1",
             LISTEN_PORT: this.port,

@@ -6,21 +6,21 @@ import { run } from "../../../maintenance/cli/main";
 import { kubeconfigOf, startApiServer } from "../../fakes/apiServer";
 import { fakeIo } from "../../fakes/fakeIo";
 import { sampleInventory } from "../../fakes/sampleCluster";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { missingForLab } from "../../runner/steps";
 import { freePort } from "../steps/freePort";
 import { LoginServer } from "./loginServer";
 
 describe("commands on a machine without a route to the API", function () {
     this.timeout(240_000);
-    let sshd, api, authority, proxy;
+    let sshd, api, ca, proxy;
 
     before(async function () {
         if (missingForLab() !== undefined) return this.skip();
         sshd = await LoginServer.start({});
-        authority = testAuthority();
+        ca = testCa();
         api = await startApiServer(
-            authority,
+            ca,
             new Proxy({}, { get: () => ({ status: 403, body: { message: "reached the API" } }) }),
         );
         proxy = createServer().on("connect", (_, socket) =>
@@ -35,7 +35,7 @@ describe("commands on a machine without a route to the API", function () {
         const inventory = JSON.parse(JSON.stringify(sampleInventory()).replaceAll("10.89.0.", "127.0.61."));
         for (const host of inventory.hosts)
             host.ssh = { address: "127.0.0.1", user: "root", port: sshd.port, hostKey: sshd.read("host.pub") };
-        const kubeconfig = kubeconfigOf(server, authority.pem, { "proxy-url": `http://127.0.0.1:${proxyPort}` });
+        const kubeconfig = kubeconfigOf(server, ca.pem, { "proxy-url": `http://127.0.0.1:${proxyPort}` });
         writeFileSync(
             sshd.file("outputs"),
             JSON.stringify({ inventory: { ...inventory, caHash: "", allowDrills: true }, kubeconfig }),

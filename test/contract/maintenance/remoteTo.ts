@@ -10,8 +10,8 @@ export function remoteTo(name: string, machine: BashHost, sent: string[] = []): 
         async exec(host, command, { stdin = "" } = {}) {
             if (host.name !== name) throw new UnreachableError(host.name, "no SSH");
             sent.push(command, stdin);
-            const { code, ...said } = machine.run(command, stdin);
-            return Promise.resolve({ code: code ?? 255, ...said });
+            const { code, ...output } = machine.run(command, stdin);
+            return Promise.resolve({ code: code ?? 255, ...output });
         },
         close: () => undefined,
     };

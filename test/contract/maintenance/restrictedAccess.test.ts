@@ -7,7 +7,7 @@ import { openRemote } from "../../../maintenance/cli/openRemote";
 import { Duration } from "../../../model/duration";
 import { kubeconfigOf, startApiServer } from "../../fakes/apiServer";
 import { fakeIo } from "../../fakes/fakeIo";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { missingForLab } from "../../runner/steps";
 import { freePort } from "../steps/freePort";
 import { LoginServer } from "./loginServer";
@@ -21,7 +21,7 @@ describe("a real sshd with restrictions", function () {
     before(async function () {
         if (missingForLab() !== undefined) return this.skip();
         sshd = await LoginServer.start({ sshd: "MaxSessions 2", sudoers: "Defaults:deploy requiretty" });
-        authority = testAuthority();
+        authority = testCa();
         api = await startApiServer(authority, { "/readyz": { body: "ok" }, "/large": { body: ["x".repeat(3e6)] } });
     });
     after(() => Promise.all([sshd?.stop(), api?.close()]));
@@ -73,7 +73,7 @@ describe("a real sshd with restrictions", function () {
             });
 
             it("verifies the API server's certificate through the tunnel", async () => {
-                const caller = openApiCaller(await withoutRoute(testAuthority().pem), [api.url], timeout);
+                const caller = openApiCaller(await withoutRoute(testCa().pem), [api.url], timeout);
                 await assert.rejects(readJson(caller, "/large"), /certificate/);
             });
 

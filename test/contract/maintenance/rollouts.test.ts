@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { EvictablePod } from "../../../maintenance/cluster/pods";
 import { openRolloutControl } from "../../../maintenance/adapters/kubernetes/rolloutControl";
-import { list, refusal, startRebootApi, type Answer, type Asked, type RebootApi } from "./rebootApi";
+import { list, refusal, startRebootApi, type FakeResponse, type ReceivedRequest, type RebootApi } from "./rebootApi";
 
 const requests = { cpu: 100, memory: 2 ** 20 };
 const pod = (name: string, owner: string) =>
@@ -32,8 +32,8 @@ describe("single-replica Deployments over the Kubernetes API", () => {
     let server: RebootApi | undefined;
     afterEach(() => server?.close());
 
-    async function open(answer: (asked: Asked) => Answer | undefined) {
-        server = await startRebootApi((asked) => answer(asked) ?? refusal(404, "not found"));
+    async function open(answer: (request: ReceivedRequest) => FakeResponse | undefined) {
+        server = await startRebootApi((request) => answer(request) ?? refusal(404, "not found"));
         return openRolloutControl(server.api);
     }
 
@@ -118,7 +118,7 @@ describe("single-replica Deployments over the Kubernetes API", () => {
         }
         const none = await open(() => undefined);
         assert.deepEqual(await none.singles([pod("a", ""), pod("b", "Job/copy"), web, pod("web-2", web.owner)]), []);
-        assert.deepEqual(server?.asked, []);
+        assert.deepEqual(server?.requests, []);
     });
 
     it("are distinguished from other owners of one pod, which stop the old one first", async () => {
@@ -179,7 +179,7 @@ describe("single-replica Deployments over the Kubernetes API", () => {
             method === "PATCH" && ++attempts === 1 ? refusal(409, "changed") : { body: deployment() },
         );
         await rollouts.restart(web, AT);
-        const patches = server!.asked.filter(({ method }) => method === "PATCH");
+        const patches = server!.requests.filter(({ method }) => method === "PATCH");
         assert.equal(patches.length, 2);
         assert.deepEqual(patches[1]?.body, {
             metadata: { resourceVersion: "7" },
@@ -197,7 +197,7 @@ describe("single-replica Deployments over the Kubernetes API", () => {
             undefined,
         ]) {
             await (await open(() => answer)).restart(web, AT);
-            assert.deepEqual([...new Set(server!.asked.map(({ method }) => method))], ["GET"]);
+            assert.deepEqual([...new Set(server!.requests.map(({ method }) => method))], ["GET"]);
             await server?.close();
         }
     });
@@ -206,6 +206,6 @@ describe("single-replica Deployments over the Kubernetes API", () => {
         const rollouts = await open(() => list());
         const pods = Array.from({ length: 300 }, (_, index) => pod(`p-${index}`, `Deployment/of-${index % 100}`));
         assert.deepEqual(await rollouts.singles(pods), []);
-        assert.equal(server?.asked.length, 0);
+        assert.equal(server?.requests.length, 0);
     });
 });

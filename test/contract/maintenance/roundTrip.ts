@@ -35,17 +35,22 @@ export async function quorateExiting(
 }
 
 /** The contents of an export, by file name. */
-function texts(folder: string): Readonly<Record<string, string>> {
-    const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".yaml"));
-    return Object.fromEntries(files.sort().map((name) => [name, readFileSync(path.join(folder, name), "utf8")]));
+function texts(directory: string): Readonly<Record<string, string>> {
+    const files = readdirSync(directory, { recursive: true, encoding: "utf8" }).filter((name) =>
+        name.endsWith(".yaml"),
+    );
+    return Object.fromEntries(files.sort().map((name) => [name, readFileSync(path.join(directory, name), "utf8")]));
 }
 
 /** Creates a variety of objects in a cluster, and expects an export of exactly these. */
-export async function exportsWhatPeopleDeclare({ from, folder }: RoundTrip): Promise<void> {
+export async function assertExportsDeclaredObjects({ from, folder }: RoundTrip): Promise<void> {
     const options = { force: false, dryRun: false };
-    const made = await importObjects(from.api, manyObjects(), options, { clock: systemClock, begin: () => undefined });
+    const imported = await importObjects(from.api, manyObjects(), options, {
+        clock: systemClock,
+        begin: () => undefined,
+    });
     assert.deepEqual(
-        made.filter(({ result }) => result !== "created"),
+        imported.filter(({ result }) => result !== "created"),
         [],
     );
     await quorate(from, "export", path.join(folder, "from"), "--secrets");
@@ -54,7 +59,7 @@ export async function exportsWhatPeopleDeclare({ from, folder }: RoundTrip): Pro
 }
 
 /** Imports the export into the other cluster, and expects the same export from there. */
-export async function bringsTheSame({ to, folder }: RoundTrip): Promise<void> {
+export async function assertImportMatchesExport({ to, folder }: RoundTrip): Promise<void> {
     const count = manyObjects().length;
     const source = path.join(folder, "from");
     assert.match(

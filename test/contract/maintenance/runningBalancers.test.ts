@@ -16,7 +16,7 @@ import { parseInventory } from "../../../model/inventory";
 import { discoverReadableBalancers } from "../../fakes/discoveredFile";
 import { edited } from "../../fakes/printedGaps";
 import { sampleInventory } from "../../fakes/sampleCluster";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { BashHost } from "../../unit/steps/bashHost";
 import { debianProgram } from "../steps/balancerPrograms";
 import { servicePrograms } from "../steps/servicePrograms";
@@ -100,9 +100,9 @@ describe("real HAProxy and keepalived, as others configure them", function () {
         skipWithoutRoot(this);
         const root = await servicePrograms();
         files = new BashHost();
-        const authority = testAuthority();
-        const { cert, key } = authority.issue("127.1.0.1", new Date(Date.now() + 3600_000));
-        const texts = { "server.pem": cert + key, "ca.pem": authority.pem, "other.pem": testAuthority().pem };
+        const ca = testCa();
+        const { cert, key } = ca.issue("127.1.0.1", new Date(Date.now() + 3600_000));
+        const texts = { "server.pem": cert + key, "ca.pem": ca.pem, "other.pem": testCa().pem };
         for (const [name, text] of Object.entries({
             ...texts,
             passwd: "root:x:0:0::/:\n",

@@ -7,7 +7,7 @@ import { changeable } from "../../unit/maintenance/engine/simulation/invariants"
 import { random } from "../../unit/maintenance/engine/simulation/random";
 import { simPorts } from "../../unit/maintenance/engine/simulation/simPorts";
 import { stage } from "../../unit/maintenance/engine/simulation/simReleases";
-import { quietWorld } from "../../unit/maintenance/engine/simulation/world";
+import { idleWorld } from "../../unit/maintenance/engine/simulation/world";
 import { ManagementHost } from "./managementHost";
 import { list, refusal, startRebootApi } from "./rebootApi";
 
@@ -34,7 +34,7 @@ describe("--selector", () => {
             if (isApiDown) return refusal(503, "etcd is unavailable");
             return names ? list(...names.map((name) => ({ metadata: { name } }))) : refusal(400, "found '('");
         });
-        world = quietWorld({ ...sampleInventory(), release: OLD_RELEASE });
+        world = idleWorld({ ...sampleInventory(), release: OLD_RELEASE });
         stage(world, OLD_RELEASE, OLD_RELEASE);
         for (const each of Object.values(world.releases.hosts))
             Object.assign(each, { updates: ["linux-image"], hasKernelUpdate: true });

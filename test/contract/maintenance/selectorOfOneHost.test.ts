@@ -7,7 +7,7 @@ import { run } from "../../../maintenance/cli/main";
 import { kubeconfigOf, startApiServer } from "../../fakes/apiServer";
 import { fakeIo } from "../../fakes/fakeIo";
 import { sampleInventory } from "../../fakes/sampleCluster";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { freePort } from "../steps/freePort";
 
 describe("--selector of a command that otherwise needs only SSH", () => {
@@ -18,13 +18,13 @@ describe("--selector of a command that otherwise needs only SSH", () => {
     before(async () => {
         directory = mkdtempSync(join(tmpdir(), "quorate-selector-"));
         execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", file("key")]);
-        const authority = testAuthority();
-        api = await startApiServer(authority, { "/api/v1/nodes": { body: nodes } });
+        const ca = testCa();
+        api = await startApiServer(ca, { "/api/v1/nodes": { body: nodes } });
         const inventory = JSON.parse(JSON.stringify(sampleInventory()).replaceAll("10.89.0.", "127.0.61."));
         const hostKey = readFileSync(file("key.pub"), "utf8").split(" ").slice(0, 2).join(" ");
         const ssh = { address: "127.0.0.1", user: "root", port: await freePort(), hostKey };
         for (const host of inventory.hosts) host.ssh = ssh;
-        const kubeconfig = kubeconfigOf(api.url, authority.pem);
+        const kubeconfig = kubeconfigOf(api.url, ca.pem);
         writeFileSync(file("outputs"), JSON.stringify({ inventory: { ...inventory, caHash: "" }, kubeconfig }));
     });
     after(() => api.close().then(() => rmSync(directory, { recursive: true })));

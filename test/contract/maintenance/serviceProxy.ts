@@ -4,7 +4,7 @@ import { openApiCaller } from "../../../maintenance/adapters/kubernetes/apiCalle
 import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/kubeconfig";
 import { Duration } from "../../../model/duration";
 import { kubeconfigOf } from "../../fakes/apiServer";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 
 const PORTS = [
     { name: "reloader", port: 8080 },
@@ -34,15 +34,15 @@ export async function serviceProxy(replicas: readonly { url: string; conditions?
         return [response.status, await response.text()];
     }
 
-    const authority = testAuthority();
-    const server = createServer(authority.issue("127.0.0.1", new Date(Date.now() + 3600_000)), (from, to) => {
+    const ca = testCa();
+    const server = createServer(ca.issue("127.0.0.1", new Date(Date.now() + 3600_000)), (from, to) => {
         void respond(from.url)
             .catch(() => [503, "error trying to reach service"])
             .then(([status, body]) => to.writeHead(status).end(body));
     });
     await once(server.listen(0, "127.0.0.1"), "listening");
     const url = `https://127.0.0.1:${server.address().port}`;
-    const access = readKubeconfig({ subject: "test", text: kubeconfigOf(url, authority.pem) });
+    const access = readKubeconfig({ subject: "test", text: kubeconfigOf(url, ca.pem) });
     const close = () => server.close().closeAllConnections();
     return { api: openApiCaller(access, [url], Duration.seconds(20)), proxied, close };
 }

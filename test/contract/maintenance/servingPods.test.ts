@@ -60,7 +60,7 @@ describe("the pods that serve on a node", () => {
     it("are marked unready by a patch that keeps their other conditions", async () => {
         server = await startRebootApi(() => ({ body: {} }));
         assert.equal(await openPodControl(server.api).markUnready(POD, { dryRun: true }), "");
-        const [{ method, path, query, contentType, body }] = server.asked;
+        const [{ method, path, query, contentType, body }] = server.requests;
         assert.deepEqual(
             [method, path, query.get("dryRun"), contentType],
             ["PATCH", "/api/v1/namespaces/shop/pods/web-a/status", "All", "application/strategic-merge-patch+json"],

@@ -8,7 +8,7 @@ import { REBOOT_W1 } from "../../unit/maintenance/actions/reboot/sampleRebootOpt
 import { simCluster } from "../../unit/maintenance/cli/simExecution";
 import { random } from "../../unit/maintenance/engine/simulation/random";
 import { simPorts } from "../../unit/maintenance/engine/simulation/simPorts";
-import { quietWorld } from "../../unit/maintenance/engine/simulation/world";
+import { idleWorld } from "../../unit/maintenance/engine/simulation/world";
 
 /** The final cluster state, which the process writes to `state.json` after its run. */
 export interface EndState {
@@ -22,12 +22,15 @@ export interface EndState {
  * A separate program that reboots w1 of an in-memory cluster, as `quorate reboot` does. Its argument is a state
  * directory, with more options in `options.json`.
  */
-async function main(folder: string): Promise<void> {
-    const world = quietWorld(sampleInventory());
+async function main(directory: string): Promise<void> {
+    const world = idleWorld(sampleInventory());
     const ports = simPorts(world, random(1), () => undefined);
     await runProcess(async (io) => {
-        const around = { ...io, environment: { ...io.environment, XDG_STATE_HOME: folder } };
-        const given = { ...REBOOT_W1, ...(JSON.parse(readFileSync(join(folder, "options.json"), "utf8")) as object) };
+        const around = { ...io, environment: { ...io.environment, XDG_STATE_HOME: directory } };
+        const given = {
+            ...REBOOT_W1,
+            ...(JSON.parse(readFileSync(join(directory, "options.json"), "utf8")) as object),
+        };
         const code = await rebootCluster(simCluster(world, ports), given, around).catch((error: unknown) => {
             io.stderr.write(`${messageOf(error)}\n`);
             return exitCodeOf(error);
@@ -39,8 +42,8 @@ async function main(folder: string): Promise<void> {
             cordoned: hosts.filter(({ cordonedBy }) => cordonedBy !== undefined).map(({ host }) => host.name),
             lockHolder: world.lease?.holder,
         };
-        writeFileSync(join(folder, "state.new"), JSON.stringify(state));
-        renameSync(join(folder, "state.new"), join(folder, "state.json"));
+        writeFileSync(join(directory, "state.new"), JSON.stringify(state));
+        renameSync(join(directory, "state.new"), join(directory, "state.json"));
         return code;
     });
 }

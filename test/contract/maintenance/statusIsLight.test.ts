@@ -8,7 +8,7 @@ import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { finish, startSshServer, testKey, type TestSshServer } from "../../fakes/sshServer";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { TYPESCRIPT } from "../../runner/typescript";
 
 const ROOT = join(__dirname, "../../..");
@@ -37,16 +37,16 @@ const PROGRAM = `
         .then(() => process.stdout.write(JSON.stringify({ ...seen, atEnd: loaded() }), () => process.exit()));`;
 
 describe("the modules that quorate status loads", () => {
-    let folder: string;
+    let directory: string;
     let api: Server;
     let ssh: TestSshServer;
     let seen: { report: string; beforePulumi: string[]; atEnd: string[] };
 
     before(async () => {
-        folder = mkdtempSync(join(tmpdir(), "quorate-status-"));
-        const authority = testAuthority();
-        const identity = authority.issue("127.0.0.1", new Date(Date.now() + 3_600_000));
-        api = createServer({ ...identity, ca: authority.pem, requestCert: true }, (_, response) =>
+        directory = mkdtempSync(join(tmpdir(), "quorate-status-"));
+        const ca = testCa();
+        const identity = ca.issue("127.0.0.1", new Date(Date.now() + 3_600_000));
+        api = createServer({ ...identity, ca: ca.pem, requestCert: true }, (_, response) =>
             response
                 .setHeader("content-type", "application/json")
                 .end(JSON.stringify({ gitVersion: "v1.36.99", items: [] })),
@@ -60,7 +60,7 @@ describe("the modules that quorate status loads", () => {
             ({ address: "127.0.0.1", port, ssh: ssh.asHost("").ssh, caHash: "" })[key] ?? value;
         const inventory = JSON.parse(JSON.stringify(sampleInventory({ isAlone: true })), onLoopback);
         const base64 = (text: string) => Buffer.from(text).toString("base64");
-        const cluster = { server: `https://127.0.0.1:${port}`, "certificate-authority-data": base64(authority.pem) };
+        const cluster = { server: `https://127.0.0.1:${port}`, "certificate-authority-data": base64(ca.pem) };
         const user = { "client-certificate-data": base64(identity.cert), "client-key-data": base64(identity.key) };
         const kubeconfig = JSON.stringify({
             clusters: [{ name: "c", cluster }],
@@ -68,15 +68,24 @@ describe("the modules that quorate status loads", () => {
             contexts: [{ name: "x", context: { cluster: "c", user: "u" } }],
             "current-context": "x",
         });
-        writeFileSync(join(folder, "outputs.json"), JSON.stringify({ inventory, kubeconfig }));
-        writeFileSync(join(folder, "key"), clientKey.privateKey);
-        writeFileSync(join(folder, "pulumi"), '#!/bin/sh\nexec cat "${0%/*}/outputs.json"\n', { mode: 0o755 });
+        writeFileSync(join(directory, "outputs.json"), JSON.stringify({ inventory, kubeconfig }));
+        writeFileSync(join(directory, "key"), clientKey.privateKey);
+        writeFileSync(join(directory, "pulumi"), '#!/bin/sh\nexec cat "${0%/*}/outputs.json"\n', { mode: 0o755 });
 
-        const status = ["status", "--stack", "test", "--identity", join(folder, "key"), "--timeout", "60s", "--json"];
+        const status = [
+            "status",
+            "--stack",
+            "test",
+            "--identity",
+            join(directory, "key"),
+            "--timeout",
+            "60s",
+            "--json",
+        ];
         const { stdout, stderr } = await promisify(execFile)(
             process.execPath,
             [...TYPESCRIPT, "--eval", PROGRAM, ...status],
-            { cwd: ROOT, env: { ...process.env, PATH: `${folder}${delimiter}${process.env.PATH}` } },
+            { cwd: ROOT, env: { ...process.env, PATH: `${directory}${delimiter}${process.env.PATH}` } },
         );
         seen = JSON.parse(stdout);
         assert.match(seen.report, /v1\.36\.99/, stderr);
@@ -85,7 +94,7 @@ describe("the modules that quorate status loads", () => {
     after(async () => {
         api.close();
         await ssh.close();
-        rmSync(folder, { recursive: true });
+        rmSync(directory, { recursive: true });
     });
 
     it("include no heavy package", () => {

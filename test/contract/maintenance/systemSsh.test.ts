@@ -174,11 +174,11 @@ describe("SSH to a real sshd", function () {
         });
 
         it("sends no script if the lock is lost while the session opens", async () => {
-            let looks = 0;
-            const look = () => (++looks < 2 ? Promise.resolve() : Promise.reject(new Error("lock lost")));
+            let lockChecks = 0;
+            const verifyLock = () => (++lockChecks < 2 ? Promise.resolve() : Promise.reject(new Error("lock lost")));
             const remote = open();
             const change = () => remote.exec(at("target"), `touch ${server.file("changed")}`);
-            await assert.rejects(fenced(look, change), /lock lost/);
+            await assert.rejects(fenced(verifyLock, change), /lock lost/);
             assert.equal((await remote.exec(at("target"), `test -e ${server.file("changed")}`)).code, 1);
         });
 
@@ -202,8 +202,8 @@ describe("SSH to a real sshd", function () {
                 env: { ...environment, TMPDIR },
                 detached: true,
             });
-            let said = "";
-            for (const stream of [child.stdout, child.stderr]) stream.on("data", (data) => (said += String(data)));
+            let output = "";
+            for (const stream of [child.stdout, child.stderr]) stream.on("data", (data) => (output += String(data)));
             const directories = () => readdirSync(TMPDIR).filter((name) => name.startsWith("quorate-ssh-"));
             const hasMaster = () => spawnSync("pgrep", ["-f", `${TMPDIR}/quorate-ssh-`]).status === 0;
             try {
@@ -211,10 +211,10 @@ describe("SSH to a real sshd", function () {
                 child.stdin.write(`touch ${started}; until [ -e ${resume} ]; do sleep 0.1; done; echo finished\n`);
                 await eventually("the command to start", () => existsSync(started));
                 process.kill(-child.pid!, "SIGINT");
-                await eventually("the signal", () => said.includes("interrupted"));
+                await eventually("the signal", () => output.includes("interrupted"));
                 writeFileSync(resume, "");
-                await eventually("the command to finish", () => said.includes("finished") || child.exitCode !== null);
-                assert.equal(said, "interrupted\nfinished\n");
+                await eventually("the command to finish", () => output.includes("finished") || child.exitCode !== null);
+                assert.equal(output, "interrupted\nfinished\n");
                 assert.deepEqual([hasMaster(), directories().length], [true, 1]);
                 child.kill("SIGKILL");
                 await eventually("the master to exit", () => !hasMaster() && directories().length === 0);
@@ -301,11 +301,11 @@ describe("SSH to a real sshd", function () {
     it("reads a password from the terminal without echo, while output is redirected", async () => {
         const command = `${[process.execPath, ...HOLDER].join(" ")} </dev/null | cat`;
         const terminal = spawn("script", ["--quiet", "--return", "--command", command, "/dev/null"]);
-        let said = "";
+        let output = "";
         terminal.stdout.on("data", (data) => {
-            if ((said += String(data)).endsWith("password: ")) terminal.stdin.write("s3cret\r");
+            if ((output += String(data)).endsWith("password: ")) terminal.stdin.write("s3cret\r");
         });
         await once(terminal, "close");
-        assert.equal(said.replaceAll("\r", ""), "password: \ngot 6 characters\n");
+        assert.equal(output.replaceAll("\r", ""), "password: \ngot 6 characters\n");
     });
 });

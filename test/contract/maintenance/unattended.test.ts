@@ -13,7 +13,7 @@ import { random } from "../../unit/maintenance/engine/simulation/random";
 import { shapedWorld } from "../../unit/maintenance/engine/simulation/shapedWorld";
 import { simPorts } from "../../unit/maintenance/engine/simulation/simPorts";
 import { stage } from "../../unit/maintenance/engine/simulation/simReleases";
-import { quietWorld } from "../../unit/maintenance/engine/simulation/world";
+import { idleWorld } from "../../unit/maintenance/engine/simulation/world";
 import { ClusterInUse } from "./clusterInUse";
 import { ManagementHost } from "./managementHost";
 
@@ -25,7 +25,7 @@ const WINDOW = ["--window", "daily 02:00-03:00 UTC"];
 describe("unattended runs", () => {
     let world, host;
     beforeEach(async () => {
-        world = quietWorld({ ...sampleInventory(), release: OLD_RELEASE });
+        world = idleWorld({ ...sampleInventory(), release: OLD_RELEASE });
         stage(world, OLD_RELEASE, OLD_RELEASE);
         world.pods.set("web-1", { uid: "web-1", owner: "web", node: "w1", readyAt: 0, storage: false });
         publish();
@@ -176,7 +176,7 @@ describe("unattended runs", () => {
 
         it("patch every host but the last ingress server, and then report that one", async () => {
             const { inventory } = shapedWorld("lb1 lb2 cp1* cp2* cp3* w1+ w2+ w3");
-            Object.assign(world, quietWorld({ ...inventory, release: OLD_RELEASE }));
+            Object.assign(world, idleWorld({ ...inventory, release: OLD_RELEASE }));
             await exits(0, "drain", "w1");
             assert.match(await exits(0, ...PATCH), /w2: deferred/);
             assert.deepEqual(rebooted(), ["cp1", "cp2", "cp3", "lb1", "lb2", "w3"]);

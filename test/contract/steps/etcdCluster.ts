@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { type Remote, UnreachableError } from "../../../maintenance/adapters/ssh/remote";
 import { type ClusterInventory, parseInventory } from "../../../model/inventory";
 import { sampleInventory } from "../../fakes/sampleCluster";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { BashHost } from "../../unit/steps/bashHost";
 import { IS_RUNNING, SAVE_PID, stopEtcd } from "./etcdProcess";
 import { etcdTools } from "./etcdTools";
@@ -51,8 +51,8 @@ export class EtcdCluster {
         exec: async (host, command, { stdin = "" } = {}) => {
             if (this.lost.has(host.name)) throw new UnreachableError(host.name, "no SSH");
             const text = command.replaceAll(LOCAL, this.member(host.name).clientUrl);
-            const { code, ...said } = this.host(host.name).run(text, stdin);
-            return Promise.resolve({ code: code ?? 255, ...said });
+            const { code, ...output } = this.host(host.name).run(text, stdin);
+            return Promise.resolve({ code: code ?? 255, ...output });
         },
         close: () => undefined,
     };
@@ -83,12 +83,12 @@ export class EtcdCluster {
     etcdctl(name: string, ...words: readonly string[]): string {
         const pki = this.host(name).at("/etc/kubernetes/pki/etcd");
         const tls = [`--cacert=${pki}/ca.crt`, `--cert=${pki}/healthcheck-client.crt`];
-        const patience = ["--command-timeout=60s", "--dial-timeout=60s"];
+        const timeouts = ["--command-timeout=60s", "--dial-timeout=60s"];
         return execFileSync(
             this.tools.get("etcdctl") ?? "",
             [
                 `--endpoints=${this.member(name).clientUrl}`,
-                ...patience,
+                ...timeouts,
                 ...tls,
                 `--key=${pki}/healthcheck-client.key`,
                 ...words,
@@ -127,13 +127,13 @@ export class EtcdCluster {
     }
 
     private install(): void {
-        const authority = testAuthority();
+        const ca = testCa();
         const addresses = ["127.0.0.1", ...NAMES.map(addressOf)].join(",IP:");
-        const { cert, key } = authority.issue(addresses, new Date(Date.now() + 86_400_000));
+        const { cert, key } = ca.issue(addresses, new Date(Date.now() + 86_400_000));
         for (const name of NAMES) {
             const host = this.host(name);
             const pki = "/etc/kubernetes/pki/etcd";
-            host.write(`${pki}/ca.crt`, authority.pem);
+            host.write(`${pki}/ca.crt`, ca.pem);
             for (const pair of ["healthcheck-client", "server", "peer"]) {
                 host.write(`${pki}/${pair}.crt`, cert);
                 host.write(`${pki}/${pair}.key`, key, 0o600);

@@ -7,7 +7,7 @@ import { type Remote, UnreachableError } from "../../../maintenance/adapters/ssh
 import { clusterFileInventory, parseClusterFile } from "../../../model/clusterFile";
 import type { ClusterInventory } from "../../../model/inventory";
 import { DetachedHost } from "../../fakes/detachedHost";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { BashHost } from "../../unit/steps/bashHost";
 import { PRINT_PID, SAVE_PID, stopEtcd } from "./etcdProcess";
 import { freePort } from "./freePort";
@@ -45,7 +45,7 @@ export function existingMembers(installer: Installer, tools: () => Promise<Tools
 export class ExistingMembers {
     private readonly hosts = new Map(NAMES.map((name) => [name, new BashHost()]));
     private readonly lost = new Set<string>();
-    private readonly authority = testAuthority();
+    private readonly authority = testCa();
 
     constructor(
         private readonly installer: Installer,

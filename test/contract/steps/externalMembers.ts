@@ -6,7 +6,7 @@ import { memberOn } from "../../../steps/cluster/inventory";
 import { renderEtcdBootstrap, renderEtcdIdentity, renderEtcdRollingUpdate } from "../../../steps/etcd/etcdHostScripts";
 import { type HostScript, renderHostScript } from "../../../steps/hostScript";
 import { inventoryWithExternalEtcd } from "../../fakes/sampleCluster";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { configWith, hostInput } from "../../unit/model/sampleConfig";
 import { BashHost, type Finished } from "../../unit/steps/bashHost";
 import { IS_RUNNING, SAVE_PID, stopEtcd } from "./etcdProcess";
@@ -37,17 +37,17 @@ function inventoryOnLoopback(): ClusterInventory {
 /** External etcd test hosts, each with a directory as its file system, a loopback address and a real member. */
 export class ExternalMembers {
     private readonly hosts = new Map<string, BashHost>();
-    private readonly authority = testAuthority();
+    private readonly authority = testCa();
     readonly inventory = inventoryOnLoopback();
 
     /** A fake SSH port to these hosts. */
     readonly remote: Remote = {
         exec: ({ name }, command, { stdin = "" } = {}) => {
-            const { code, ...said } = this.host(name).run(
+            const { code, ...output } = this.host(name).run(
                 command.replaceAll("127.0.0.1:", `${addressOf(name)}:`),
                 stdin,
             );
-            return Promise.resolve({ code: code ?? 255, ...said });
+            return Promise.resolve({ code: code ?? 255, ...output });
         },
         close: () => undefined,
     };
@@ -176,7 +176,7 @@ const SYSTEMCTL = `
 export const FOUNDING = [1, 2, 3].map((index) => `e${index}=https://${NETWORK}${index}:2380`).join(",");
 
 /** A cluster of three for each test of a suite. The suite is skipped, with the reason, if etcd is unavailable. */
-export function foundedMembers(): () => ExternalMembers {
+export function bootstrappedMembers(): () => ExternalMembers {
     return startedForEachTest({
         tools: etcdTools,
         start: (tools) => {

@@ -11,7 +11,7 @@ import { drainScript } from "../../../steps/apiDrain/apiDrainScripts";
 import { ADMIN } from "../../../steps/connections/connectionScripts";
 import { END_SESSIONS, endSessionsFile } from "../../../steps/loadBalancer/endSessions";
 import { CHROOT, renderHaproxyConfig } from "../../../steps/loadBalancer/haproxyConfig";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { configWith } from "../../unit/model/sampleConfig";
 import { bashHost } from "../../unit/steps/bashHost";
 import { balancerPrograms } from "./balancerPrograms";
@@ -24,14 +24,14 @@ const NETWORK = "127.90.0.";
 const NAMES = ["cp1", "cp2", "cp3"] as const;
 const DEADLINE_MS = 30_000;
 /** How long to watch for closed sessions: longer than HAProxy takes to close them. */
-const LOOKS_MS = 3500;
+const OBSERVE_MS = 3500;
 /** A health check with this delay passes, but indicates a busy server. */
 const SLOW_MS = 300;
 
 /** An interface that drops everything, so that an address routed there is like a host without power. */
-const NOWHERE = "quorate-nowhere";
-const LAY_CABLE = `ip link add ${NOWHERE} type veth peer name quorate-end && ip link set ${NOWHERE} arp off up &&
-ip link set quorate-end up && echo 1 > /proc/sys/net/ipv4/conf/${NOWHERE}/route_localnet`;
+const BLACKHOLE = "quorate-nowhere";
+const CREATE_BLACKHOLE = `ip link add ${BLACKHOLE} type veth peer name quorate-end && ip link set ${BLACKHOLE} arp off up &&
+ip link set quorate-end up && echo 1 > /proc/sys/net/ipv4/conf/${BLACKHOLE}/route_localnet`;
 
 /** An ingress server in its own process. */
 const PROXY = `const [, address] = process.argv;
@@ -52,8 +52,8 @@ describe("HAProxy in front of the API", function () {
         skipWithoutRoot(this);
         const programs = await balancerPrograms();
         servers = await Promise.all(NAMES.map((name, index) => apiServer(name, `${NETWORK}${21 + index}`)));
-        const [program, ...words] = programs.haproxy;
-        haproxy = spawn(program, [...words, "-db", "-f", configuration()], { stdio: "ignore" });
+        const [program, ...args] = programs.haproxy;
+        haproxy = spawn(program, [...args, "-db", "-f", configuration()], { stdio: "ignore" });
     });
     beforeEach(() => untilReady(3));
     afterEach(() => {
@@ -71,11 +71,11 @@ describe("HAProxy in front of the API", function () {
     });
 
     function apiServer(name: string, address: string): Promise<Server> {
-        const tls = testAuthority().issue(address, new Date(Date.now() + 86_400_000));
+        const tls = testCa().issue(address, new Date(Date.now() + 86_400_000));
         const server = createServer({ ...tls, keepAliveTimeout: DEADLINE_MS }, ({ url }, response) => {
             response.statusCode = url === "/readyz" && unready.has(name) ? 500 : 200;
-            const answer = setTimeout(() => response.end(name), url === "/readyz" ? delays.get(name) : 0);
-            response.once("close", () => clearTimeout(answer));
+            const timer = setTimeout(() => response.end(name), url === "/readyz" ? delays.get(name) : 0);
+            response.once("close", () => clearTimeout(timer));
         });
         return new Promise((resolve, reject) =>
             server.once("error", reject).listen(6443, address, () => resolve(server)),
@@ -101,26 +101,26 @@ describe("HAProxy in front of the API", function () {
     /**
      * Sends a request on a keep-alive connection, and returns the server's name and whether the connection was reused.
      */
-    function ask(agent: Agent): Promise<{ readonly name: string; readonly kept: boolean }> {
+    function sendRequest(agent: Agent): Promise<{ readonly name: string; readonly kept: boolean }> {
         return new Promise((resolve, reject) => {
             const where = { host: `${NETWORK}10`, port: 6443, rejectUnauthorized: false, agent };
-            const asked = request(where, (response) => {
+            const outgoing = request(where, (response) => {
                 let name = "";
                 response
                     .on("data", (part) => (name += part))
-                    .on("end", () => resolve({ name, kept: asked.reusedSocket }));
+                    .on("end", () => resolve({ name, kept: outgoing.reusedSocket }));
             });
-            asked.on("error", reject).end();
+            outgoing.on("error", reject).end();
         });
     }
 
     /** Opens keep-alive connections to all API servers. */
     async function connections(): Promise<readonly Agent[]> {
-        const made = Array.from({ length: 6 }, () => new Agent({ keepAlive: true, maxSockets: 1 }));
-        agents.push(...made);
-        const answers = await Promise.all(made.map(ask));
-        assert.deepEqual([...new Set(answers.map(({ name }) => name))].sort(), NAMES);
-        return made;
+        const clients = Array.from({ length: 6 }, () => new Agent({ keepAlive: true, maxSockets: 1 }));
+        agents.push(...clients);
+        const responses = await Promise.all(clients.map(sendRequest));
+        assert.deepEqual([...new Set(responses.map(({ name }) => name))].sort(), NAMES);
+        return clients;
     }
 
     /** Waits until `count` servers of a backend pass their checks. */
@@ -131,11 +131,11 @@ describe("HAProxy in front of the API", function () {
             deadlineMs: DEADLINE_MS,
             observe: async () => {
                 const response = await fetch(`http://${NETWORK}10:8404/metrics`).catch(() => undefined);
-                const [, found] = metric.exec((await response?.text()) ?? "") ?? [];
-                return Number(found ?? -1);
+                const [, active] = metric.exec((await response?.text()) ?? "") ?? [];
+                return Number(active ?? -1);
             },
-            satisfied: (found) => found === count,
-            describe: (found) => `${found} do`,
+            satisfied: (active) => active === count,
+            describe: (active) => `${active} do`,
         });
     }
 
@@ -143,26 +143,26 @@ describe("HAProxy in front of the API", function () {
      * Fails cp2, waits until it serves no more requests, and returns the servers whose sessions were closed.
      * @param fail makes cp2 fail
      */
-    async function endedWhen(fail: () => void): Promise<string[]> {
-        const made = await connections();
-        const before = await Promise.all(made.map(ask));
-        const anew = new Set<string>();
+    async function serversClosedAfter(fail: () => void): Promise<string[]> {
+        const clients = await connections();
+        const before = await Promise.all(clients.map(sendRequest));
+        const reconnected = new Set<string>();
         fail();
         await until({
             what: "nobody to be answered by cp2",
             deadlineMs: DEADLINE_MS,
             observe: async () => {
                 // The request in flight when a session closes gets no response.
-                const answers = await Promise.all(
-                    made.map((agent) => ask(agent).catch(() => ({ name: "", kept: false }))),
+                const responses = await Promise.all(
+                    clients.map((agent) => sendRequest(agent).catch(() => ({ name: "", kept: false }))),
                 );
-                answers.forEach(({ kept }, index) => kept || anew.add(before[index]?.name ?? ""));
-                return answers.map(({ name }) => name);
+                responses.forEach(({ kept }, index) => kept || reconnected.add(before[index]?.name ?? ""));
+                return responses.map(({ name }) => name);
             },
             satisfied: (names) => names.every((name) => name === "cp1" || name === "cp3"),
             describe: (names) => names.join(", "),
         });
-        return [...anew];
+        return [...reconnected];
     }
 
     function overload(): void {
@@ -235,34 +235,34 @@ describe("HAProxy in front of the API", function () {
     });
 
     it("closes the sessions of an API server that is down, and no others", async () => {
-        assert.deepEqual(await endedWhen(() => unready.add("cp2")), ["cp2"]);
+        assert.deepEqual(await serversClosedAfter(() => unready.add("cp2")), ["cp2"]);
     });
 
     it("closes the sessions of an API server whose health checks time out", async () => {
-        assert.deepEqual(await endedWhen(() => delays.set("cp2", DEADLINE_MS)), ["cp2"]);
+        assert.deepEqual(await serversClosedAfter(() => delays.set("cp2", DEADLINE_MS)), ["cp2"]);
     });
 
     it("keeps the sessions of an API server that briefly misses its checks while the others are slow, too", async () => {
-        const made = await connections();
+        const clients = await connections();
         overload();
         await untilReady(2);
         delays.clear();
         await untilReady(3);
-        const answers = await Promise.all(made.map(ask));
-        assert.ok(answers.every(({ kept }) => kept));
+        const responses = await Promise.all(clients.map(sendRequest));
+        assert.ok(responses.every(({ kept }) => kept));
     });
 
     it("closes those sessions if the overload lasts", async () => {
-        assert.deepEqual(await endedWhen(overload), ["cp2"]);
+        assert.deepEqual(await serversClosedAfter(overload), ["cp2"]);
     });
 
     it("uses all servers while none passes its checks, and closes no session", async () => {
-        const made = await connections();
+        const clients = await connections();
         for (const name of NAMES) unready.add(name);
         await untilReady(0);
-        for (const end = Date.now() + LOOKS_MS; Date.now() < end;) {
-            const answers = await Promise.all(made.map(ask));
-            assert.ok(answers.every(({ kept }) => kept));
+        for (const end = Date.now() + OBSERVE_MS; Date.now() < end;) {
+            const responses = await Promise.all(clients.map(sendRequest));
+            assert.ok(responses.every(({ kept }) => kept));
         }
         await connections();
     });
@@ -273,9 +273,9 @@ describe("HAProxy in front of the API", function () {
         let proxies: readonly ChildProcess[] = [];
 
         /** Sends a request on a keep-alive connection, and returns the address of the ingress server that responded. */
-        const served = (): Promise<string> =>
+        const requestIngress = (): Promise<string> =>
             new Promise((resolve, reject) => {
-                const asked = get({ host: `${NETWORK}10`, port: 80, agent }, (response) => {
+                const outgoing = get({ host: `${NETWORK}10`, port: 80, agent }, (response) => {
                     let text = "";
                     response
                         .on("data", (part) => (text += part))
@@ -285,26 +285,26 @@ describe("HAProxy in front of the API", function () {
                                 : reject(new Error(`${response.statusCode} ${text}`)),
                         );
                 });
-                asked.on("error", reject);
+                outgoing.on("error", reject);
             });
         /** The responses to several concurrent requests. */
-        const answers = () => Promise.all(Array.from({ length: 9 }, served));
+        const responses = () => Promise.all(Array.from({ length: 9 }, requestIngress));
 
         before(async () => {
-            execSync(LAY_CABLE, { shell: "/bin/bash" });
+            execSync(CREATE_BLACKHOLE, { shell: "/bin/bash" });
             proxies = addresses.map((address) => spawn(process.execPath, ["-e", PROXY, address], { stdio: "ignore" }));
             await untilReady(addresses.length, "ingress-http");
-            assert.deepEqual([...new Set(await answers())].sort(), addresses);
+            assert.deepEqual([...new Set(await responses())].sort(), addresses);
         });
         after(async () => {
             agent.destroy();
-            execSync(`ip link del ${NOWHERE}`);
+            execSync(`ip link del ${BLACKHOLE}`);
             for (const proxy of proxies) await killAndWait(proxy);
         });
 
         it("retries requests on other servers if a server's host is unreachable", async () => {
-            execSync(`ip route add ${addresses[1]} dev ${NOWHERE} table local`);
-            const names = await answers();
+            execSync(`ip route add ${addresses[1]} dev ${BLACKHOLE} table local`);
+            const names = await responses();
             assert.deepEqual([...new Set(names)].sort(), [addresses[0], addresses[2]]);
         });
     });

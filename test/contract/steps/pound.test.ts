@@ -124,7 +124,7 @@ describe("Pound in front of the API", function () {
     });
 
     /** The servers that respond to requests with this certificate, or without one. */
-    async function answering(client?: Certificate) {
+    async function respondingServers(client?: Certificate) {
         const answers = await Promise.all(Array.from({ length: 12 }, () => balancer.ask({}, client)));
         for (const { user, certificate } of answers)
             assert.deepEqual(
@@ -138,13 +138,13 @@ describe("Pound in front of the API", function () {
      * Waits until exactly these servers respond. Health checks take a moment, and on a busy machine a healthy server
      * fails some, because the servers run in this process.
      */
-    async function answeredBy(...servers: readonly string[]) {
+    async function untilServedBy(...servers: readonly string[]) {
         for (const client of [node, undefined]) {
             await until({
                 what: `requests to be answered by ${servers.join(" and ")} alone`,
                 deadlineMs: 20_000,
                 intervalMs: 250,
-                observe: () => answering(client),
+                observe: () => respondingServers(client),
                 satisfied: (found) => found.join() === servers.join(),
                 describe: (found) => found.join(" and "),
             });
@@ -152,20 +152,20 @@ describe("Pound in front of the API", function () {
     }
 
     it("sends nothing to an API server that is shutting down or drained", async () => {
-        await answeredBy("cp1", "cp2", "cp3");
+        await untilServedBy("cp1", "cp2", "cp3");
         const control = balancer.control();
         await control.setApi("cp2", "drain");
         balancer.leaving.add("cp1");
-        await answeredBy("cp3");
+        await untilServedBy("cp3");
         balancer.leaving.clear();
         await control.setApi("cp2", "ready");
     });
 
     it("sends requests to all API servers while none passes its health checks", async () => {
         balancer.leaving.add("cp1").add("cp2");
-        await answeredBy("cp3");
+        await untilServedBy("cp3");
         balancer.leaving.add("cp3");
-        await answeredBy("cp1", "cp2", "cp3");
+        await untilServedBy("cp1", "cp2", "cp3");
         balancer.leaving.clear();
     });
 
@@ -183,10 +183,10 @@ describe("Pound in front of the API", function () {
                     !servers.some(({ purpose, host, up }) => purpose === "api" && host !== "cp1" && up),
                 describe: (servers) => JSON.stringify(servers),
             });
-            await answeredBy("cp2", "cp3");
+            await untilServedBy("cp2", "cp3");
             balancer.leaving.add("cp1");
             await control.setApi("cp1", "ready");
-            await answeredBy("cp1", "cp2", "cp3");
+            await untilServedBy("cp1", "cp2", "cp3");
         } finally {
             balancer.leaving.clear();
         }

@@ -29,7 +29,7 @@ const SEAL = "5ea1";
 const START_MS = 20_000;
 
 /** A request as an API server received it. */
-export interface Seen {
+export interface ReceivedRequest {
     readonly server: string;
     /** Common name of the certificate that came with the connection. */
     readonly certificate: string | undefined;
@@ -119,10 +119,10 @@ export class PoundBalancer {
      * Sends a request through the endpoint, and returns it as the API server received it.
      * @throws unless the status is 200
      */
-    async ask(headers: http.OutgoingHttpHeaders = {}, client?: Certificate): Promise<Seen> {
+    async ask(headers: http.OutgoingHttpHeaders = {}, client?: Certificate): Promise<ReceivedRequest> {
         const { status, text } = await this.request({ headers, ...client });
         if (status !== 200) throw new Error(`${status} ${text}`);
-        return JSON.parse(text) as Seen;
+        return JSON.parse(text) as ReceivedRequest;
     }
 
     request(options: https.RequestOptions): Promise<Response> {
@@ -242,7 +242,7 @@ export class PoundBalancer {
     }
 }
 
-function seen(server: string, request: http.IncomingMessage): Seen {
+function seen(server: string, request: http.IncomingMessage): ReceivedRequest {
     const { rawHeaders, headers } = request;
     // Node.js decodes header bytes as Latin-1.
     const values = (name: string) =>

@@ -15,7 +15,7 @@ import { clusterInventory } from "../../../steps/cluster/inventory";
 import { END_SESSIONS, endSessionsFile } from "../../../steps/loadBalancer/endSessions";
 import { CHROOT, renderHaproxyConfig } from "../../../steps/loadBalancer/haproxyConfig";
 import { ingressScript } from "../../../steps/proofs/ingressScripts";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { refuses } from "../../unit/model/refusals";
 import { configWith } from "../../unit/model/sampleConfig";
 import { balancerPrograms } from "./balancerPrograms";
@@ -80,7 +80,7 @@ describe("endpoint.ingress[].proxyProtocol", function () {
 
         before(async function () {
             skipWithoutRoot(this);
-            const tls = testAuthority().issue(`${NETWORK}31`, new Date(Date.now() + 86_400_000));
+            const tls = testCa().issue(`${NETWORK}31`, new Date(Date.now() + 86_400_000));
             for (const [port, listener] of [
                 [80, requiringHeader(http.createServer(reply))],
                 [443, requiringHeader(https.createServer(tls, reply))],

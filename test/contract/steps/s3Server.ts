@@ -12,7 +12,7 @@ import { killAndWait } from "./killAndWait";
 
 /** The version of a third-party S3 server that stores objects in a directory. */
 const VERSION = "1.8.0";
-const FOLDER = `versitygw_v${VERSION}_Linux_${architecture === "amd64" ? "x86_64" : architecture}`;
+const DIRECTORY = `versitygw_v${VERSION}_Linux_${architecture === "amd64" ? "x86_64" : architecture}`;
 const RELEASE = `https://github.com/versity/versitygw/releases/download/v${VERSION}`;
 const versitygw: Artifact = {
     name: "versitygw",
@@ -22,9 +22,9 @@ const versitygw: Artifact = {
     release: {
         files: [
             {
-                url: `${RELEASE}/${FOLDER}.tar.gz`,
+                url: `${RELEASE}/${DIRECTORY}.tar.gz`,
                 checksumUrl: `${RELEASE}/checksums.txt`,
-                members: [`${FOLDER}/versitygw`],
+                members: [`${DIRECTORY}/versitygw`],
             },
         ],
     },
@@ -48,8 +48,8 @@ export class S3Server {
     ) {}
 
     static async start(program: string): Promise<S3Server> {
-        const folder = mkdtempSync(path.join(os.tmpdir(), "quorate-s3-"));
-        const server = new S3Server(program, folder, await freePort());
+        const directory = mkdtempSync(path.join(os.tmpdir(), "quorate-s3-"));
+        const server = new S3Server(program, directory, await freePort());
         mkdirSync(server.bucket);
         await server.run();
         return server;

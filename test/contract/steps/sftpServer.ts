@@ -44,8 +44,8 @@ export class SftpServer {
     }
 
     /** The location of one of its directories on this machine. */
-    at(folder: string): string {
-        return path.join(this.root, "files", folder);
+    at(directory: string): string {
+        return path.join(this.root, "files", directory);
     }
 
     stop(): void {

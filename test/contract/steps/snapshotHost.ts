@@ -17,7 +17,7 @@ import {
     SNAPSHOT_PROGRAM,
     SNAPSHOT_STATE,
 } from "../../../steps/snapshot/snapshotScripts";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { configWith } from "../../unit/model/sampleConfig";
 import type { BashHost, Finished } from "../../unit/steps/bashHost";
 import { fakeSystemd } from "../../unit/steps/fakeServices";
@@ -141,10 +141,10 @@ export class SnapshotHost {
     }
 
     etcdctl(...words: readonly string[]): string {
-        const folder = this.host.at("/etc/kubernetes/pki/etcd");
-        const tls = [`--cacert=${folder}/ca.crt`, `--cert=${folder}/healthcheck-client.crt`];
-        const patience = ["--dial-timeout=60s", "--command-timeout=60s"];
-        const options = [`--endpoints=${this.url}`, ...patience, ...tls, `--key=${folder}/healthcheck-client.key`];
+        const directory = this.host.at("/etc/kubernetes/pki/etcd");
+        const tls = [`--cacert=${directory}/ca.crt`, `--cert=${directory}/healthcheck-client.crt`];
+        const timeouts = ["--dial-timeout=60s", "--command-timeout=60s"];
+        const options = [`--endpoints=${this.url}`, ...timeouts, ...tls, `--key=${directory}/healthcheck-client.key`];
         return execFileSync(this.tool("etcdctl"), [...options, ...words], { encoding: "utf8", stdio: "pipe" });
     }
 
@@ -168,13 +168,13 @@ export class SnapshotHost {
     }
 
     private writeIdentity(): void {
-        const authority = testAuthority();
-        const { cert, key } = authority.issue("127.0.0.1", new Date(Date.now() + 86_400_000));
+        const ca = testCa();
+        const { cert, key } = ca.issue("127.0.0.1", new Date(Date.now() + 86_400_000));
         const files = {
-            "pki/etcd/ca.crt": authority.pem,
+            "pki/etcd/ca.crt": ca.pem,
             "pki/etcd/healthcheck-client.crt": cert,
             "pki/etcd/healthcheck-client.key": key,
-            "pki/ca.crt": authority.pem,
+            "pki/ca.crt": ca.pem,
             "pki/ca.key": execFileSync("openssl", ["ecparam", "-name", "prime256v1", "-genkey", "-noout"], {
                 encoding: "utf8",
             }),

@@ -27,13 +27,13 @@ const [UNLIMITED, LIMITED, APPLICATION] = [18443, 18444, 18080];
 describe("TLS connections through HAProxy in tcp mode to nginx", function () {
     this.timeout(120_000);
     const running: ChildProcess[] = [];
-    let folder: string;
+    let directory: string;
     let application: Server;
     let agents: Agent[] = [];
-    const file = (name) => path.join(folder, name);
+    const file = (name) => path.join(directory, name);
     const admin = (command) => text(connect(file("admin.sock")).end(`${command}\n`)).catch(() => "");
     const run = async (script) => {
-        const env = { PATH: `${folder}:${process.env.PATH}` };
+        const env = { PATH: `${directory}:${process.env.PATH}` };
         return (await promisify(execFile)("bash", ["--norc", "-c", script], { env })).stdout;
     };
     const eventually = (what, observe, satisfied) =>
@@ -65,7 +65,7 @@ describe("TLS connections through HAProxy in tcp mode to nginx", function () {
 
     before(async function () {
         skipWithoutRoot(this);
-        folder = mkdtempSync(path.join(tmpdir(), "tls-"));
+        directory = mkdtempSync(path.join(tmpdir(), "tls-"));
         const [{ haproxy, socat }, services] = await Promise.all([balancerPrograms(), servicePrograms()]);
         application = createServer((incoming, response) => {
             if (incoming.url === "/download") {
@@ -78,7 +78,7 @@ describe("TLS connections through HAProxy in tcp mode to nginx", function () {
         const server = (port, setting) =>
             `server { listen ${NGINX}:${port} ssl; ${setting}; location / { proxy_pass http://${NGINX}:${APPLICATION}; } }`;
         const temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(
-            (name) => `${name}_temp_path ${folder};`,
+            (name) => `${name}_temp_path ${directory};`,
         );
         writeFileSync(
             file("nginx.conf"),
@@ -118,7 +118,7 @@ describe("TLS connections through HAProxy in tcp mode to nginx", function () {
         agents.forEach((agent) => agent.destroy());
         await Promise.all(running.filter((child) => child.kill("SIGKILL")).map((child) => once(child, "exit")));
         application?.close().closeAllConnections();
-        if (folder) rmSync(folder, { recursive: true });
+        if (directory) rmSync(directory, { recursive: true });
     });
 
     const closing = {

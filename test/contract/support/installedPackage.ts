@@ -50,8 +50,8 @@ interface Manifest {
     readonly [key: string]: unknown;
 }
 
-function manifest(folder: string): Manifest {
-    return JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as Manifest;
+function manifest(directory: string): Manifest {
+    return JSON.parse(readFileSync(join(directory, "package.json"), "utf8")) as Manifest;
 }
 
 /**

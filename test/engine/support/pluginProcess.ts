@@ -8,7 +8,7 @@ import type { PluginInfo } from "@pulumi/pulumi/proto/plugin_pb";
 import * as messages from "@pulumi/pulumi/proto/provider_pb";
 import { fromStruct, toStruct } from "../../../lab/engine/protocol/struct";
 import { PropertyMap, plain } from "../../../lab/engine/protocol/values";
-import { standInProgram } from "./standIns";
+import { substitutePlugin } from "./substitutePlugins";
 
 /** A plugin's package name and command line. */
 export interface PluginCommand {
@@ -24,7 +24,7 @@ export interface PluginCommand {
 export function pluginCommand(variable: string, name: PluginCommand["name"]): PluginCommand {
     const path = process.env[variable];
     if (path !== undefined && path !== "") return { name, program: path, args: [] };
-    return { name, program: process.execPath, args: [standInProgram(name)] };
+    return { name, program: process.execPath, args: [substitutePlugin(name)] };
 }
 
 /** The result of the plugin's diff. */
@@ -37,7 +37,7 @@ export interface Difference {
 }
 
 /** Wraps one gRPC call to the plugin in a promise. */
-function answered<Response>(call: (callback: (error: Error | null, response: Response) => void) => unknown) {
+function grpcCall<Response>(call: (callback: (error: Error | null, response: Response) => void) => unknown) {
     return new Promise<Response>((resolve, reject) =>
         call((error, response) => (error === null ? resolve(response) : reject(error))),
     );
@@ -77,12 +77,12 @@ export class PluginProcess {
         for (const [key, value] of Object.entries(options.config ?? {})) {
             request.getVariablesMap().set(`${command.name}:config:${key}`, String(plain(value)));
         }
-        await answered<messages.ConfigureResponse>((done) => client.configure(request, done));
+        await grpcCall<messages.ConfigureResponse>((done) => client.configure(request, done));
         return plugin;
     }
 
     async version(): Promise<string> {
-        return (await answered<PluginInfo>((done) => this.client.getPluginInfo(new Empty(), done))).getVersion();
+        return (await grpcCall<PluginInfo>((done) => this.client.getPluginInfo(new Empty(), done))).getVersion();
     }
 
     async check(urn: string, news: PropertyMap, olds: PropertyMap = {}) {
@@ -90,7 +90,7 @@ export class PluginProcess {
         request.setUrn(urn);
         request.setOlds(toStruct(olds));
         request.setNews(toStruct(news));
-        const response = await answered<messages.CheckResponse>((done) => this.client.check(request, done));
+        const response = await grpcCall<messages.CheckResponse>((done) => this.client.check(request, done));
         return {
             inputs: fromStruct(response.getInputs()),
             failures: response
@@ -106,7 +106,7 @@ export class PluginProcess {
         request.setOlds(toStruct(state));
         request.setOldInputs(toStruct(oldInputs));
         request.setNews(toStruct(news));
-        const response = await answered<messages.DiffResponse>((done) => this.client.diff(request, done));
+        const response = await grpcCall<messages.DiffResponse>((done) => this.client.diff(request, done));
         const names = ["add", "add", "delete", "delete", "update", "update"] as const;
         const details = [...response.getDetaileddiffMap().toArray()] as unknown as [string, [number]][];
         return {
@@ -122,7 +122,7 @@ export class PluginProcess {
         request.setProperties(toStruct(inputs));
         request.setPreview(options.preview ?? false);
         request.setTimeout(options.timeout ?? 0);
-        const response = await answered<messages.CreateResponse>((done) => this.client.create(request, done));
+        const response = await grpcCall<messages.CreateResponse>((done) => this.client.create(request, done));
         return { id: response.getId(), state: fromStruct(response.getProperties()) };
     }
 
@@ -142,7 +142,7 @@ export class PluginProcess {
         request.setPreview(options.preview ?? false);
         request.setIgnorechangesList(options.ignore ?? []);
         return fromStruct(
-            (await answered<messages.UpdateResponse>((done) => this.client.update(request, done))).getProperties(),
+            (await grpcCall<messages.UpdateResponse>((done) => this.client.update(request, done))).getProperties(),
         );
     }
 
@@ -152,7 +152,7 @@ export class PluginProcess {
         request.setId(id);
         request.setProperties(toStruct(state));
         request.setOldInputs(toStruct(oldInputs));
-        await answered<Empty>((done) => this.client.delete(request, done));
+        await grpcCall<Empty>((done) => this.client.delete(request, done));
     }
 
     async read(urn: string, id: string, state: PropertyMap, inputs: PropertyMap) {
@@ -161,7 +161,7 @@ export class PluginProcess {
         request.setId(id);
         request.setProperties(toStruct(state));
         request.setInputs(toStruct(inputs));
-        const response = await answered<messages.ReadResponse>((done) => this.client.read(request, done));
+        const response = await grpcCall<messages.ReadResponse>((done) => this.client.read(request, done));
         return {
             id: response.getId(),
             state: fromStruct(response.getProperties()),
@@ -171,7 +171,7 @@ export class PluginProcess {
 
     /** What the engine sends when the user presses Ctrl-C. */
     async cancel(): Promise<void> {
-        await answered<Empty>((done) => this.client.cancel(new Empty(), done));
+        await grpcCall<Empty>((done) => this.client.cancel(new Empty(), done));
     }
 
     /** Interrupts the plugin, and waits until it exits. */

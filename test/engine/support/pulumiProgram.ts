@@ -7,14 +7,14 @@ import { Progress } from "../../../lab/progress";
 /** The `pulumi` to test with, or why none is available. */
 export type PulumiProgram = { readonly path: string } | { readonly missing: string };
 
-let asked: Promise<PulumiProgram> | undefined;
+let cached: Promise<PulumiProgram> | undefined;
 
 /**
  * Finds `pulumi` once: at QUORATE_PULUMI, on the PATH, or else in the lab's cache, which downloads or builds it.
  * @throws if QUORATE_PULUMI names no file
  */
 export function pulumiProgram(): Promise<PulumiProgram> {
-    return (asked ??= find());
+    return (cached ??= find());
 }
 
 async function find(): Promise<PulumiProgram> {
@@ -23,8 +23,8 @@ async function find(): Promise<PulumiProgram> {
         if (isFile(named)) return { path: named };
         throw new Error(`QUORATE_PULUMI: ${named}; expected: the path of a pulumi program`);
     }
-    const folders = (process.env["PATH"] ?? "").split(delimiter);
-    const onPath = folders.map((folder) => join(folder, "pulumi")).find(isFile);
+    const directories = (process.env["PATH"] ?? "").split(delimiter);
+    const onPath = directories.map((directory) => join(directory, "pulumi")).find(isFile);
     if (onPath !== undefined) return { path: onPath };
     const advice = "put pulumi on the PATH or set QUORATE_PULUMI to its path";
     if (process.platform !== "linux") return { missing: `the lab's pulumi is for Linux; ${advice}` };

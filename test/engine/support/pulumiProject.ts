@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { installEngine, pluginProgram } from "../../../lab/engine/install";
 import { folderBackend } from "../../../model/stateBackend";
 import { pulumiProgram } from "./pulumiProgram";
-import { buildStandIns } from "./standIns";
+import { buildSubstitutePlugins } from "./substitutePlugins";
 
 const root = join(__dirname, "../../..");
 
@@ -17,7 +17,7 @@ export const JAVASCRIPT: Readonly<Record<string, string>> = {
 };
 
 /** The result of a `pulumi` command. */
-export interface PulumiEnd {
+export interface PulumiResult {
     readonly code: number | null;
     /** Standard output and error together. */
     readonly output: string;
@@ -36,7 +36,7 @@ class PulumiProject {
         variables: NodeJS.ProcessEnv,
         instantCommands: boolean,
     ): Promise<PulumiProject> {
-        buildStandIns();
+        buildSubstitutePlugins();
         const project = new PulumiProject(await mkdtemp(join(tmpdir(), "quorate-pulumi-")));
         const engine = await installEngine({
             pulumiBinary: pulumi,
@@ -100,7 +100,7 @@ class PulumiProject {
     }
 
     /** Starts `pulumi` and collects its output. */
-    start(...args: string[]): { child: ChildProcess; end: Promise<PulumiEnd>; soFar: () => string } {
+    start(...args: string[]): { child: ChildProcess; end: Promise<PulumiResult>; soFar: () => string } {
         const child = spawn("pulumi", ["--non-interactive", "--color", "never", ...args], {
             cwd: this.program,
             env: this.environment,
@@ -109,12 +109,12 @@ class PulumiProject {
         let output = "";
         child.stdout.on("data", (piece: Buffer) => (output += piece.toString()));
         child.stderr.on("data", (piece: Buffer) => (output += piece.toString()));
-        const end = new Promise<PulumiEnd>((resolve) => child.once("close", (code) => resolve({ code, output })));
+        const end = new Promise<PulumiResult>((resolve) => child.once("close", (code) => resolve({ code, output })));
         return { child, end, soFar: () => output };
     }
 
     /** Runs `pulumi` until it exits. */
-    run(...args: string[]): Promise<PulumiEnd> {
+    run(...args: string[]): Promise<PulumiResult> {
         return this.start(...args).end;
     }
 

@@ -3,7 +3,7 @@ import { labNetwork } from "../../../lab/topology";
 import { until } from "../../../lab/wait";
 import type { ClusterLab } from "../clusterLab";
 import { applyObjects, kubectlOk } from "../cluster/pods";
-import { ask } from "../strangers/ingresses";
+import { request } from "../strangers/ingresses";
 
 /**
  * Typical applications: behind the ingress, with their own preStop hook, and without a PDB. The replica count by name.
@@ -28,7 +28,7 @@ export async function startApplications(lab: ClusterLab): Promise<void> {
             what: `${name} to be served`,
             deadlineMs: 30_000,
             intervalMs: 500,
-            observe: () => ask(lab, name, "/hostname"),
+            observe: () => request(lab, name, "/hostname"),
             satisfied: (answer) => answer.startsWith(`200\n${name}-`),
             describe: (answer) => answer,
         });

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { labNetwork } from "../../../lab/topology";
-import { testAuthority } from "../../fakes/testCertificates";
-import { Beside } from "../cluster/beside";
+import { testCa } from "../../fakes/testCertificates";
+import { BackgroundProcess } from "../cluster/backgroundProcess";
 import { kubectlOk } from "../cluster/pods";
 import type { ClusterLab } from "../clusterLab";
 
@@ -24,16 +24,16 @@ server.listen(0, "${labNetwork.gateway}", () => console.log("listening on " + se
  * Starts an admission webhook outside the cluster that denies every eviction in a namespace.
  * @returns the webhook, which the caller must stop
  */
-export async function startGuard(lab: ClusterLab, namespace: string, code = 403): Promise<Beside> {
-    const authority = testAuthority();
+export async function startGuard(lab: ClusterLab, namespace: string, code = 403): Promise<BackgroundProcess> {
+    const ca = testCa();
     const identity = path.join(lab.state, "guard-identity.json");
-    writeFileSync(identity, JSON.stringify(authority.issue(labNetwork.gateway, new Date(Date.now() + 86_400_000))));
-    const server = new Beside(lab.startProgram("node", "-e", SERVER, identity, String(code)));
-    const [, port] = await server.untilSaid(/listening on (\d+)\n/);
+    writeFileSync(identity, JSON.stringify(ca.issue(labNetwork.gateway, new Date(Date.now() + 86_400_000))));
+    const server = new BackgroundProcess(lab.startProgram("node", "-e", SERVER, identity, String(code)));
+    const [, port] = await server.untilOutput(/listening on (\d+)\n/);
     const rule = { apiGroups: [""], apiVersions: ["v1"], resources: ["pods/eviction"], operations: ["CREATE"] };
     const webhook = {
         name: "guard.quorate.test",
-        clientConfig: { url: `https://${labNetwork.gateway}:${port}/`, caBundle: btoa(authority.pem) },
+        clientConfig: { url: `https://${labNetwork.gateway}:${port}/`, caBundle: btoa(ca.pem) },
         rules: [{ ...rule, scope: "Namespaced" }],
         namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": namespace } },
         sideEffects: "None",

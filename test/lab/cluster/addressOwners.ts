@@ -8,8 +8,8 @@ const RECORD = "/run/address-changes";
 export async function moveAddressTo(lab: ClusterLab, owner: string): Promise<void> {
     const other = owner === "lb1" ? "lb2" : "lb1";
     await lab.on(other, "systemctl stop keepalived");
-    const ask = () => lab.lab("ssh", owner, `ip -o addr show to ${ADDRESS}`);
-    await untilPrinted(`${owner} to hold the address`, 20_000, ask, /inet/);
+    const queryAddress = () => lab.lab("ssh", owner, `ip -o addr show to ${ADDRESS}`);
+    await untilPrinted(`${owner} to hold the address`, 20_000, queryAddress, /inet/);
     await lab.on(other, "systemctl start keepalived");
 }
 
@@ -17,7 +17,7 @@ export async function moveAddressTo(lab: ClusterLab, owner: string): Promise<voi
  * Where the VIP was before some work and after each change, such as `["lb1/host0", "lb2/lo"]`. The kernel reports every
  * change, so no gap is missed. Lab hosts share one clock, so the times are comparable.
  */
-export async function placesOfAddress(
+export async function vipLocationsDuring(
     lab: ClusterLab,
     balancers: readonly string[],
     work: () => Promise<unknown>,
@@ -28,12 +28,12 @@ export async function placesOfAddress(
     const before = await onAll(`${monitor} ip -4 -o -ts monitor address; ip -4 -o address`);
     await work();
     const changes = await onAll(`systemctl stop address-changes; cat ${RECORD}`);
-    const places = new Set(before.map(({ place }) => place));
-    const seen = [[...places]];
+    const locations = new Set(before.map(({ place }) => place));
+    const seen = [[...locations]];
     for (const { place, isGone } of changes.toSorted((one, other) => one.time.localeCompare(other.time))) {
-        if (isGone) places.delete(place);
-        else places.add(place);
-        seen.push([...places]);
+        if (isGone) locations.delete(place);
+        else locations.add(place);
+        seen.push([...locations]);
     }
     return seen;
 }

@@ -5,10 +5,10 @@ import { startGuard } from "../awkward/guard";
 import { NAMED, startAwkwardPods } from "../awkward/pods";
 import type { ClusterLab } from "../clusterLab";
 import { PATIENT_RUN, whileProbing } from "../probing";
-import type { Beside } from "./beside";
+import type { BackgroundProcess } from "./backgroundProcess";
 import { healthy } from "./healthy";
 import { kubectlOk } from "./pods";
-import { bootIds, lockHolder, nothingLeft, traces } from "./traces";
+import { bootIds, lockHolder, assertNoLeftovers, captureState } from "./traces";
 
 const WORKERS = ["w1", "w2", "w3"];
 /** Without --strict, the run would cordon these hosts and try: see storageOperators.ts. */
@@ -20,7 +20,7 @@ const DRAIN = ["--drain-timeout", "90s"];
 
 /** Reboots the workers with pods that are hard to drain. The pods stay, so no other reboot can follow. */
 export function awkwardPodCases(lab: ClusterLab): void {
-    let guard: Beside | undefined;
+    let guard: BackgroundProcess | undefined;
 
     before(async () => {
         await healthy(lab);
@@ -31,22 +31,22 @@ export function awkwardPodCases(lab: ClusterLab): void {
     after(() => guard?.signal("SIGTERM"));
 
     it("lists each such pod in the plan, and the Deployment that is surged", async () => {
-        const before = await traces(lab);
+        const before = await captureState(lab);
         const refused = await lab.quorate(...REBOOT, "--dry-run");
         assert.equal(refused.status, 4, refused.stdout + refused.stderr);
         const planned = await lab.quorate(...REBOOT, "--dry-run", "--policy", "skip");
         assert.equal(planned.status, 0, planned.stderr);
-        const said = [refused, planned].map(({ stdout, stderr }) => stderr + stdout).join("\n");
-        const missing = Object.keys(NAMED).filter((what) => !NAMED[what]?.test(said));
-        assert.deepEqual(missing, [], said);
+        const output = [refused, planned].map(({ stdout, stderr }) => stderr + stdout).join("\n");
+        const missing = Object.keys(NAMED).filter((what) => !NAMED[what]?.test(output));
+        assert.deepEqual(missing, [], output);
         assert.match(planned.stdout, /w3 \(worker\)/);
         assert.match(planned.stdout, /Deployment default\/alone on w3/);
-        assert.deepEqual(await traces(lab), before);
+        assert.deepEqual(await captureState(lab), before);
         assert.equal(await lockHolder(lab), "");
     });
 
     it("reboots the rest with --policy skip, fails no request, and leaves nothing behind", async () => {
-        const [before, boots] = [await traces(lab), await bootIds(lab, WORKERS)];
+        const [before, boots] = [await captureState(lab), await bootIds(lab, WORKERS)];
         for (const [name, replicas] of Object.entries(APPLICATIONS)) {
             assert.deepEqual(await nodesOf(lab, name), Array<string>(replicas).fill("w3"), name);
         }
@@ -55,10 +55,10 @@ export function awkwardPodCases(lab: ClusterLab): void {
         const after = await bootIds(lab, WORKERS);
         const rebooted = WORKERS.filter((name) => after.get(name) !== boots.get(name));
         assert.deepEqual(rebooted, ["w3"]);
-        const { nodes, servers } = await traces(lab);
+        const { nodes, servers } = await captureState(lab);
         assert.deepEqual({ nodes, servers }, { nodes: before.nodes, servers: before.servers });
         assert.equal(await lockHolder(lab), "");
-        await nothingLeft(lab);
+        await assertNoLeftovers(lab);
         await kubectlOk(lab, "rollout", "status", "daemonset/scribe", "--timeout=60s");
         await kubectlOk(lab, "rollout", "status", "statefulset/ledger", "--timeout=60s");
     });

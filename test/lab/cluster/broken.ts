@@ -52,7 +52,7 @@ export const BROKEN_WEBHOOK = JSON.stringify({
 });
 
 /** Asserts that `quorate status` has no findings, and that a new pod on every node reaches a Service by name. */
-export async function works(lab: ClusterLab, nodes: readonly string[]): Promise<void> {
+export async function assertClusterWorks(lab: ClusterLab, nodes: readonly string[]): Promise<void> {
     await healthy(lab);
     const pods = nodes.map((node) => ({ name: `new-${node}`, node }));
     await startIdle(lab, pods);

@@ -2,21 +2,21 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import type { ClusterLab } from "../clusterLab";
-import { HeldRun } from "./beside";
+import { HeldRun } from "./backgroundProcess";
 import { kubectlOk } from "./pods";
 import { assertWithout, secretsOf } from "./secrets";
-import { bootIds, traces, unchanged } from "./traces";
+import { bootIds, captureState, assertUnchanged } from "./traces";
 import { Webhook } from "./webhook";
 
 const W1 = ["reboot", "--host", "w1", "--no-probe"];
 
-export function controlled(lab: ClusterLab): void {
+export function runControlCases(lab: ClusterLab): void {
     it("starts no host while its window is closed", async () => {
-        const before = await traces(lab);
+        const before = await captureState(lab);
         const { status, stderr } = await lab.quorate(...W1, "--window", closedWindow());
         assert.equal(status, 6, stderr);
         assert.match(stderr, /the window .* is closed; nothing is left half done; not rebooted: w1; `quorate resume`/);
-        await unchanged(lab, before);
+        await assertUnchanged(lab, before);
         const aborted = await lab.quorate("abort", "--no-probe");
         assert.equal(aborted.status, 0, aborted.stderr);
         assert.match(aborted.stderr, /is aborted; nothing had to be rolled back/);
@@ -45,17 +45,17 @@ export function controlled(lab: ClusterLab): void {
     });
 
     it("rolls a host back and releases the lock when the hook before it fails", async () => {
-        const before = await traces(lab);
+        const before = await captureState(lab);
         const hook = "echo no ticket for $HOST >&2; exit 3";
         const { status, stderr } = await lab.quorate(...W1, "--hook-before", hook);
         assert.equal(status, 4, stderr);
         assert.match(stderr, /^quorate: no ticket for w1$/m);
         assert.match(stderr, /reboot of w1 refused: --hook-before: the command exited with exit status 3; expected 0/);
-        await unchanged(lab, before);
+        await assertUnchanged(lab, before);
     });
 
     it("refuses a second run (F47), and rolls its host back on a signal", async () => {
-        const before = await traces(lab);
+        const before = await captureState(lab);
         const run = await HeldRun.start(lab, "w1");
         try {
             const { status, stderr } = await lab.quorate("reboot", "--host", "w2", "--no-probe");
@@ -67,10 +67,10 @@ export function controlled(lab: ClusterLab): void {
             );
             run.signal("SIGTERM");
         } finally {
-            run.goOn();
+            run.releaseHook();
         }
-        assert.equal(await run.ended, 130, run.said);
-        await unchanged(lab, before);
+        assert.equal(await run.ended, 130, run.output);
+        await assertUnchanged(lab, before);
     });
 }
 

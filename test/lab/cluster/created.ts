@@ -8,7 +8,7 @@ import { assertWithout, secretsOf } from "./secrets";
 
 const FIRST = "cp1";
 
-export function created(lab: ClusterLab): void {
+export function newClusterCases(lab: ClusterLab): void {
     it("is unchanged by a second npm run lab", async () => {
         const { status, stdout, stderr } = await lab.up();
         assert.equal(status, 0, stderr + stdout);
@@ -99,8 +99,8 @@ export function created(lab: ClusterLab): void {
     it("leaves no plaintext key or token in state files or logs", async () => {
         const secrets = await secretsOf(lab);
         assert.ok(secrets.length >= 8, "expected the secrets to look for");
-        const folders = [path.join(lab.state, "pulumi")];
-        const files = folders.flatMap(allFiles).filter((file) => !file.endsWith("/passphrase"));
+        const directories = [path.join(lab.state, "pulumi")];
+        const files = directories.flatMap(allFiles).filter((file) => !file.endsWith("/passphrase"));
         assert.ok(files.length > 5);
         for (const file of files) assertWithout(readFileSync(file, "latin1"), secrets, file);
         for (const host of ["lb1", "cp1", "cp2", "w1"]) {
@@ -142,8 +142,8 @@ function etcdctl(words: string): string {
     return `etcdctl --cacert ${pki}/ca.crt --cert ${pki}/healthcheck-client.crt --key ${pki}/healthcheck-client.key ${words}`;
 }
 
-function allFiles(folder: string): string[] {
-    return readdirSync(folder, { recursive: true, withFileTypes: true })
+function allFiles(directory: string): string[] {
+    return readdirSync(directory, { recursive: true, withFileTypes: true })
         .filter((entry) => entry.isFile())
         .map((entry) => path.join(entry.parentPath, entry.name));
 }

@@ -3,7 +3,7 @@ import type { ClusterLab } from "../clusterLab";
 import { assertClean } from "./changed";
 
 /** Test cases for `pulumi destroy` on a cluster with the default hosts. */
-export function destroyed(lab: ClusterLab): void {
+export function destroyCases(lab: ClusterLab): void {
     it("leaves clean hosts, and tolerates a lost host", async () => {
         assert.equal((await lab.lab("power", "w1", "off")).status, 0);
         const { status, stdout, stderr } = await lab.pulumi("destroy", "--yes", "--skip-preview");

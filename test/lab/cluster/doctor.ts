@@ -27,7 +27,7 @@ const service = (name, app, targetPort) => ({
 const wrongPort = { httpGet: { port: 9999 }, periodSeconds: 2 };
 
 /** Broken workloads, each named after the doctor rule that must report it. */
-const SICK = [
+const BROKEN_WORKLOADS = [
     pod("no-capacity", { resources: { requests: { cpu: "500" } } }),
     pod("node-selector", {}, { nodeSelector: { disk: "none" } }),
     pod("volume-claim", {}, { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "none" } }] }),
@@ -51,7 +51,7 @@ const SICK = [
  * Host faults: the doctor rule that must be reported first, its subject, the host, and the script that injects the
  * fault.
  */
-const BROKEN = [
+const HOST_FAULTS = [
     ["containerd-hung", "node w1", "w1", "pkill -STOP -x containerd"],
     ["cni-missing", "node w2", "w2", "rm /etc/cni/net.d/*.conf*"],
     ["sysctl-off", "node w3", "w3", "sysctl net.ipv4.ip_forward=0"],
@@ -102,12 +102,12 @@ export function doctorCases(lab: ClusterLab): void {
             await kubectlOk(lab, "create", "namespace", "sick");
             await kubectlOk(lab, "wait", "-n", "sick", "--for=create", "serviceaccount/default");
             await kubectlOk(lab, "-n", "sick", "create", "secret", "generic", "a", `--from-literal=a=${SECRET}`);
-            await applyObjects(lab, [pod("well"), ...SICK]);
+            await applyObjects(lab, [pod("well"), ...BROKEN_WORKLOADS]);
             await kubectlOk(lab, "-n", "sick", "delete", "pod", "finalizer", "--wait=false");
         });
         after(() => kubectlOk(lab, "delete", "namespace", "sick", "--timeout=120s"));
 
-        for (const { kind, metadata } of SICK) {
+        for (const { kind, metadata } of BROKEN_WORKLOADS) {
             it(`names ${metadata.name} first`, async () => {
                 const finding = await first(metadata.name, kind.toLowerCase(), `sick/${metadata.name}`);
                 assert.notEqual(finding.evidence.length, 0);
@@ -159,7 +159,7 @@ export function doctorCases(lab: ClusterLab): void {
         await first(undefined);
     });
 
-    for (const [rule, subject, host, command] of BROKEN) {
+    for (const [rule, subject, host, command] of HOST_FAULTS) {
         it(`names ${rule} first, and its advice fixes that`, async () => {
             await lab.on(host, command);
             if (rule === "kubelet-stopped")

@@ -4,7 +4,7 @@ import { applied } from "../preparedCluster";
 import { countedText, RATE, underLoad } from "../probing";
 import { succeeds } from "./hardened";
 import { healthy } from "./healthy";
-import { noDrift } from "./traces";
+import { assertNoDrift } from "./traces";
 
 const KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
 const MANIFESTS = "/etc/kubernetes/manifests";
@@ -62,11 +62,11 @@ const OUTAGES = [
 /** For a default cluster with application pods on w2. Leaves it healthy, with a label and a soft taint on the workers. */
 export function driftCases(lab: ClusterLab): void {
     it("is empty on a new cluster, and after a change of its configuration", async () => {
-        await noDrift(lab);
+        await assertNoDrift(lab);
         const taints = [{ key: "spare", value: "yes", effect: "PreferNoSchedule" }];
         lab.configure((cluster) => ({ ...cluster, pools: [{ name: "default", labels: { disk: "fast" }, taints }] }));
         await applied(lab);
-        await noDrift(lab);
+        await assertNoDrift(lab);
     });
 
     it(`shows each of ${CHANGES.length} changes made by hand, and nothing else`, async () => {
@@ -104,7 +104,7 @@ export function driftCases(lab: ClusterLab): void {
             ["take cp3 out of API rotation"],
         );
         console.log(`      ${countedText(lab)}`);
-        await noDrift(lab);
+        await assertNoDrift(lab);
         await healthy(lab);
         assert.doesNotMatch(await lab.on("cp3", "pgrep -af '^kube-apiserver '"), /--v=1/);
     });
@@ -121,7 +121,7 @@ export function driftCases(lab: ClusterLab): void {
             const copies = [...(stdout + stderr).matchAll(/warning: (\w+): a reverted edit is saved as/g)];
             assert.deepEqual([...new Set(copies.map(([, host]) => host))], hosts);
             await healthy(lab);
-            await noDrift(lab);
+            await assertNoDrift(lab);
         });
 
     it("returns a server to its load balancer, as quorate status advises", async () => {
@@ -145,7 +145,7 @@ export function driftCases(lab: ClusterLab): void {
         const pods = `${KUBECTL} get pods -l app.kubernetes.io/name=web --field-selector spec.nodeName=w2 -o 'jsonpath={range .items[*]}{.status.podIP}:{..containerPort}/hostname {end}'`;
         const fromOtherNode = () => lab.login("root", "cp1", `curl -sS --fail-early --max-time 2 $(${pods})`);
         await untilPrinted("the pods on w2 to respond", 60_000, fromOtherNode, /^web-/);
-        await noDrift(lab);
+        await assertNoDrift(lab);
     });
 
     it("restores the deleted Node of an ingress host", async () => {
@@ -156,7 +156,7 @@ export function driftCases(lab: ClusterLab): void {
         await untilPrinted("its ingress to stop", 120_000, servers, /^ingress-http,cp2,.*,DOWN,/m);
         await succeeds(lab.quorate("reconcile", "--no-probe"));
         await healthy(lab);
-        await noDrift(lab);
+        await assertNoDrift(lab);
         await untilPrinted("doctor to find nothing", 120_000, () => lab.quorate("doctor"), /./);
     });
 

@@ -5,10 +5,10 @@ import { noColours } from "../../../maintenance/report/paint";
 import type { ClusterLab } from "../clusterLab";
 import { RATE } from "../probing";
 import { healthy } from "./healthy";
-import { noDrift } from "./traces";
+import { assertNoDrift } from "./traces";
 
 /** Runs `quorate drill`, which must exit with this status, and returns its results. */
-export async function drilled(lab: Pick<ClusterLab, "quorate">, expected: number, ...words: readonly string[]) {
+export async function runDrill(lab: Pick<ClusterLab, "quorate">, expected: number, ...words: readonly string[]) {
     const { status, stdout, stderr } = await lab.quorate(
         "drill",
         ...words,
@@ -28,7 +28,7 @@ export async function drilled(lab: Pick<ClusterLab, "quorate">, expected: number
 export function passesDrill(lab: ClusterLab, name: string): void {
     it(`passes ${name}, and is healthy afterwards`, async () => {
         await healthy(lab);
-        const drills = await drilled(lab, 0, name);
+        const drills = await runDrill(lab, 0, name);
         assert.deepEqual(
             drills.map((drill) => [drill.name, drill.verdict]),
             [[name, "passed"]],
@@ -40,10 +40,10 @@ export function passesDrill(lab: ClusterLab, name: string): void {
 /** @param skipped the drills that the topology cannot have */
 export function passesAllDrills(lab: ClusterLab, skipped: readonly string[]): void {
     it("passes all drills, and is healthy afterwards", async () => {
-        const drills = await drilled(lab, 0);
+        const drills = await runDrill(lab, 0);
         const notPassed = drills.filter(({ verdict }) => verdict !== "passed").map(({ name }) => name);
         assert.deepEqual(new Set(notPassed), new Set(skipped));
         await healthy(lab);
-        await noDrift(lab);
+        await assertNoDrift(lab);
     });
 }

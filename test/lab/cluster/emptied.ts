@@ -4,22 +4,22 @@ import path from "node:path";
 import { imageReference } from "../../../lab/artifacts/imageCatalogue";
 import type { ClusterLab } from "../clusterLab";
 import { kubectlOk } from "./pods";
-import { bootIds, nothingLeft } from "./traces";
+import { bootIds, assertNoLeftovers } from "./traces";
 
 const FIRST_POD = ["get", "pod", "keeper-0", "-o", "jsonpath={.metadata.uid} {.spec.nodeName}"];
 
-export function emptied(lab: ClusterLab): void {
+export function drainedPodCases(lab: ClusterLab): void {
     it("evicts a StatefulSet's pod, which keeps its name, and does not evict a pod again that returns to the node", async () => {
-        const made = path.join(lab.state, "emptied.json");
+        const manifestFile = path.join(lab.state, "emptied.json");
         const write = (items: readonly object[]) =>
-            writeFileSync(made, JSON.stringify({ apiVersion: "v1", kind: "List", items }));
+            writeFileSync(manifestFile, JSON.stringify({ apiVersion: "v1", kind: "List", items }));
         try {
-            write(keeper());
-            await kubectlOk(lab, "apply", "-f", made);
+            write(statefulSetObjects());
+            await kubectlOk(lab, "apply", "-f", manifestFile);
             await kubectlOk(lab, "rollout", "status", "statefulset/keeper", "--timeout=120s");
             const [uid = "", host = ""] = (await kubectlOk(lab, ...FIRST_POD)).split(" ");
-            write([...keeper(), homing(host)]);
-            await kubectlOk(lab, "apply", "-f", made);
+            write([...statefulSetObjects(), pinnedPod(host)]);
+            await kubectlOk(lab, "apply", "-f", manifestFile);
             await kubectlOk(lab, "rollout", "status", "deployment/homing", "--timeout=120s");
             const before = await bootIds(lab, [host]);
             const { status, stderr } = await lab.quorate("reboot", "--host", host, "--no-probe");
@@ -28,15 +28,15 @@ export function emptied(lab: ClusterLab): void {
             const [newUid, newHost] = (await kubectlOk(lab, ...FIRST_POD)).split(" ");
             assert.notEqual(newUid, uid);
             assert.notEqual(newHost, host);
-            await nothingLeft(lab);
+            await assertNoLeftovers(lab);
         } finally {
-            await kubectlOk(lab, "delete", "-f", made, "--ignore-not-found", "--timeout=60s");
+            await kubectlOk(lab, "delete", "-f", manifestFile, "--ignore-not-found", "--timeout=60s");
         }
     });
 }
 
 /** A StatefulSet like HaStatefulWorkload's, whose headless Service also publishes unready pods. */
-function keeper(): readonly object[] {
+function statefulSetObjects(): readonly object[] {
     const metadata = { name: "keeper", namespace: "default" };
     const selector = { matchLabels: { app: "keeper" } };
     const service = { clusterIP: "None", publishNotReadyAddresses: true, selector: selector.matchLabels };
@@ -47,23 +47,23 @@ function keeper(): readonly object[] {
             apiVersion: "apps/v1",
             kind: "StatefulSet",
             metadata,
-            spec: { replicas: 2, serviceName: "keeper", selector, template: pausing("keeper", {}) },
+            spec: { replicas: 2, serviceName: "keeper", selector, template: idlePodSpec("keeper", {}) },
         },
     ];
 }
 
 /** A pod bound to one host, even a cordoned one, so it is recreated there as soon as it is evicted. */
-function homing(host: string): object {
+function pinnedPod(host: string): object {
     const placed = { nodeSelector: { "kubernetes.io/hostname": host }, tolerations: [{ operator: "Exists" }] };
     return {
         apiVersion: "apps/v1",
         kind: "Deployment",
         metadata: { name: "homing", namespace: "default" },
-        spec: { selector: { matchLabels: { app: "homing" } }, template: pausing("homing", placed) },
+        spec: { selector: { matchLabels: { app: "homing" } }, template: idlePodSpec("homing", placed) },
     };
 }
 
-function pausing(app: string, placed: object) {
+function idlePodSpec(app: string, placed: object) {
     const containers = [{ name: app, image: imageReference("agnhost"), args: ["pause"] }];
     return { metadata: { labels: { app } }, spec: { terminationGracePeriodSeconds: 1, containers, ...placed } };
 }

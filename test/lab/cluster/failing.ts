@@ -21,7 +21,11 @@ interface Sample {
 }
 
 /** Cuts the power of the given load balancers and control planes, one at a time. */
-export function failing(lab: ClusterLab, balancers: readonly string[], controlPlanes: readonly string[]): void {
+export function hostFailureCases(
+    lab: ClusterLab,
+    balancers: readonly string[],
+    controlPlanes: readonly string[],
+): void {
     before(() => kubectlOk(lab, "create", "configmap", PROBED_OBJECT));
 
     it("exits 4 and names the control plane whose kubelet and containers were stopped, while the API responds", async () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { ClusterLab } from "../clusterLab";
 import { applied } from "../preparedCluster";
-import { whileAskingDns } from "./askingDns";
+import { whileQueryingDns } from "./queryingDns";
 import { healthy } from "./healthy";
 import { addHosts } from "./inventory";
 import { bootIds } from "./traces";
@@ -14,7 +14,7 @@ export function fewWorkerCases(lab: ClusterLab): void {
     /** Reboots all workers, and asserts that DNS keeps responding and that only the workers have booted, once each. */
     async function rebootWorkers(workers: readonly string[]): Promise<void> {
         const before = await bootIds(lab, [...SMALLEST, "w2"]);
-        await whileAskingDns(lab, "cp1", async () => {
+        await whileQueryingDns(lab, "cp1", async () => {
             const { status, stdout, stderr } = await lab.quorate("reboot", "--role", "worker");
             assert.equal(status, 0, stderr + stdout);
         });

@@ -12,7 +12,7 @@ export async function succeeds(command): Promise<string> {
 }
 
 /** Test cases for a new cluster with the `hardened` preset and metrics-server. */
-export function hardened(lab: ClusterLab): void {
+export function hardenedPresetCases(lab: ClusterLab): void {
     it("has a signed serving certificate on every kubelet, and metrics of every node", async () => {
         const verify =
             "openssl verify -CAfile /etc/kubernetes/pki/ca.crt -verify_ip 10.89.0.31 /var/lib/kubelet/pki/kubelet-server-current.pem";

@@ -28,13 +28,13 @@ export async function healthyStatus(lab: ClusterLab): Promise<string> {
         const { stdout } = await lab.quorate("status");
         const findings = stdout.slice(stdout.indexOf("Findings"));
         const named = ["cp1", "cp2", "cp3"].filter((host) => findings.includes(`PROBLEM ${host}:`));
-        const logs = await Promise.all(named.map((host) => lastWords(lab, host)));
+        const logs = await Promise.all(named.map((host) => lastLogLines(lab, host)));
         throw new Error(["the cluster is not healthy again", findings, ...logs].join("\n"), { cause: error });
     }
 }
 
 /** The last log lines of a control plane's components, which show why one does not respond. */
-async function lastWords(lab: ClusterLab, host: string): Promise<string> {
+async function lastLogLines(lab: ClusterLab, host: string): Promise<string> {
     const pods = "/var/log/pods/kube-system";
     const logs = `${pods}_etcd-*/etcd/*.log ${pods}_kube-apiserver-*/kube-apiserver/*.log`;
     const command = `tail -n 10 ${logs} | cut -c 1-300; journalctl --unit kubelet --lines 10 --no-pager | cut -c 1-300`;

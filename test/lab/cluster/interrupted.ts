@@ -21,7 +21,7 @@ const INTERRUPTIONS: readonly Interruption[] = [
     { during: "lab-verify", signal: "SIGKILL" },
 ];
 
-export function interrupted(lab: ClusterLab): void {
+export function interruptedUpCases(lab: ClusterLab): void {
     for (const { during, signal } of INTERRUPTIONS) {
         it(`by ${signal} while ${during} runs, a second pulumi up converges`, async () => {
             await startOver(lab);
@@ -48,7 +48,7 @@ export async function startOver(lab: ClusterLab): Promise<void> {
 async function interruptAt(up: ChildProcess, during: string, signal: NodeJS.Signals): Promise<void> {
     let output = "";
     up.stdout?.on("data", (data: Buffer) => (output += data.toString()));
-    const ended = once(up, "exit");
+    const exited = once(up, "exit");
     await until({
         what: `${during} to begin`,
         deadlineMs: 240_000,
@@ -58,5 +58,5 @@ async function interruptAt(up: ChildProcess, during: string, signal: NodeJS.Sign
         describe: (text) => text.slice(-500),
     });
     up.kill(signal);
-    await ended;
+    await exited;
 }

@@ -72,9 +72,9 @@ export function killedCreationCases(lab: ClusterLab): void {
             kills.push(kill);
             latest = Math.min(latest, kill.ended ?? latest);
         }
-        const told = kills.map(({ what }) => what).join(", ");
-        console.log(`      ${told}`);
-        assert.equal(hits(), KILLS, `so many met an up that ran: ${told}`);
+        const killSummary = kills.map(({ what }) => what).join(", ");
+        console.log(`      ${killSummary}`);
+        assert.equal(hits(), KILLS, `so many met an up that ran: ${killSummary}`);
         await applied(lab);
         const { status, stdout, stderr } = await lab.pulumi("preview", "--expect-no-changes");
         assert.equal(status, 0, stderr + stdout);
@@ -104,8 +104,8 @@ export function killedCreationCases(lab: ClusterLab): void {
             : `had ended with ${up.exitCode ?? up.signalCode}`;
         await end(up);
         const cancelled = await lab.pulumi("cancel", "--yes");
-        const said = cancelled.stdout + cancelled.stderr;
-        if (cancelled.status !== 0) assert.match(said, NOTHING_TO_CANCEL);
+        const output = cancelled.stdout + cancelled.stderr;
+        if (cancelled.status !== 0) assert.match(output, NOTHING_TO_CANCEL);
         return { ...(!alive && { ended: took }), what: `${what} after ${took.toFixed(1)} s` };
     }
 }

@@ -3,7 +3,7 @@ import { until } from "../../../lab/wait";
 import type { ClusterLab } from "../clusterLab";
 import { whileProbing, ROUTE } from "../probing";
 import { journal, runs } from "./runFolders";
-import { bootIds, HOSTS, nothingLeft } from "./traces";
+import { bootIds, HOSTS, assertNoLeftovers } from "./traces";
 
 /**
  * The numbers of journal entries between kills, used in rotation. A run of 8 hosts writes about 260. A control plane
@@ -28,7 +28,7 @@ export function killedRebootCases(lab: ClusterLab): void {
         assert.ok(kills >= 10, `${kills} kills`);
         const after = await bootIds(lab);
         for (const host of HOSTS) assert.notEqual(after.get(host), before.get(host), host);
-        await nothingLeft(lab);
+        await assertNoLeftovers(lab);
     });
 }
 
@@ -37,8 +37,8 @@ async function runOrKill(lab: ClusterLab, words: readonly string[], entries: num
     const entriesBefore = words[0] === "reboot" ? 0 : journal(lab).length;
     const runsBefore = runs(lab).length;
     const driver = lab.startQuorate(...words, "--no-probe");
-    let said = "";
-    for (const stream of [driver.stdout, driver.stderr]) stream?.on("data", (data: Buffer) => (said += String(data)));
+    let output = "";
+    for (const stream of [driver.stdout, driver.stderr]) stream?.on("data", (data: Buffer) => (output += String(data)));
     let code: number | null | undefined;
     driver.once("close", (status) => (code = status));
     const isOwnRun = () => words[0] !== "reboot" || runs(lab).length > runsBefore;
@@ -48,10 +48,10 @@ async function runOrKill(lab: ClusterLab, words: readonly string[], entries: num
         intervalMs: 20,
         observe: () => ({ code, written: isOwnRun() ? journal(lab).length - entriesBefore : 0 }),
         satisfied: (seen) => seen.code !== undefined || seen.written >= entries,
-        describe: (seen) => `${seen.written} entries; ${said.slice(-500)}`,
+        describe: (seen) => `${seen.written} entries; ${output.slice(-500)}`,
     });
     if (code !== undefined) {
-        assert.equal(code, 0, said);
+        assert.equal(code, 0, output);
         return true;
     }
     driver.kill("SIGKILL");

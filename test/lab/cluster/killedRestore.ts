@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { rmSync } from "node:fs";
 import type { ClusterLab } from "../clusterLab";
-import { newSnapshot, works } from "./broken";
+import { newSnapshot, assertClusterWorks } from "./broken";
 import { snapshotKey } from "./restored";
 
 const NODES = ["cp1", "cp2", "cp3", "w1", "w2", "w3"];
@@ -25,13 +25,13 @@ export function killedRestoreCases(lab: ClusterLab): void {
     async function killIn(phase: string, words = restoring()): Promise<void> {
         if ((await later()) === "") await kubectl("create configmap later");
         const child = lab.startQuorate(...words);
-        let said = "";
+        let output = "";
         child.stderr?.on("data", (data: Buffer) => {
-            said += data.toString();
-            if (said.includes(`cluster: ${phase}: `)) child.kill("SIGKILL");
+            output += data.toString();
+            if (output.includes(`cluster: ${phase}: `)) child.kill("SIGKILL");
         });
         const [, signal] = await once(child, "close");
-        assert.equal(signal, "SIGKILL", said);
+        assert.equal(signal, "SIGKILL", output);
         rmSync(lab.runs, { recursive: true });
     }
 
@@ -45,10 +45,11 @@ export function killedRestoreCases(lab: ClusterLab): void {
         const [reboot, status] = [await lab.quorate("reboot", "--no-probe"), await lab.quorate("status")];
         console.log(`$ quorate reboot\n${reboot.stderr}$ quorate status\n${status.stdout}`);
         assert.deepEqual([reboot.status, status.status], [75, 4]);
-        for (const said of [reboot.stderr, status.stdout]) assert.match(said, /quorate restore lab-[^]*quorate resume/);
+        for (const output of [reboot.stderr, status.stdout])
+            assert.match(output, /quorate restore lab-[^]*quorate resume/);
         await succeeds("abort");
         assert.equal(await later(), "configmap/later");
-        await works(lab, NODES);
+        await assertClusterWorks(lab, NODES);
     });
 
     for (const phase of PHASES)
@@ -73,5 +74,5 @@ export function killedRestoreCases(lab: ClusterLab): void {
         assert.equal(await later(), "");
     });
 
-    it("leaves the cluster healthy", () => works(lab, NODES));
+    it("leaves the cluster healthy", () => assertClusterWorks(lab, NODES));
 }

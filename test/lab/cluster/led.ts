@@ -8,7 +8,7 @@ import { TYPESCRIPT } from "../../runner/typescript";
 
 const WRITER = ["node", ...TYPESCRIPT, path.join(__dirname, "../apiWriter.ts")];
 
-export function led(lab: ClusterLab): void {
+export function leadershipTransferCases(lab: ClusterLab): void {
     it("loses no write while etcd's leadership moves between the control planes", async () => {
         await kubectlOk(lab, "create", "namespace", "written");
         const flagFile = path.join(lab.state, "written");

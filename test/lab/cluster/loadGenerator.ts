@@ -3,8 +3,8 @@ import type { ChildProcess } from "node:child_process";
 import { setTimeout as pause } from "node:timers/promises";
 import type { ProbeReport } from "../../../maintenance/probe/reportShape";
 import { type ClusterLab, COLD_BUILD_MS } from "../clusterLab";
-import { APPLICATION, PATIENT, probeBeside } from "../probing";
-import { type Attack, attack, ensureVegeta, type Seen } from "../vegeta";
+import { APPLICATION, PATIENT, probeDuring } from "../probing";
+import { type Attack, attack, ensureVegeta, type VegetaResults } from "../vegeta";
 
 /** Requests per second on each kind of connection, as in `APPLICATION`. */
 const RATE = 25;
@@ -40,9 +40,13 @@ export function loadGeneratorCases(lab: ClusterLab): void {
     });
 
     /** Runs both tools for the same minute, during a disturbance. */
-    async function sideBySide(name: string, options: readonly string[], work: (prober: ChildProcess) => Promise<void>) {
-        const seen = new Map<Attack["connection"], Seen>();
-        const { report, said } = await probeBeside(
+    async function runBothTools(
+        name: string,
+        options: readonly string[],
+        work: (prober: ChildProcess) => Promise<void>,
+    ) {
+        const seen = new Map<Attack["connection"], VegetaResults>();
+        const { report, output } = await probeDuring(
             lab,
             name,
             async (prober) => {
@@ -53,7 +57,7 @@ export function loadGeneratorCases(lab: ClusterLab): void {
             },
             [...APPLICATION, "--no-api", ...options],
         );
-        console.log(`      ${said.trimEnd().split("\n").slice(-1).join("")}`);
+        console.log(`      ${output.trimEnd().split("\n").slice(-1).join("")}`);
         return CONNECTIONS.map((connection) => ({ connection, report, ...compared(report, connection, seen) }));
     }
 
@@ -74,7 +78,7 @@ export function loadGeneratorCases(lab: ClusterLab): void {
     }
 
     it("count the same failures of an outage, on new and on keep-alive connections", async () => {
-        const results = await sideBySide("outage", PATIENT, outage);
+        const results = await runBothTools("outage", PATIENT, outage);
         for (const { connection, ours, theirs, tolerance } of results) {
             console.log(`      ${connection}: ${ours} failed here, ${theirs} there; they may differ by ${tolerance}`);
             assert.ok(theirs > 0.9 * RATE * OUTAGE_SECONDS, `${theirs} failures: there was no outage`);
@@ -83,9 +87,9 @@ export function loadGeneratorCases(lab: ClusterLab): void {
     });
 
     it("agree that the cluster serves while only the prober is starved, which it reports", async () => {
-        const results = await sideBySide("starved", [], starve);
+        const results = await runBothTools("starved", [], starve);
         for (const { connection, ours, theirs, tolerance, report } of results) {
-            console.log(`      ${connection}: ${ours} failed here, ${theirs} there; ${told(report)}`);
+            console.log(`      ${connection}: ${ours} failed here, ${theirs} there; ${describeReport(report)}`);
             // vegeta saw no failure, so the prober must report none.
             assert.ok(ours <= (theirs === 0 ? 0 : theirs + tolerance), `${ours} and ${theirs} failed`);
             assert.ok(report.stalls.length > 0, "the prober was not starved");
@@ -94,16 +98,22 @@ export function loadGeneratorCases(lab: ClusterLab): void {
 
     // The prober may be stalled for the whole outage, and then misses it.
     it("report no successful request in an outage that occurs while the prober is starved", async () => {
-        const results = await sideBySide("starved-outage", [], async (prober) => {
+        const results = await runBothTools("starved-outage", [], async (prober) => {
             await Promise.all([starve(prober), outage()]);
         });
         for (const { connection, ours, notJudged, theirs, report } of results) {
-            const here = `${ours} failed and ${notJudged} were not judged here`;
-            console.log(`      ${connection}: ${here}, ${theirs} failed there; ${told(report)}`);
+            const ourCounts = `${ours} failed and ${notJudged} were not judged here`;
+            console.log(`      ${connection}: ${ourCounts}, ${theirs} failed there; ${describeReport(report)}`);
             assert.ok(report.stalls.length > 0, "the prober was not starved");
             assert.ok(theirs > 0.5 * RATE * OUTAGE_SECONDS, `${theirs} failures: there was no outage`);
-            assert.ok(ours <= theirs + EDGES, `${here}: it blames the cluster for more than the ${theirs} that failed`);
-            assert.ok(ours + notJudged >= theirs - EDGES, `${here}: it calls some of the ${theirs} that failed good`);
+            assert.ok(
+                ours <= theirs + EDGES,
+                `${ourCounts}: it blames the cluster for more than the ${theirs} that failed`,
+            );
+            assert.ok(
+                ours + notJudged >= theirs - EDGES,
+                `${ourCounts}: it calls some of the ${theirs} that failed good`,
+            );
             assert.notEqual(report.verdict, "within budget");
         }
     });
@@ -116,7 +126,7 @@ export function loadGeneratorCases(lab: ClusterLab): void {
 function compared(
     report: ProbeReport,
     connection: Attack["connection"],
-    seen: ReadonlyMap<Attack["connection"], Seen>,
+    seen: ReadonlyMap<Attack["connection"], VegetaResults>,
 ): { readonly ours: number; readonly notJudged: number; readonly theirs: number; readonly tolerance: number } {
     const target = report.targets.find(({ name }) => name === `ingress/${connection}`);
     const { failed: theirs, lag } = seen.get(connection)!;
@@ -130,8 +140,8 @@ function busyLoop(): string[] {
     return ["sh", "-c", `${first.join(" ")} timeout ${BUSY_SECONDS} sh -c 'while :; do :; done' || true`];
 }
 
-function told({ stalls, targets, verdict }: ProbeReport): string {
+function describeReport({ stalls, targets, verdict }: ProbeReport): string {
     const longest = Math.max(0, ...stalls.map(({ milliseconds }) => milliseconds));
-    const notJudged = targets.reduce((sum, target) => sum + target.notJudged, 0);
-    return `${stalls.length} standstills, ${longest} ms at most, ${notJudged} not judged: ${verdict}`;
+    const inconclusive = targets.reduce((sum, target) => sum + target.notJudged, 0);
+    return `${stalls.length} standstills, ${longest} ms at most, ${inconclusive} not judged: ${verdict}`;
 }

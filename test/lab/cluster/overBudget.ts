@@ -3,10 +3,10 @@ import { ORDINARY, ordinaryObjects } from "../../../lab/cluster/ordinaryApplicat
 import { labNetwork } from "../../../lab/topology";
 import { type ClusterLab, untilPrinted } from "../clusterLab";
 import { RATE, ROUTE, underLoad } from "../probing";
-import { Beside } from "./beside";
+import { BackgroundProcess } from "./backgroundProcess";
 import { applyObjects, kubectlOk } from "./pods";
 import { journal } from "./runFolders";
-import { bootIds, HOSTS, lockHolder, nothingLeft } from "./traces";
+import { bootIds, HOSTS, lockHolder, assertNoLeftovers } from "./traces";
 
 const FAILING = { namespace: ORDINARY.namespace, name: "failing", host: "failing.lab.test" };
 const IN_NAMESPACE = ["--namespace", FAILING.namespace];
@@ -19,26 +19,26 @@ const SHOWN_WITHIN_MS = 15_000;
  * Test cases for a run that exceeds its error budget. They reboot one worker of a healthy default lab, and leave it
  * healthy.
  */
-export function overBudget(lab: ClusterLab): void {
+export function overBudgetCases(lab: ClusterLab): void {
     it("shows the failures of an application that fails from the first host on, and starts no second host", async () => {
         const before = await bootIds(lab);
-        let run: Beside | undefined;
+        let run: BackgroundProcess | undefined;
         try {
             await serveUnderSecondName(lab);
             const options = [...ROUTE, ...underLoad(RATE.light, FAILING.host), "--hook-before", BREAK];
-            run = new Beside(lab.startQuorate("reboot", "--role", "worker", ...options));
-            const [, first] = await run.untilSaid(/^(\w+): cordon: /m);
-            await run.untilSaid(/elapsed, [1-9]\d* of \d+ requests failed: over the error budget of 0/);
+            run = new BackgroundProcess(lab.startQuorate("reboot", "--role", "worker", ...options));
+            const [, first] = await run.untilOutput(/^(\w+): cordon: /m);
+            await run.untilOutput(/elapsed, [1-9]\d* of \d+ requests failed: over the error budget of 0/);
             const hook = journal(lab).findLast((entry) => entry.kind === "phase" && entry.phase === "hook-before")!;
             const shownAfter = Date.now() - Date.parse(hook.time);
             console.log(`      the failures were shown after ${shownAfter} ms at most`);
-            assert.ok(shownAfter < SHOWN_WITHIN_MS, run.said);
+            assert.ok(shownAfter < SHOWN_WITHIN_MS, run.output);
 
-            assert.equal(await run.ended, 4, run.said);
-            assert.match(run.said, /so no further host starts; nothing is left half done; not rebooted: w\d, w\d\n/);
-            assert.match(run.said, /^Application: [1-9]\d* of \d+ requests failed.*\n.*\nMeasured both .*budget/m);
+            assert.equal(await run.ended, 4, run.output);
+            assert.match(run.output, /so no further host starts; nothing is left half done; not rebooted: w\d, w\d\n/);
+            assert.match(run.output, /^Application: [1-9]\d* of \d+ requests failed.*\n.*\nMeasured both .*budget/m);
 
-            const [, advice] = /to end the run here, run `quorate ([^`]+)`/.exec(run.said)!;
+            const [, advice] = /to end the run here, run `quorate ([^`]+)`/.exec(run.output)!;
             const aborted = await lab.quorate(...advice.split(" "));
             assert.equal(aborted.status, 0, aborted.stderr);
 
@@ -49,7 +49,7 @@ export function overBudget(lab: ClusterLab): void {
             const rebooted = HOSTS.filter((host) => before.get(host) !== after.get(host));
             assert.deepEqual(rebooted, [first]);
             assert.equal(await lockHolder(lab), "");
-            await nothingLeft(lab);
+            await assertNoLeftovers(lab);
         } finally {
             run?.signal("SIGTERM");
             await run?.ended;

@@ -7,7 +7,7 @@ import { assertClean } from "./changed";
 import { succeeds } from "./hardened";
 import { healthy } from "./healthy";
 import { hostInput, removeHosts } from "./inventory";
-import { bootIds, noDrift } from "./traces";
+import { bootIds, assertNoDrift } from "./traces";
 
 const SYSCTL = "net.ipv4.tcp_keepalive_time";
 const FLAGS_FILE = "/etc/systemd/system/kubelet.service.d/30-quorate-flags.conf";
@@ -50,7 +50,7 @@ export function pooledCases(lab: ClusterLab): void {
     }
 
     it("refuses wrong node settings and SSH addresses in the preview, with their keys", async () => {
-        const said = await refused(
+        const output = await refused(
             (cluster) => ({
                 ...cluster,
                 hosts: cluster.hosts.map((host, index) => (index === 0 ? { ...host, sshAddress: "10.89.1" } : host)),
@@ -61,7 +61,7 @@ export function pooledCases(lab: ClusterLab): void {
         );
         const keys = ["hosts[0].sshAddress", "pools[0].packages[0]", "pools[0].kernelModules[0]"];
         for (const key of [...keys, "controlPlanes.sysctls", "controlPlanes.kubeletExtraArgs"])
-            assert.ok(said.includes(key), `${key}:\n${said}`);
+            assert.ok(output.includes(key), `${key}:\n${output}`);
     });
 
     it("adds a worker over a second network, with its pool's settings before its first pod", async () => {
@@ -120,13 +120,13 @@ export function pooledCases(lab: ClusterLab): void {
         );
         await succeeds(lab.quorate("reconcile", "w4", "--no-probe"));
         await assertSettings("w4");
-        await noDrift(lab);
+        await assertNoDrift(lab);
     });
 
     it("rolls back a flag that stops kubelet, before it reaches a control plane", async () => {
         const settings = { ...SETTINGS, kubeletExtraArgs: { "image-credential-provider-config": "/missing" } };
         const before = await Promise.all(CONTROL_PLANES.map(kubelet));
-        const said = await refused(
+        const output = await refused(
             (cluster) => ({
                 ...cluster,
                 pools: (cluster.pools ?? []).map((pool) => (pool.name === "storage" ? { ...pool, ...settings } : pool)),
@@ -134,7 +134,7 @@ export function pooledCases(lab: ClusterLab): void {
             }),
             ...["up", "--yes", "--skip-preview"],
         );
-        assert.match(said, /w4: kubelet did not become healthy .* rolled back/);
+        assert.match(output, /w4: kubelet did not become healthy .* rolled back/);
         await assertSettings("w4");
         assert.deepEqual(await Promise.all(CONTROL_PLANES.map(kubelet)), before);
     });
@@ -155,6 +155,6 @@ export function pooledCases(lab: ClusterLab): void {
         assert.doesNotMatch(await kubelet("cp1"), /--cloud-provider/);
         assert.equal(await lab.on("cp1", `sysctl -n ${SYSCTL}`), await lab.on("w1", `sysctl -n ${SYSCTL}`));
         await healthy(lab);
-        await noDrift(lab);
+        await assertNoDrift(lab);
     });
 }

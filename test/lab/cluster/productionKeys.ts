@@ -12,7 +12,7 @@ import { ingressScript } from "../../../steps/proofs/ingressScripts";
 import { shellQuote } from "../../../steps/shellQuote";
 import { type ClusterLab, untilPrinted } from "../clusterLab";
 import { applied } from "../preparedCluster";
-import { Beside } from "./beside";
+import { BackgroundProcess } from "./backgroundProcess";
 import { succeeds } from "./hardened";
 import { applyObjects } from "./pods";
 
@@ -84,18 +84,18 @@ export function productionKeyCases(lab: ClusterLab): void {
     }
 
     it("refuses a wrong namespace, issuer, audience and proxyProtocol in the preview", async () => {
-        const said = await refusedPreview({
+        const output = await refusedPreview({
             security: { privilegedNamespaces: ["rook-*"] },
             apiServer: { serviceAccountIssuer: "oidc.lab.test", acceptedIssuers: ["http://a"], apiAudiences: ["a,b"] },
             https: { proxyProtocol: "v3" },
         });
         const keys = ["privilegedNamespaces[0]", "serviceAccountIssuer", "acceptedIssuers[0]", "apiAudiences[0]"];
-        for (const name of [...keys, "proxyProtocol"]) assert.ok(said.includes(`.${name}: `), `${name} in ${said}`);
+        for (const name of [...keys, "proxyProtocol"]) assert.ok(output.includes(`.${name}: `), `${name} in ${output}`);
     });
 
     it("refuses an issuer that the API servers do not accept yet", async () => {
-        const said = await refusedPreview({ apiServer: { serviceAccountIssuer: ISSUER } });
-        assert.match(said, /apiServer\.serviceAccountIssuer: .*apiServer\.acceptedIssuers/);
+        const output = await refusedPreview({ apiServer: { serviceAccountIssuer: ISSUER } });
+        assert.match(output, /apiServer\.serviceAccountIssuer: .*apiServer\.acceptedIssuers/);
     });
 
     it("has Skipper accept the PROXY protocol", async () => {
@@ -114,9 +114,9 @@ export function productionKeyCases(lab: ClusterLab): void {
         await kubectl("create", "rolebinding", "tokens", "--role=tokens", `--serviceaccount=${NAMESPACE}:robot`);
         const file = path.join(lab.state, "robot.token");
         writeFileSync(file, await newToken(), { mode: 0o600 });
-        const client = new Beside(lab.startProgram("node", "-e", TOKEN_CLIENT, file));
+        const client = new BackgroundProcess(lab.startProgram("node", "-e", TOKEN_CLIENT, file));
         try {
-            await client.untilSaid(new RegExp(`used ${DEFAULT_ISSUER}`));
+            await client.untilOutput(new RegExp(`used ${DEFAULT_ISSUER}`));
             lab.configure(
                 withKeys({
                     security: { privilegedNamespaces: [PRIVILEGED] },
@@ -127,12 +127,12 @@ export function productionKeyCases(lab: ClusterLab): void {
             await applied(lab);
             lab.configure(withKeys({ apiServer: { serviceAccountIssuer: ISSUER, acceptedIssuers: [] } }));
             await applied(lab);
-            await client.untilSaid(new RegExp(`^used ${ISSUER}$`, "m"));
+            await client.untilOutput(new RegExp(`^used ${ISSUER}$`, "m"));
         } finally {
             client.signal("SIGTERM");
         }
-        assert.deepEqual(client.said.match(/^failed .*/gm) ?? [], []);
-        console.log(`      ${client.said.match(/^used /gm).length} tokens were requested and used`);
+        assert.deepEqual(client.output.match(/^failed .*/gm) ?? [], []);
+        console.log(`      ${client.output.match(/^used /gm).length} tokens were requested and used`);
     }).timeout(20 * 60_000);
 
     it("issues tokens with the issuer and the audience", async () => {
@@ -142,8 +142,11 @@ export function productionKeyCases(lab: ClusterLab): void {
 
     it("shows an HTTPS backend the client's address", async () => {
         const resolve = ["--cacert", labCaPath(), "--resolve", `${applicationHost}:443:${VIP}`];
-        const ask = () => curl(...resolve, `https://${applicationHost}/header?key=X-Forwarded-For`);
-        assert.equal((await untilPrinted("the application to respond over TLS", 60_000, ask, /\d/)).stdout, CLIENT);
+        const sendRequest = () => curl(...resolve, `https://${applicationHost}/header?key=X-Forwarded-For`);
+        assert.equal(
+            (await untilPrinted("the application to respond over TLS", 60_000, sendRequest, /\d/)).stdout,
+            CLIENT,
+        );
     });
 
     it("passes quorate's ingress check on the port with the PROXY protocol", async () => {

@@ -7,7 +7,7 @@ import { OperatorManager } from "../operators/manager";
 import { pinnedDeployment } from "../operators/objects";
 import { countedText, underLoad, ROUTE } from "../probing";
 import { applyObjects, kubectlOk } from "./pods";
-import { bootIds, HOSTS, noDrift, nothingLeft } from "./traces";
+import { bootIds, HOSTS, assertNoDrift, assertNoLeftovers } from "./traces";
 
 const NAMESPACE = "in-use";
 
@@ -15,7 +15,7 @@ const NAMESPACE = "in-use";
  * Reboots a cluster with a pinned pod, PDBs that are deleted after the cordon, and broken pods, and then removes those.
  * @param rate requests a second to the application
  */
-export function rebooted(lab: ClusterLab, rate: number): void {
+export function rebootUnderLoadCases(lab: ClusterLab, rate: number): void {
     const longhorn = new Longhorn(["w1", "w2"]);
     const operators = new OperatorManager(lab, [longhorn]);
 
@@ -42,11 +42,11 @@ export function rebooted(lab: ClusterLab, rate: number): void {
         assert.match(await kubectlOk(lab, "-n", NAMESPACE, "get", "pods"), /^pinned-w2-\S+ +1\/1 +Running +0 /m);
         const after = await bootIds(lab);
         for (const host of HOSTS) assert.notEqual(after.get(host), before.get(host), host);
-        await nothingLeft(lab);
+        await assertNoLeftovers(lab);
     });
 
     it("has no drift after the reboot, which has recorded Events on the nodes", async () => {
-        await noDrift(lab);
+        await assertNoDrift(lab);
         const selector = "--field-selector=source=quorate,involvedObject.name=w1";
         const events = await kubectlOk(lab, "get", "events", selector, "--sort-by=.firstTimestamp");
         const reasons = [...events.matchAll(/(Maintenance\w+) .*quorate reboot/g)].map(([, reason]) => reason);

@@ -4,13 +4,13 @@ import { untilDown } from "./balancers";
 import { healthy } from "./healthy";
 import { blockingBudget, kubectlOk, removeIdle, startBulky } from "./pods";
 import { runs } from "./runFolders";
-import { HOSTS, lockHolder, traces } from "./traces";
+import { HOSTS, lockHolder, captureState } from "./traces";
 
 const WORKERS = 3;
 /** As a share of a worker's memory. Two such pods never fit on one worker, so each worker gets one. */
 const BULKY = 0.6;
 
-export function refused(lab: ClusterLab): void {
+export function refusedRunCases(lab: ClusterLab): void {
     it("names a blocking PDB, a cordoned node and missing capacity, in one refusal", async () => {
         try {
             const bytes = Math.round((await allocatableBytes(lab, "w1")) * BULKY);
@@ -19,17 +19,17 @@ export function refused(lab: ClusterLab): void {
             const counted = ["get", "pdb", "idle", "-o", "jsonpath={.status.currentHealthy}"];
             await untilPrinted("the budget to count its pods", 20_000, () => lab.kubectl(...counted), /^3$/);
             await kubectlOk(lab, "cordon", "w2");
-            const said = await refusal(lab, ["--host", "w1", "--strict"]);
+            const output = await refusal(lab, ["--host", "w1", "--strict"]);
             assert.match(
-                said,
+                output,
                 /PodDisruptionBudget default\/idle blocks pod default\/bulky-\S+ on w1 \(.*\): run more replicas/,
             );
             assert.match(
-                said,
+                output,
                 /w2: the node is cordoned: wait for its maintenance to finish, or run `kubectl uncordon w2`/,
             );
             assert.match(
-                said,
+                output,
                 /the pods on w1 request [\d.]+ GiB of memory and the other nodes have [\d.]+ GiB of memory free: add a worker/,
             );
         } finally {
@@ -42,8 +42,8 @@ export function refused(lab: ClusterLab): void {
         await lab.on("cp3", "pkill -STOP -x etcd");
         try {
             await untilDown(lab, "cp3");
-            const said = await refusal(lab, ["--host", "w1"]);
-            assert.match(said, /cp3: its etcd member fails a linearizable read \(.*\)/);
+            const output = await refusal(lab, ["--host", "w1"]);
+            assert.match(output, /cp3: its etcd member fails a linearizable read \(.*\)/);
         } finally {
             await lab.on("cp3", "pkill -CONT -x etcd");
         }
@@ -69,10 +69,10 @@ export function refused(lab: ClusterLab): void {
             assert.equal((await lab.lab("power", "lb2", "off")).status, 0);
             const ready = ["get", "node", "w3", "-o", 'jsonpath={.status.conditions[?(@.type=="Ready")].status}'];
             await untilPrinted("w3 not to be Ready", 90_000, () => lab.kubectl(...ready), /^(False|Unknown)$/);
-            const said = await refusal(lab, ["--host", "w1", "--strict"], others);
-            assert.match(said, /w3: the node is not Ready \(.*\): read `journalctl -u kubelet` on the host/);
+            const output = await refusal(lab, ["--host", "w1", "--strict"], others);
+            assert.match(output, /w3: the node is not Ready \(.*\): read `journalctl -u kubelet` on the host/);
             assert.match(
-                said,
+                output,
                 /lb2: .*: check its power, console and network; if it is dead, turn it off by hand, then run `quorate fence lb2 --is-off`/,
             );
         } finally {
@@ -85,13 +85,13 @@ export function refused(lab: ClusterLab): void {
 
 /** Asserts that a run is refused: reachable hosts are unchanged, and no run or lock is left. @returns its output */
 async function refusal(lab: ClusterLab, words: readonly string[], hosts = HOSTS): Promise<string> {
-    const [before, runsBefore] = [await traces(lab, hosts), runs(lab)];
+    const [before, runsBefore] = [await captureState(lab, hosts), runs(lab)];
     const started = Date.now();
     const { status, stdout, stderr } = await lab.quorate("reboot", ...words, "--no-probe");
     console.log(`      refused after ${((Date.now() - started) / 1000).toFixed(1)} s`);
     assert.equal(status, 4, stderr + stdout);
     assert.match(stderr, /reboot refused:[^]*nothing was changed; fix this and run again/);
-    assert.deepEqual(await traces(lab, hosts), before);
+    assert.deepEqual(await captureState(lab, hosts), before);
     assert.deepEqual(runs(lab), runsBefore);
     assert.equal(await lockHolder(lab), "");
     return stderr;

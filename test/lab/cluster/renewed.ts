@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { CertificateList } from "../../../maintenance/report/certificateList";
 import type { ClusterLab } from "../clusterLab";
 import { countedText, underLoad } from "../probing";
-import { bootIds, nodeTimeouts, nothingLeft, stayedReady } from "./traces";
+import { bootIds, nodeTimeouts, assertNoLeftovers, assertStayedReady } from "./traces";
 
 /** Expires within a week, so that the cluster is unhealthy until it is renewed. */
 const SHORT_LIVED = `
@@ -13,7 +13,7 @@ kubeadm certs renew scheduler.conf --config /root/short.yaml >/dev/null && rm /r
  * Test cases for `quorate certs renew`.
  * @param rate requests per second to the application
  */
-export function renewed(lab: ClusterLab, rate: number): void {
+export function renewalCases(lab: ClusterLab, rate: number): void {
     it(`fails no request, of ${rate} a second to the application and those to the API, while every certificate is renewed`, async () => {
         const [before, boots, timeouts] = [await certificates(lab), await bootIds(lab), await nodeTimeouts(lab)];
         const { status, stdout, stderr } = await lab.quorate("certs", "renew", ...underLoad(rate));
@@ -23,8 +23,8 @@ export function renewed(lab: ClusterLab, rate: number): void {
         const old = [...before].filter(([name, notAfter]) => after.get(name) === notAfter).map(([name]) => name);
         assert.deepEqual(old, []);
         assert.deepEqual(await bootIds(lab), boots);
-        await stayedReady(lab, timeouts);
-        await nothingLeft(lab);
+        await assertStayedReady(lab, timeouts);
+        await assertNoLeftovers(lab);
     });
 
     it("finds a certificate that expires soon, and renews only that one", async () => {
@@ -41,7 +41,7 @@ export function renewed(lab: ClusterLab, rate: number): void {
         const after = await certificates(lab);
         const changed = [...before].filter(([name, notAfter]) => after.get(name) !== notAfter).map(([name]) => name);
         assert.deepEqual([...new Set(changed.map((name) => name.split(" ")[0]))], ["cp2"]);
-        await nothingLeft(lab);
+        await assertNoLeftovers(lab);
     });
 }
 

@@ -6,10 +6,10 @@ import { Progress } from "../../../lab/progress";
 import { ageKeys } from "../../contract/steps/snapshotHost";
 import { type ClusterLab, untilPrinted } from "../clusterLab";
 import { applied } from "../preparedCluster";
-import { APPLICATION, PATIENT, probeBeside } from "../probing";
+import { APPLICATION, PATIENT, probeDuring } from "../probing";
 import { healthy } from "./healthy";
 
-export function restored(lab: ClusterLab): void {
+export function restoreCases(lab: ClusterLab): void {
     it("has the objects of the snapshot and no later ones, and fails no request to the application", async () => {
         await enableSnapshots(lab);
         const snapshot = await markedSnapshot(lab);
@@ -54,7 +54,7 @@ export async function markedSnapshot(lab: ClusterLab): Promise<MarkedSnapshot> {
 export async function assertRestored(lab: ClusterLab, { secret }: MarkedSnapshot): Promise<void> {
     assert.equal(await kubectl(lab, SECRET), secret);
     assert.equal(await kubectl(lab, "get configmap later --ignore-not-found"), "");
-    await controllersWork(lab);
+    await assertControllersWork(lab);
 }
 
 /** Runs `quorate restore`, which must succeed. */
@@ -71,12 +71,12 @@ export async function restore(lab: ClusterLab, snapshot: string): Promise<void> 
  */
 export async function restoreUnderLoad(lab: ClusterLab, snapshot: string): Promise<void> {
     const load = [...APPLICATION, "--no-api", ...PATIENT];
-    const { report, said } = await probeBeside(lab, "restore", () => restore(lab, snapshot), load);
-    assert.equal(report.verdict, "within budget", said);
+    const { report, output } = await probeDuring(lab, "restore", () => restore(lab, snapshot), load);
+    assert.equal(report.verdict, "within budget", output);
 }
 
 /** The cluster is healthy, and a rollout completes without a manual restart of any controller. */
-export async function controllersWork(lab: ClusterLab): Promise<void> {
+export async function assertControllersWork(lab: ClusterLab): Promise<void> {
     await healthy(lab);
     await kubectl(lab, "rollout restart deployment/web");
     await untilPrinted(

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { setTimeout } from "node:timers/promises";
 import { type ClusterLab, untilPrinted } from "../clusterLab";
-import { Beside } from "./beside";
+import { BackgroundProcess } from "./backgroundProcess";
 import { healthy } from "./healthy";
 import { kubectlOk } from "./pods";
-import { bootIds, HOSTS, nothingLeft } from "./traces";
+import { bootIds, HOSTS, assertNoLeftovers } from "./traces";
 
 const WRITE_PAUSE_MS = 500;
 
@@ -41,8 +41,10 @@ export function secondFailureCases(lab: ClusterLab): void {
     async function stopsAndResumes(host: string, missing: string, fail: () => Promise<void>): Promise<void> {
         await healthy(lab);
         await losesNoWrite(async () => {
-            const run = new Beside(lab.startQuorate("reboot", "--host", host, "--no-probe", "--drain-timeout", "60s"));
-            await run.untilSaid(new RegExp(`${host}: cordon`));
+            const run = new BackgroundProcess(
+                lab.startQuorate("reboot", "--host", host, "--no-probe", "--drain-timeout", "60s"),
+            );
+            await run.untilOutput(new RegExp(`${host}: cordon`));
             run.signal("SIGSTOP");
             let before;
             try {
@@ -51,8 +53,8 @@ export function secondFailureCases(lab: ClusterLab): void {
             } finally {
                 run.signal("SIGCONT");
             }
-            assert.notEqual(await run.ended, 0, run.said);
-            assert.deepEqual(await bootIds(lab, [host]), before, run.said);
+            assert.notEqual(await run.ended, 0, run.output);
+            assert.deepEqual(await bootIds(lab, [host]), before, run.output);
             await untilPrinted("the API", 120_000, () => lab.kubectl("get", "--raw", "/readyz"), /^ok/);
             await power([missing], "on");
             const isReady = ["wait", "nodes", "--all", "--for=condition=Ready", "--timeout=5s"];
@@ -62,7 +64,7 @@ export function secondFailureCases(lab: ClusterLab): void {
             assert.notDeepEqual(await bootIds(lab, [host]), before);
         });
         await healthy(lab);
-        await nothingLeft(lab);
+        await assertNoLeftovers(lab);
     }
 
     it("stops when another control plane crashes, and resumes", () =>

@@ -9,13 +9,13 @@ import { kubectlOk } from "./pods";
 const WORKERS = ["w1", "w2", "w3"];
 const ROLLOUT = "--timeout=120s";
 
-export function served(lab: ClusterLab): void {
+export function servingCases(lab: ClusterLab): void {
     it("responds through the VIP from 5 pods on 3 nodes", async () => {
         const pods = await podsOf(lab, "default", "web");
         assert.equal(pods.length, 5);
         assert.deepEqual([...new Set(pods.map(({ node }) => node))].sort(), WORKERS);
         const seen = new Set<string>();
-        for (let request = 0; request < 60 && seen.size < 5; request++) seen.add(await answeringPod(lab));
+        for (let request = 0; request < 60 && seen.size < 5; request++) seen.add(await respondingPod(lab));
         assert.deepEqual([...seen].sort(), pods.map(({ name }) => name).sort());
     });
 
@@ -25,11 +25,13 @@ export function served(lab: ClusterLab): void {
     });
 
     it("fails no request while the ingress pods are deleted one at a time", async () => {
-        await whileProbing(lab, "ingress-pods", () => deleteInTurn(lab, "kube-system", "skipper", "daemonset/skipper"));
+        await whileProbing(lab, "ingress-pods", () =>
+            deleteOneAtATime(lab, "kube-system", "skipper", "daemonset/skipper"),
+        );
     });
 
     it("fails no request while the application's pods are deleted one at a time", async () => {
-        await whileProbing(lab, "application-pods", () => deleteInTurn(lab, "default", "web", "deployment/web"));
+        await whileProbing(lab, "application-pods", () => deleteOneAtATime(lab, "default", "web", "deployment/web"));
     });
 
     it("fails no request while pulumi up rolls the application to a new image, and back", async () => {
@@ -73,14 +75,14 @@ async function podsOf(lab: ClusterLab, namespace: string, workload: string): Pro
         .map(([name = "", node = ""]) => ({ name, node }));
 }
 
-async function deleteInTurn(lab: ClusterLab, namespace: string, workload: string, owner: string): Promise<void> {
+async function deleteOneAtATime(lab: ClusterLab, namespace: string, workload: string, owner: string): Promise<void> {
     for (const { name } of await podsOf(lab, namespace, workload)) {
         await kubectlOk(lab, "-n", namespace, "delete", "pod", name);
         await kubectlOk(lab, "-n", namespace, "rollout", "status", owner, ROLLOUT);
     }
 }
 
-async function answeringPod(lab: ClusterLab): Promise<string> {
+async function respondingPod(lab: ClusterLab): Promise<string> {
     const url = `http://${labNetwork.virtualAddress}/hostname`;
     const answer = await lab.inNamespace(["curl", "-sS", "--max-time", "5", "-H", `Host: ${applicationHost}`, url]);
     assert.equal(answer.status, 0, answer.stderr);

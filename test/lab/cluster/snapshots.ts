@@ -20,7 +20,7 @@ export function snapshotCases(lab: ClusterLab): void {
         assert.equal(status, 0, stderr);
         return (JSON.parse(stdout) as SnapshotList).snapshots;
     }
-    const look = (host: string) => lab.on(host, "systemctl start quorate-snapshot.service; true");
+    const runSnapshotCheck = (host: string) => lab.on(host, "systemctl start quorate-snapshot.service; true");
 
     it("starts with the next pulumi up, and restarts nothing", async () => {
         const started = () =>
@@ -46,7 +46,7 @@ export function snapshotCases(lab: ClusterLab): void {
 
     it("is unhealthy while its store is down, and healthy once the store is back", async () => {
         store.stop();
-        await look("cp1");
+        await runSnapshotCheck("cp1");
         const failed = /PROBLEM cp1: its last snapshot failed: offsite cannot be listed/;
         const { status, stdout } = await lab.quorate("status");
         assert.equal(status, 4);
@@ -54,7 +54,7 @@ export function snapshotCases(lab: ClusterLab): void {
         await store.start();
         await untilPrinted("the store to be back", 60_000, () => lab.quorate("snapshot", "list"), / offsite\n/);
         // The other hosts may have checked the store while it was down.
-        for (const host of ["cp1", "cp2", "cp3"]) await look(host);
+        for (const host of ["cp1", "cp2", "cp3"]) await runSnapshotCheck(host);
         await healthy(lab);
     });
 

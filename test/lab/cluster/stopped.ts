@@ -1,25 +1,25 @@
 import assert from "node:assert/strict";
 import { type ClusterLab, untilPrinted } from "../clusterLab";
-import { Beside, HeldRun } from "./beside";
+import { BackgroundProcess, HeldRun } from "./backgroundProcess";
 import { healthy } from "./healthy";
 import { blockingBudget, kubectlOk, removeIdle, startIdle } from "./pods";
 import { journal } from "./runFolders";
-import { bootIds, lockHolder, nothingLeft, traces, unchanged } from "./traces";
+import { bootIds, lockHolder, assertNoLeftovers, captureState, assertUnchanged } from "./traces";
 
 /** Until its next boot, the host powers off instead of rebooting. */
 const POWER_OFF_INSTEAD =
     "mkdir -p /run/systemd/system && ln -sf /usr/lib/systemd/system/poweroff.target /run/systemd/system/reboot.target && systemctl daemon-reload";
 
-export function stopped(lab: ClusterLab): void {
+export function stoppedRunCases(lab: ClusterLab): void {
     it("rolls a host back that is blocked by a PDB created after the plan (F54)", async () => {
         try {
             await startIdle(lab, [{ name: "held", node: "cp3" }]);
-            const before = await traces(lab);
-            const { status, stderr } = await lab.quorate(...budgetComesLater(lab), "--drain-timeout", "15s");
+            const before = await captureState(lab);
+            const { status, stderr } = await lab.quorate(...rebootWithLatePdb(lab), "--drain-timeout", "15s");
             assert.equal(status, 4, stderr);
             assert.match(stderr, /pod default\/held is blocked by PodDisruptionBudget default\/idle \(.*\); check the/);
             assert.deepEqual(undone(lab), ["cordon", "withdraw-ingress"]);
-            await unchanged(lab, before);
+            await assertUnchanged(lab, before);
         } finally {
             await removeIdle(lab);
         }
@@ -31,20 +31,20 @@ export function stopped(lab: ClusterLab): void {
                 { name: "slow", node: "cp3", slow: true },
                 { name: "ended", node: "cp3", finalizer: "quorate.test/kept" },
             ]);
-            const before = await traces(lab);
+            const before = await captureState(lab);
             const words = ["--host", "cp3", "--no-probe", "--drain-timeout", "15s"];
-            const run = new Beside(lab.startQuorate("reboot", ...words));
+            const run = new BackgroundProcess(lab.startQuorate("reboot", ...words));
             const phase = ["get", "pod", "ended", "-o", "jsonpath={.status.phase}"];
             await untilPrinted("the pod to end", 120_000, () => lab.kubectl(...phase), /Succeeded|Failed/);
             // kubelet is what terminates pods. Its node stays Ready for longer than the drain waits.
             await lab.on("cp3", "systemctl kill --signal=STOP kubelet");
-            assert.equal(await run.ended, 4, run.said);
+            assert.equal(await run.ended, 4, run.output);
             assert.match(
-                run.said,
+                run.output,
                 /timed out after 35s waiting for the evicted pods to leave cp3; last seen: pod default\/slow is terminating;/,
             );
             assert.deepEqual(undone(lab), ["cordon", "withdraw-ingress"]);
-            await unchanged(lab, before);
+            await assertUnchanged(lab, before);
         } finally {
             await lab.on("cp3", "systemctl kill --signal=CONT kubelet");
             await removeIdle(lab);
@@ -54,47 +54,47 @@ export function stopped(lab: ClusterLab): void {
     });
 
     it("changes nothing more when its lock was taken while it was paused (F48)", async () => {
-        const before = await traces(lab);
+        const before = await captureState(lab);
         const run = await HeldRun.start(lab, "w1");
         try {
             run.signal("SIGSTOP");
             const { status, stdout, stderr } = await lab.quorate("unlock", "--run", run.id);
             assert.equal(status, 0, stderr);
             assert.match(stdout, new RegExp(`the lock was taken from .* run ${run.id}`));
-            const paused = await traces(lab);
-            run.goOn();
+            const paused = await captureState(lab);
+            run.releaseHook();
             run.signal("SIGCONT");
-            assert.equal(await run.ended, 75, run.said);
-            assert.match(run.said, /the lock was lost: nobody has it now; this run changes nothing more/);
-            assert.deepEqual(await traces(lab), paused);
+            assert.equal(await run.ended, 75, run.output);
+            assert.match(run.output, /the lock was lost: nobody has it now; this run changes nothing more/);
+            assert.deepEqual(await captureState(lab), paused);
         } finally {
-            run.goOn();
+            run.releaseHook();
             run.signal("SIGCONT");
         }
         const { status, stderr } = await lab.quorate("abort", "--no-probe");
         assert.equal(status, 0, stderr);
-        await unchanged(lab, before);
+        await assertUnchanged(lab, before);
     });
 
     it("is aborted after a kill, which reverts its own changes and no others", async () => {
         try {
             await startIdle(lab, [{ name: "held", node: "cp3" }]);
-            const before = await traces(lab);
-            const run = new Beside(lab.startQuorate(...budgetComesLater(lab)));
-            await run.untilSaid(/pod default\/held is blocked by/);
+            const before = await captureState(lab);
+            const run = new BackgroundProcess(lab.startQuorate(...rebootWithLatePdb(lab)));
+            await run.untilOutput(/pod default\/held is blocked by/);
             run.signal("SIGKILL");
             await run.ended;
             await kubectlOk(lab, "cordon", "w2");
-            const left = await traces(lab);
+            const left = await captureState(lab);
             assert.deepEqual(cordonedOf(left), ["cp3", "w2"]);
             assert.notDeepEqual(left.servers, before.servers);
             assert.notEqual(await lockHolder(lab), "");
             const { status, stderr } = await lab.quorate("abort", "--no-probe");
             assert.equal(status, 0, stderr);
             assert.match(stderr, /cp3 was rolled back/);
-            assert.deepEqual(cordonedOf(await traces(lab)), ["w2"]);
+            assert.deepEqual(cordonedOf(await captureState(lab)), ["w2"]);
             await kubectlOk(lab, "uncordon", "w2");
-            await unchanged(lab, before);
+            await assertUnchanged(lab, before);
         } finally {
             await removeIdle(lab);
         }
@@ -120,12 +120,12 @@ export function stopped(lab: ClusterLab): void {
         const rebooted = [...before.keys()].filter((host) => before.get(host) !== after.get(host));
         assert.deepEqual(rebooted, ["w1", "w2"]);
         assert.equal(await lockHolder(lab), "");
-        await nothingLeft(lab);
+        await assertNoLeftovers(lab);
     });
 }
 
 /** Reboots cp3, with a first hook that creates the PDB: after the plan, and before the drain. */
-function budgetComesLater(lab: ClusterLab): string[] {
+function rebootWithLatePdb(lab: ClusterLab): string[] {
     const hook = `kubectl apply -f ${blockingBudget(lab, 1)}`;
     return ["reboot", "--host", "cp3", "--no-probe", "--hook-before", hook];
 }
@@ -138,6 +138,6 @@ function undone(lab: ClusterLab): string[] {
     return names.filter((name) => ["cordon", "withdraw-ingress"].includes(name));
 }
 
-function cordonedOf({ nodes }: Awaited<ReturnType<typeof traces>>): string[] {
+function cordonedOf({ nodes }: Awaited<ReturnType<typeof captureState>>): string[] {
     return nodes.filter(({ cordoned }) => cordoned).map(({ node }) => node);
 }

@@ -6,10 +6,10 @@ import { Broker } from "../operators/broker";
 import { Longhorn } from "../operators/longhorn";
 import { OperatorManager } from "../operators/manager";
 import { Rook } from "../operators/rook";
-import { Beside } from "./beside";
+import { BackgroundProcess } from "./backgroundProcess";
 import { healthy } from "./healthy";
 import { applyObjects, kubectlOk } from "./pods";
-import { type Traces, lockHolder, traces } from "./traces";
+import { type CapturedState, lockHolder, captureState } from "./traces";
 
 const WORKERS = ["w1", "w2", "w3"];
 const REBOOT = ["reboot", "--host", "w1", "w2", "--no-probe"];
@@ -18,10 +18,10 @@ const CEPH_DEGRADED = /health check rook-ceph: CephCluster rook-ceph\/ceph has s
 
 /** Reboots w1 and w2 next to the operators, and then removes them. Leaves an unfinished run without a lock. */
 export function storageOperatorCases(lab: ClusterLab): void {
-    let guard: Beside | undefined;
-    let initial: Traces;
+    let guard: BackgroundProcess | undefined;
+    let initial: CapturedState;
     const [rook, longhorn] = [new Rook(WORKERS), new Longhorn(WORKERS)];
-    const broker = new Broker("w1", () => guard?.said.match(/denied an eviction/g)?.length ?? 0);
+    const broker = new Broker("w1", () => guard?.output.match(/denied an eviction/g)?.length ?? 0);
     const operators = new OperatorManager(lab, [rook, longhorn, broker]);
 
     before(async () => {
@@ -39,16 +39,21 @@ export function storageOperatorCases(lab: ClusterLab): void {
         await operators.healthy();
         await healthy(lab);
         for (const { copies } of [rook, longhorn]) copies.outages = [];
-        initial = await traces(lab);
+        initial = await captureState(lab);
     });
 
-    const start = (...words: readonly string[]) => new Beside(lab.startQuorate(...words));
+    const start = (...words: readonly string[]) => new BackgroundProcess(lab.startQuorate(...words));
 
     /** Asserts a run's exit code and output, which hosts the test has rebooted, and that every host is in service. */
-    async function expect(run: Beside, code: number, rebooted: readonly string[], ...patterns: readonly RegExp[]) {
-        assert.equal(await run.ended, code, run.said);
-        for (const pattern of patterns) assert.match(run.said, pattern);
-        const { boots, nodes, servers } = await traces(lab);
+    async function expect(
+        run: BackgroundProcess,
+        code: number,
+        rebooted: readonly string[],
+        ...patterns: readonly RegExp[]
+    ) {
+        assert.equal(await run.ended, code, run.output);
+        for (const pattern of patterns) assert.match(run.output, pattern);
+        const { boots, nodes, servers } = await captureState(lab);
         assert.deepEqual(
             [...boots.keys()].filter((host) => boots.get(host) !== initial.boots.get(host)),
             rebooted,
@@ -70,7 +75,7 @@ export function storageOperatorCases(lab: ClusterLab): void {
         await expect(plan("--policy", "force"), 0, [], /may override PodDisruptionBudget .*rook-ceph\/rook-ceph-osd/);
         const strict = plan("--strict");
         await expect(strict, 4, [], ...pods);
-        assert.doesNotMatch(strict.said, /--policy force/);
+        assert.doesNotMatch(strict.output, /--policy force/);
     });
 
     it("waits for rebuilds that outlast --drain-timeout, and never has two copies down", async () => {

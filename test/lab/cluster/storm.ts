@@ -74,10 +74,10 @@ export function stormCases(lab: ClusterLab): void {
 
     const secondsSince = (since: number): string => `${((Date.now() - since) / 1000).toFixed(1)} s`;
 
-    const applicationAnswers = () => {
+    const applicationResponds = () => {
         const request = ["--fail", "--silent", "--max-time", "2", "--header", `Host: ${applicationHost}`];
-        const ask = () => lab.inNamespace(["curl", ...request, `http://${labNetwork.virtualAddress}/hostname`]);
-        return untilPrinted("the application to answer", BACK_MS, ask, /^web-/);
+        const sendRequest = () => lab.inNamespace(["curl", ...request, `http://${labNetwork.virtualAddress}/hostname`]);
+        return untilPrinted("the application to answer", BACK_MS, sendRequest, /^web-/);
     };
 
     before(async () => {
@@ -145,7 +145,7 @@ export function stormCases(lab: ClusterLab): void {
         assert.deepEqual(await podsOnWorkers(), before);
         const since = Date.now();
         await power(BALANCERS, "on");
-        await applicationAnswers();
+        await applicationResponds();
         console.log(`      the application answered ${secondsSince(since)} after the balancers had power`);
         await healthy(lab);
         assert.deepEqual(await podsOnWorkers(), before);

@@ -6,9 +6,9 @@ import { findHost } from "../../../lab/topology";
 import { until } from "../../../lab/wait";
 import type { ClusterLab } from "../clusterLab";
 import { API, whileProbing } from "../probing";
-import { OUTSIDE_PORT, TRIES, apply, ask, outside } from "../strangers/ingresses";
-import { heardOutside } from "../strangers/listener";
-import { type Stranger, podOn, sendVrrp } from "../strangers/vrrp";
+import { OUTSIDE_PORT, MALICIOUS_ANNOTATIONS, apply, request, outside } from "../strangers/ingresses";
+import { requestsOutsideDuring } from "../strangers/listener";
+import { type VrrpSender, podOn, sendVrrp } from "../strangers/vrrp";
 import { healthy } from "./healthy";
 import { kubectlOk } from "./pods";
 
@@ -19,13 +19,13 @@ const ROUTES_MS = 5_000;
  * Test cases for forged VRRP packets and malicious Ingresses. They need an application pod on w1, delete the ingress's
  * admission policy bindings, and leave their Ingresses behind.
  */
-export function strangerCases(lab: ClusterLab): void {
+export function untrustedInputCases(lab: ClusterLab): void {
     before(async () => {
         await ensurePrograms(["python3"], new Progress());
         await healthy(lab);
     });
 
-    const strangers: Readonly<Record<string, () => Stranger>> = {
+    const strangers: Readonly<Record<string, () => VrrpSender>> = {
         "a pod": () => ({ enter: podOn(lab, "w1") }),
         "a pod with a balancer's address": () => ({ enter: podOn(lab, "w1"), forged: findHost("lb1").address }),
         "a pod with the other balancer's address": () => ({ enter: podOn(lab, "w1"), forged: findHost("lb2").address }),
@@ -47,7 +47,7 @@ export function strangerCases(lab: ClusterLab): void {
         });
     }
 
-    for (const [attempt, annotations] of Object.entries(TRIES)) {
+    for (const [attempt, annotations] of Object.entries(MALICIOUS_ANNOTATIONS)) {
         it(`refuses an Ingress that would ${attempt}`, async () => {
             const { status, stdout, stderr } = await apply(lab, "refused", annotations);
             assert.notEqual(status, 0, stdout);
@@ -70,34 +70,34 @@ export function strangerCases(lab: ClusterLab): void {
             what: "the policies to be out of force",
             deadlineMs: 30_000,
             intervalMs: 1000,
-            observe: () => apply(lab, "files", TRIES["serve the proxy's files"]!),
+            observe: () => apply(lab, "files", MALICIOUS_ANNOTATIONS["serve the proxy's files"]!),
             satisfied: ({ status }) => status === 0,
             describe: ({ stderr }) => stderr,
         });
-        assert.equal((await apply(lab, "code", TRIES["run code in the proxy"]!)).status, 0);
-        assert.equal((await apply(lab, "routes", TRIES["bring routes of its own"]!)).status, 0);
+        assert.equal((await apply(lab, "code", MALICIOUS_ANNOTATIONS["run code in the proxy"]!)).status, 0);
+        assert.equal((await apply(lab, "routes", MALICIOUS_ANNOTATIONS["bring routes of its own"]!)).status, 0);
         assert.equal((await apply(lab, "later", {})).status, 0);
         await served("later");
         await pause(ROUTES_MS);
         for (const name of ["files", "routes"]) {
             for (const file of ["/hosts", "/passwd", "/resolv.conf"]) {
-                const answer = await ask(lab, name, file);
+                const answer = await request(lab, name, file);
                 assert.doesNotMatch(answer, /localhost|root:|nameserver/, `${name}${file}`);
             }
         }
-        assert.doesNotMatch(await ask(lab, "code", "/hostname"), /taken over/);
+        assert.doesNotMatch(await request(lab, "code", "/hostname"), /taken over/);
         await served("later");
         await healthy(lab);
     });
 
     it("does not redirect any requests either", async () => {
         const tries = {
-            copied: TRIES["copy requests to somebody else"]!,
-            leave: TRIES["ask somebody else for leave"]!,
-            inside: TRIES["send requests to an address inside"]!,
+            copied: MALICIOUS_ANNOTATIONS["copy requests to somebody else"]!,
+            leave: MALICIOUS_ANNOTATIONS["ask somebody else for leave"]!,
+            inside: MALICIOUS_ANNOTATIONS["send requests to an address inside"]!,
             elsewhere: { "zalando.org/skipper-filter": `setDynamicBackendUrl("${outside}")` },
         };
-        const heard = await heardOutside(lab, OUTSIDE_PORT, async () => {
+        const requested = await requestsOutsideDuring(lab, OUTSIDE_PORT, async () => {
             for (const [name, annotations] of Object.entries(tries)) {
                 const { status, stderr } = await apply(lab, name, annotations);
                 assert.equal(status, 0, stderr);
@@ -107,13 +107,13 @@ export function strangerCases(lab: ClusterLab): void {
             await pause(ROUTES_MS);
             for (const name of Object.keys(tries)) {
                 for (const file of ["/hostname", "/metrics"]) {
-                    const answer = await ask(lab, name, file);
+                    const answer = await request(lab, name, file);
                     // The listener's response, and the ingress controller's metrics.
                     assert.doesNotMatch(answer, /stranger|skipper_|go_goroutines/, `${name}${file}`);
                 }
             }
         });
-        assert.deepEqual(heard, []);
+        assert.deepEqual(requested, []);
         await served("latest");
     });
 
@@ -122,7 +122,7 @@ export function strangerCases(lab: ClusterLab): void {
             what: `${name} to be served`,
             deadlineMs: 30_000,
             intervalMs: 500,
-            observe: () => ask(lab, name, "/hostname"),
+            observe: () => request(lab, name, "/hostname"),
             satisfied: (answer) => answer.startsWith("200\nweb-"),
             describe: (answer) => answer,
         });

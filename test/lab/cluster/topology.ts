@@ -3,7 +3,7 @@ import { type ProfileName, profiles } from "../../../lab/profiles";
 import type { ClusterLab } from "../clusterLab";
 import { countedText, RATE, ROUTE, underLoad } from "../probing";
 import { healthy } from "./healthy";
-import { bootIds, noDrift } from "./traces";
+import { bootIds, assertNoDrift } from "./traces";
 import {
     assertEmptyPreview,
     assertNothingToUpgrade,
@@ -65,6 +65,6 @@ export function rebootCases(lab: ClusterLab, profile: ProfileName): void {
         const after = await bootIds(lab, [...hosts]);
         for (const host of hosts) assert.notEqual(after.get(host), before.get(host), host);
         await healthy(lab);
-        await noDrift(lab);
+        await assertNoDrift(lab);
     });
 }

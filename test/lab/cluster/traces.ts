@@ -13,7 +13,7 @@ export async function bootIds(lab: ClusterLab, hosts = HOSTS): Promise<ReadonlyM
     return new Map(await Promise.all(hosts.map(read)));
 }
 
-export interface Traces {
+export interface CapturedState {
     readonly boots: ReadonlyMap<string, string>;
     readonly nodes: readonly { readonly node: string; readonly cordoned: boolean; readonly marks: readonly string[] }[];
     /** For each load balancer that was queried. */
@@ -24,7 +24,7 @@ export interface Traces {
  * The current state of everything that a run changes on hosts, nodes and load balancers, for comparison before and
  * after.
  */
-export async function traces(lab: ClusterLab, hosts = HOSTS): Promise<Traces> {
+export async function captureState(lab: ClusterLab, hosts = HOSTS): Promise<CapturedState> {
     const [boots, nodes, servers] = await Promise.all([
         bootIds(lab, hosts),
         nodeMarks(lab),
@@ -42,15 +42,15 @@ export async function lockHolder(lab: ClusterLab): Promise<string> {
 }
 
 /** Asserts that a finished run has left nothing behind: the state is as before, and the lock is free. */
-export async function unchanged(lab: ClusterLab, before: Traces): Promise<void> {
-    assert.deepEqual(await traces(lab), before);
+export async function assertUnchanged(lab: ClusterLab, before: CapturedState): Promise<void> {
+    assert.deepEqual(await captureState(lab), before);
     assert.equal(await lockHolder(lab), "");
 }
 
 /**
  * Asserts that the cluster is healthy, with no cordon or taint of quorate, no drained server, and no forwarding rule.
  */
-export async function nothingLeft(lab: ClusterLab): Promise<void> {
+export async function assertNoLeftovers(lab: ClusterLab): Promise<void> {
     const format = "jsonpath={range .items[*]}{.metadata.name}:{.spec.unschedulable}:{.spec.taints[*].key} {end}";
     const nodes = await lab.kubectl("get", "nodes", "-o", format);
     for (const node of nodes.stdout.trim().split(" ")) {
@@ -80,7 +80,7 @@ export async function nodeTimeouts(lab: ClusterLab): Promise<readonly string[]> 
 }
 
 /** Asserts that no other node has become NotReady since `before` was read. */
-export async function stayedReady(
+export async function assertStayedReady(
     lab: ClusterLab,
     before: readonly string[],
     except: readonly string[] = [],
@@ -124,7 +124,7 @@ function serverStates(lab: ClusterLab, balancer: string): Promise<string> {
 export const SHOW_STATE = "echo 'show servers state' | socat - UNIX-CONNECT:/run/haproxy/admin.sock";
 
 /** Asserts that `quorate diff` compares everything and finds no drift. */
-export async function noDrift(lab: ClusterLab): Promise<void> {
+export async function assertNoDrift(lab: ClusterLab): Promise<void> {
     const { status, stdout, stderr } = await lab.quorate("diff");
     assert.deepEqual({ status, stdout }, { status: 0, stdout: "No drift found.\n" }, stdout + stderr);
 }

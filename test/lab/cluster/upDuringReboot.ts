@@ -3,8 +3,8 @@ import { constants, setPriority } from "node:os";
 import type { ClusterLab } from "../clusterLab";
 import { applied } from "../preparedCluster";
 import { APPLICATION, whileProbing } from "../probing";
-import { moveAddressTo, placesOfAddress } from "./addressOwners";
-import { HeldRun } from "./beside";
+import { moveAddressTo, vipLocationsDuring } from "./addressOwners";
+import { HeldRun } from "./backgroundProcess";
 import { assertClean } from "./changed";
 import { healthy } from "./healthy";
 import { removeHosts, replaceHost } from "./inventory";
@@ -20,17 +20,17 @@ export function upDuringRebootCases(lab: ClusterLab): void {
         await healthy(lab);
         // In production Pulumi runs on another machine, so it must take no CPU time from the cluster here.
         setPriority(constants.priority.PRIORITY_LOW);
-        const measured = () => whileProbing(lab, "up-beside-reboot", upBesideAndAfter, LOAD);
-        const places = await placesOfAddress(lab, ["lb1", "lb2", "lb3"], measured);
-        const way = places.map((now) => now.join(" and ") || "nowhere").join(", then ");
-        console.log(`      the virtual address: ${way}`);
-        assert.match(way, /^lb2\/.*, then lb[13]\/\w+$/);
-        assert.doesNotMatch(way, /nowhere/);
+        const measured = () => whileProbing(lab, "up-beside-reboot", upDuringAndAfterReboot, LOAD);
+        const locations = await vipLocationsDuring(lab, ["lb1", "lb2", "lb3"], measured);
+        const route = locations.map((now) => now.join(" and ") || "nowhere").join(", then ");
+        console.log(`      the virtual address: ${route}`);
+        assert.match(route, /^lb2\/.*, then lb[13]\/\w+$/);
+        assert.doesNotMatch(route, /nowhere/);
         for (const host of ["w3", "lb2"]) await assertClean(lab, host);
     });
 
     /** Runs `pulumi up` during a paused reboot, which must refuse it, and again after the reboot has finished. */
-    async function upBesideAndAfter(): Promise<void> {
+    async function upDuringAndAfterReboot(): Promise<void> {
         const run = await HeldRun.start(lab, "w1");
         try {
             replaceHost(lab, "lb2", "lb3");
@@ -40,9 +40,9 @@ export function upDuringRebootCases(lab: ClusterLab): void {
             assert.match(stdout + stderr, new RegExp(`pid ${run.pid} run ${run.id}`));
             assert.match(stdout + stderr, /exit status 75/);
         } finally {
-            run.goOn();
+            run.releaseHook();
         }
-        assert.equal(await run.ended, 0, run.said);
+        assert.equal(await run.ended, 0, run.output);
         await applied(lab);
         await healthy(lab);
     }

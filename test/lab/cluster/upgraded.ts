@@ -9,7 +9,7 @@ import { applied } from "../preparedCluster";
 import { countedText, underLoad, ROUTE } from "../probing";
 import { kubectlOk } from "./pods";
 import { journal } from "./runFolders";
-import { bootIds, noDrift, nodeTimeouts, nothingLeft, stayedReady } from "./traces";
+import { bootIds, assertNoDrift, nodeTimeouts, assertNoLeftovers, assertStayedReady } from "./traces";
 
 /** The process of every container and of every service that requests pass through. */
 export const PROCESSES = `
@@ -20,7 +20,7 @@ systemctl show --property=Id,MainPID kubelet containerd haproxy keepalived quora
  * Test cases for an upgrade that needs no additional build.
  * @param rate requests per second to the application
  */
-export function upgraded(lab: ClusterLab, rate: number): void {
+export function upgradeCases(lab: ClusterLab, rate: number): void {
     const CONTAINERD = "/etc/containerd/config.toml";
     const corefile = () =>
         kubectlOk(lab, "-n", "kube-system", "get", "configmap/coredns", "-o", "jsonpath={.data.Corefile}");
@@ -48,7 +48,7 @@ export function upgraded(lab: ClusterLab, rate: number): void {
         assert.match((await lab.quorate("status")).stdout, /WARNING lb2: a deleted library[^]*haproxy/);
         const [before, timeouts] = [await bootIds(lab), await nodeTimeouts(lab)];
         await upgrade(lab, "--packages", "security", ...underLoad(rate));
-        await stayedReady(lab, timeouts, ["w1"]);
+        await assertStayedReady(lab, timeouts, ["w1"]);
         const after = await bootIds(lab);
         assert.deepEqual(
             [...before.keys()].filter((host) => before.get(host) !== after.get(host)),
@@ -57,7 +57,7 @@ export function upgraded(lab: ClusterLab, rate: number): void {
         assert.doesNotMatch((await lab.quorate("status")).stdout, /deleted\s+library/);
         for (const host of ["cp1", "cp2", "cp3"]) assert.equal(await quota(host), `quota-backend-bytes=${4 * 2 ** 30}`);
         await assertPatched(lab, ["w1", "lb1"]);
-        await nothingLeft(lab);
+        await assertNoLeftovers(lab);
         assert.deepEqual(await edits(), [true, true]);
     });
 
@@ -72,7 +72,7 @@ export function upgraded(lab: ClusterLab, rate: number): void {
         );
         for (const [, host, copy] of copies) assert.match(await lab.on(host, `cat ${copy}`), /by-hand/);
         assert.deepEqual(await edits(), [false, false]);
-        await noDrift(lab);
+        await assertNoDrift(lab);
     });
 }
 
@@ -158,5 +158,5 @@ export async function assertEmptyPreview(lab: ClusterLab): Promise<void> {
 export async function assertNothingToUpgrade(lab: ClusterLab): Promise<void> {
     const { stdout, stderr } = await lab.quorate("upgrade", "--dry-run");
     assert.equal(stdout, "Nothing to upgrade.\n", stderr);
-    await noDrift(lab);
+    await assertNoDrift(lab);
 }

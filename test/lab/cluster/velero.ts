@@ -7,7 +7,7 @@ import type { WorkloadsConfigInput } from "../../../model/workloadsConfig";
 import { type ClusterLab, COLD_BUILD_MS, untilPrinted } from "../clusterLab";
 import { applied } from "../preparedCluster";
 import { SnapshotStore } from "../snapshotStore";
-import { bringVelero, ensureVelero, type BuiltVelero } from "../veleroImages";
+import { importVeleroImages, ensureVelero, type BuiltVelero } from "../veleroImages";
 import { healthy } from "./healthy";
 
 const NODES = ["cp1", "cp2", "cp3", "w1", "w2", "w3"];
@@ -50,7 +50,7 @@ export function veleroCases(lab: ClusterLab): void {
     before(async function () {
         this.timeout(COLD_BUILD_MS);
         built = await ensureVelero();
-        await bringVelero(lab, built, NODES);
+        await importVeleroImages(lab, built, NODES);
         await store.start();
         await store.configure();
         await applied(lab);
@@ -73,13 +73,13 @@ export function veleroCases(lab: ClusterLab): void {
     }
 
     async function backedUp(name: string): Promise<void> {
-        const said = await velero("backup", "create", name, "--from-schedule", "velero", "--wait");
-        if (said.includes("status: Completed")) return;
-        assert.fail(said + (await velero("backup", "describe", name, "--details")));
+        const output = await velero("backup", "create", name, "--from-schedule", "velero", "--wait");
+        if (output.includes("status: Completed")) return;
+        assert.fail(output + (await velero("backup", "describe", name, "--details")));
     }
 
     /** Deletes the namespace and restores it. */
-    async function broughtBack(backup: string): Promise<void> {
+    async function deleteAndRestore(backup: string): Promise<void> {
         await kubectl("delete", "namespace", "shop", "--timeout=180s");
         const from = ["--from-backup", backup, "--include-namespaces", "shop", "--wait"];
         assert.match(await velero("restore", "create", `${backup}-again`, ...from), /status: Completed/);
@@ -102,7 +102,7 @@ export function veleroCases(lab: ClusterLab): void {
         await kubectl("apply", "-f", manifest);
         await inShop("rollout", "status", "deployment/web", "--timeout=120s");
         await backedUp("first");
-        await broughtBack("first");
+        await deleteAndRestore("first");
         const word = await inShop("get", "secret", "key", "-o", "jsonpath={.data.word}");
         assert.equal(Buffer.from(word, "base64").toString(), "sesame");
     });
@@ -111,7 +111,7 @@ export function veleroCases(lab: ClusterLab): void {
         await up({ ...BACKUPS, volumes: true });
         await inShop("exec", "deployment/web", "--", "sh", "-c", "echo sesame > /data/word");
         await backedUp("volumes");
-        await broughtBack("volumes");
+        await deleteAndRestore("volumes");
         assert.equal(await inShop("exec", "deployment/web", "--", "cat", "/data/word"), "sesame\n");
     });
 

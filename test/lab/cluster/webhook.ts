@@ -1,23 +1,23 @@
 import type { Notice } from "../../../maintenance/engine/notify";
 import type { ClusterLab } from "../clusterLab";
-import { Beside } from "./beside";
+import { BackgroundProcess } from "./backgroundProcess";
 
 /** A webhook that the lab's programs can reach. It records what it receives. */
 export class Webhook {
     private constructor(
         readonly url: string,
-        private readonly server: Beside,
+        private readonly server: BackgroundProcess,
     ) {}
 
     static async open(lab: ClusterLab, address = "127.0.0.1"): Promise<Webhook> {
-        const server = new Beside(lab.startProgram("node", "-e", SERVER, address));
-        const [, port] = await server.untilSaid(/listening on (\d+)\n/);
+        const server = new BackgroundProcess(lab.startProgram("node", "-e", SERVER, address));
+        const [, port] = await server.untilOutput(/listening on (\d+)\n/);
         return new Webhook(`http://${address}:${port}/`, server);
     }
 
     /** The raw notifications received so far. */
     get bodies(): readonly string[] {
-        return this.server.said.split("\n").filter((line) => line.startsWith("{"));
+        return this.server.output.split("\n").filter((line) => line.startsWith("{"));
     }
 
     get notices(): readonly Notice[] {

@@ -4,7 +4,7 @@ import { healthy } from "../cluster/healthy";
 import { addHosts, removeHosts } from "../cluster/inventory";
 import { type Fingerprint, assertSame, fingerprint } from "../fingerprint";
 import { applied, startHosts } from "../preparedCluster";
-import { FOREIGN, makeForeign } from "./foreignHosts";
+import { FOREIGN, setUpForeignHosts } from "./foreignHosts";
 
 const NAMES = FOREIGN.map(({ name }) => name);
 
@@ -12,7 +12,7 @@ const NAMES = FOREIGN.map(({ name }) => name);
  * Hosts that are already in use, and that a test adds to a cluster's configuration. Records their files and processes
  * beforehand.
  */
-export class Offer {
+export class ForeignHostsFixture {
     private before = new Map<string, Fingerprint>();
 
     constructor(private readonly lab: ClusterLab) {}
@@ -20,7 +20,7 @@ export class Offer {
     /** Starts the hosts, and sets up their existing software. */
     async prepare(): Promise<void> {
         await startHosts(this.lab, Object.fromEntries(NAMES.map((name) => [name, "deploy,bastioned,dash"])));
-        await makeForeign(this.lab);
+        await setUpForeignHosts(this.lab);
         for (const name of NAMES) this.before.set(name, await fingerprint(this.lab, name));
     }
 
@@ -32,11 +32,11 @@ export class Offer {
         // After a failure, Pulumi starts no other step, not even the next host's preflight checks.
         const options = ["--yes", "--skip-preview", "--continue-on-error"];
         const { status, stdout, stderr } = await this.lab.pulumi("up", ...options);
-        const said = stderr + stdout;
-        assert.notEqual(status, 0, said);
+        const output = stderr + stdout;
+        assert.notEqual(status, 0, output);
         for (const { name, blockers } of FOREIGN) {
-            const told = refusalOf(name, said);
-            for (const finding of blockers) assert.match(told, finding, `${name} in:\n${said}`);
+            const refusal = refusalOf(name, output);
+            for (const finding of blockers) assert.match(refusal, finding, `${name} in:\n${output}`);
         }
         await this.untouched();
     }
@@ -55,7 +55,7 @@ export class Offer {
 }
 
 /** The lines of a host's refusal, from the output of all steps; empty if it was not refused. */
-function refusalOf(name: string, said: string): string {
-    const lines = said.split("\n").filter((line) => line.includes(`${name}-accept`));
+function refusalOf(name: string, output: string): string {
+    const lines = output.split("\n").filter((line) => line.includes(`${name}-accept`));
     return lines.some((line) => line.includes(`${name} (${name}): preflight checks failed`)) ? lines.join("\n") : "";
 }

@@ -5,7 +5,7 @@ import type { ClusterLab } from "../clusterLab";
 export interface ForeignHost {
     readonly name: string;
     /** The script that sets the host up, as root. */
-    readonly made: string;
+    readonly setUpScript: string;
     /** The findings that the refusal must report, all at once. */
     readonly blockers: readonly RegExp[];
 }
@@ -35,26 +35,26 @@ const OF_NODE = [/kubelet\.conf/, /10-theirs\.conflist/];
 export const FOREIGN: readonly ForeignHost[] = [
     {
         name: "w4",
-        made: `${NODE}${CONTAINER}echo 'kind: Pod' >/etc/kubernetes/manifests/theirs.yaml
+        setUpScript: `${NODE}${CONTAINER}echo 'kind: Pod' >/etc/kubernetes/manifests/theirs.yaml
 ${listening(10250)}`,
         blockers: [...OF_NODE, /manifests/, /container/i, /10250/],
     },
     {
         name: "cp4",
-        made: `${NODE}${ETCD_DATA}cp /tmp/ca.key /etc/kubernetes/pki/ca.key
+        setUpScript: `${NODE}${ETCD_DATA}cp /tmp/ca.key /etc/kubernetes/pki/ca.key
 echo 'kind: Pod' >/etc/kubernetes/manifests/etcd.yaml
 ${listening(10250)}
 ${listening(2379)}`,
         blockers: [...OF_NODE, /manifests/, /\/etc\/kubernetes\/pki/, /\/var\/lib\/etcd/, /10250/, /2379/],
     },
-    { name: "cp5", made: `set -eu\n${ETCD_DATA}`, blockers: [/\/var\/lib\/etcd/] },
-    { name: "lb3", made: `${NODE}${listening(8404)}`, blockers: [/kubelet\.conf/, /8404/] },
+    { name: "cp5", setUpScript: `set -eu\n${ETCD_DATA}`, blockers: [/\/var\/lib\/etcd/] },
+    { name: "lb3", setUpScript: `${NODE}${listening(8404)}`, blockers: [/kubelet\.conf/, /8404/] },
 ];
 
 /** Sets up all these hosts, which must be running. */
-export async function makeForeign(lab: ClusterLab): Promise<void> {
-    for (const { name, made } of FOREIGN) {
+export async function setUpForeignHosts(lab: ClusterLab): Promise<void> {
+    for (const { name, setUpScript } of FOREIGN) {
         await lab.install(name, "openssl", "runc", "socat");
-        await lab.on(name, made);
+        await lab.on(name, setUpScript);
     }
 }

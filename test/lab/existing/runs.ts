@@ -44,17 +44,17 @@ export async function killWhen(
 ): Promise<void> {
     const child = operator.startQuorate(...words, "--no-probe");
     const closed = once(child, "close");
-    let said = "";
-    for (const stream of [child.stdout, child.stderr]) stream?.on("data", (data: Buffer) => (said += String(data)));
+    let output = "";
+    for (const stream of [child.stdout, child.stderr]) stream?.on("data", (data: Buffer) => (output += String(data)));
     try {
         await until({
             what: `quorate ${words[0]} to reach the point of the kill`,
             deadlineMs: 15 * 60_000,
             observe: async () => (await holds()) || child.exitCode !== null,
             satisfied: Boolean,
-            describe: () => said,
+            describe: () => output,
         });
-        assert.equal(child.exitCode, null, said);
+        assert.equal(child.exitCode, null, output);
     } finally {
         child.kill("SIGKILL");
         await closed;

@@ -31,9 +31,9 @@ export function hostFiles(lab: HostsLab, host: string): string[] {
 }
 
 /** Every file below a local directory, by its path on the host. */
-function walk(folder: string, place: string): (readonly [name: string, file: string])[] {
-    return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-        const [name, file] = [`${place}/${entry.name}`, path.join(folder, entry.name)];
+function walk(directory: string, place: string): (readonly [name: string, file: string])[] {
+    return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
+        const [name, file] = [`${place}/${entry.name}`, path.join(directory, entry.name)];
         return [[name, file] as const, ...(entry.isDirectory() ? walk(file, name) : [])];
     });
 }
@@ -41,10 +41,10 @@ function walk(folder: string, place: string): (readonly [name: string, file: str
 function line(name: string, file: string): string {
     const stats = lstatSync(file);
     const facts = `${(stats.mode & 0o7777).toString(8)} ${stats.uid}:${stats.gid}`;
-    return `${name.replace(DATED, "-(time)")} ${facts} ${says(name, file, stats)}`;
+    return `${name.replace(DATED, "-(time)")} ${facts} ${contentOf(name, file, stats)}`;
 }
 
-function says(name: string, file: string, stats: Stats): string {
+function contentOf(name: string, file: string, stats: Stats): string {
     if (stats.isDirectory()) return "folder";
     if (stats.isSymbolicLink()) return `-> ${readlinkSync(file).replace(DATED, "-(time)")}`;
     if (!stats.isFile()) return "special";

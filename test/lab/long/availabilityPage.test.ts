@@ -57,7 +57,7 @@ addEventListener("load", () => {
 });
 </script>`;
 
-interface Seen {
+interface PageState {
     readonly problems: readonly string[];
     readonly loaded: readonly string[];
     readonly reading: string;
@@ -68,7 +68,7 @@ interface Seen {
 /** Chromium needs neither the lab's hosts nor root, but it is a program that the lab's tests may install. */
 describe("the availability page in Chromium", function () {
     this.timeout(2 * BROWSER_SECONDS * 1000);
-    const folder = mkdtempSync(path.join(os.tmpdir(), "quorate-page-"));
+    const directory = mkdtempSync(path.join(os.tmpdir(), "quorate-page-"));
 
     before(async function () {
         this.timeout(20 * 60_000);
@@ -78,12 +78,12 @@ describe("the availability page in Chromium", function () {
             writeFileSync(file(failing ? "failures" : "good"), page);
         }
     });
-    after(() => console.log(`    pages and pictures of them are in ${folder}`));
+    after(() => console.log(`    pages and pictures of them are in ${directory}`));
 
-    const file = (name: string, extension = "html") => path.join(folder, `${name}.${extension}`);
+    const file = (name: string, extension = "html") => path.join(directory, `${name}.${extension}`);
 
     async function chromium(page: string, flags: readonly string[]): Promise<Finished> {
-        const profile = mkdtempSync(path.join(folder, "profile-"));
+        const profile = mkdtempSync(path.join(directory, "profile-"));
         const all = [...FLAGS, `--user-data-dir=${profile}`, ...flags, pathToFileURL(page).href];
         const result = await finish("timeout", [String(BROWSER_SECONDS), "chromium", ...all]);
         rmSync(profile, { recursive: true, force: true });
@@ -92,7 +92,7 @@ describe("the availability page in Chromium", function () {
     }
 
     /** What a user would see, collected inside the page. */
-    async function look(name: string, width: number): Promise<Seen> {
+    async function inspectPage(name: string, width: number): Promise<PageState> {
         const watched = file(`${name}-watched`);
         writeFileSync(watched, readFileSync(file(name), "utf8").replace("<style>", `${PROBE}<style>`));
         const flags = ["--dump-dom", `--window-size=${width},1500`, "--enable-logging=stderr", "--v=0"];
@@ -103,7 +103,7 @@ describe("the availability page in Chromium", function () {
         );
         const [, json] = /data-seen="([^"]*)"/.exec(stdout) ?? [];
         assert.ok(json, "the page ran its scripts");
-        return JSON.parse(json.replaceAll("&quot;", '"').replaceAll("&amp;", "&")) as Seen;
+        return JSON.parse(json.replaceAll("&quot;", '"').replaceAll("&amp;", "&")) as PageState;
     }
 
     /** The screenshot's dimensions and size in bytes. A blank screenshot is very small. */
@@ -117,7 +117,7 @@ describe("the availability page in Chromium", function () {
     }
 
     it("shows every host with its phases and states, and the failures across them", async () => {
-        const { problems, loaded, reading, tooWide, ...counts } = await look("failures", 1400);
+        const { problems, loaded, reading, tooWide, ...counts } = await inspectPage("failures", 1400);
         assert.deepEqual([problems, loaded, tooWide], [[], [], 0]);
         assert.equal(counts["hosts"], 8);
         assert.equal(counts["cluster"], 2);
@@ -129,12 +129,12 @@ describe("the availability page in Chromium", function () {
     });
 
     it("shows no failure markers for a run without failures", async () => {
-        const { problems, loaded, marks, hosts } = await look("good", 1400);
+        const { problems, loaded, marks, hosts } = await inspectPage("good", 1400);
         assert.deepEqual([problems, loaded, marks, hosts], [[], [], 0, 8]);
     });
 
     it("fits a phone screen", async () => {
-        const { problems, tooWide, hosts, states } = await look("failures", 420);
+        const { problems, tooWide, hosts, states } = await inspectPage("failures", 420);
         assert.deepEqual([problems, tooWide, hosts, states], [[], 0, 8, 14]);
     });
 

@@ -11,7 +11,7 @@ import { until } from "../../../lab/wait";
 import type { StatusReport } from "../../../maintenance/report/statusShape";
 import { Hardware, SharedDiskWriter } from "../cluster/deadHosts";
 import { kubectlOk } from "../cluster/pods";
-import { bootIds, HOSTS, nothingLeft } from "../cluster/traces";
+import { bootIds, HOSTS, assertNoLeftovers } from "../cluster/traces";
 import { type ClusterLab, describeProfile, orSkip, suiteCluster, untilPrinted } from "../clusterLab";
 import { closeGaps, onEach } from "../existing/hosts";
 import { Operator } from "../existing/operator";
@@ -77,7 +77,7 @@ describeProfile("default", 15 * 60_000, () => {
         const commands = await commandsDuring(() => exits(lab, 0, ...TIMER)).finally(() => (isOver = true));
         await watch;
         assert.deepEqual(commands, [`${host} off`, `${host} on`]);
-        await nothingLeft(lab);
+        await assertNoLeftovers(lab);
         return offAt;
     }
 
@@ -89,7 +89,7 @@ describeProfile("default", 15 * 60_000, () => {
             assert.match(await exits(lab, 4, "reboot", "w1", "--verify-power", "--no-probe"), /w2/);
         assert.deepEqual(await commandsDuring(fails).finally(setPower), ["w1 on"]);
         assert.deepEqual(await bootIds(lab, others), before);
-        await nothingLeft(lab);
+        await assertNoLeftovers(lab);
     });
 
     // The cases share one wait for the node to be declared down, and w1 stays down until the last one.

@@ -3,8 +3,8 @@ import { ClusterLab } from "../clusterLab";
 import { assertClean } from "../cluster/changed";
 import { healthy } from "../cluster/healthy";
 import { removeHosts } from "../cluster/inventory";
-import { HOSTS, bootIds, nothingLeft } from "../cluster/traces";
-import { Offer } from "../deploy/foreign";
+import { HOSTS, bootIds, assertNoLeftovers } from "../cluster/traces";
+import { ForeignHostsFixture } from "../deploy/foreign";
 import { STRANGE, throughBastion } from "../deploy/strangeHosts";
 import { applied, preparedCluster } from "../preparedCluster";
 import { PATIENT_RUN } from "../probing";
@@ -13,7 +13,7 @@ import { PATIENT_RUN } from "../probing";
 describe("a cluster of unusually configured hosts, which the user deploy reaches through a bastion", function () {
     this.timeout(20 * 60_000);
     const lab = new ClusterLab();
-    const offer = new Offer(lab);
+    const offer = new ForeignHostsFixture(lab);
 
     before(async function () {
         await preparedCluster(this, lab, STRANGE);
@@ -49,7 +49,7 @@ describe("a cluster of unusually configured hosts, which the user deploy reaches
         assert.equal(status, 0, stderr + stdout);
         const after = await bootIds(lab, hosts);
         for (const host of hosts) assert.notEqual(after.get(host), before.get(host), host);
-        await nothingLeft(lab);
+        await assertNoLeftovers(lab);
     });
 
     it("removes a worker with pulumi up, which drains and resets it", async () => {

@@ -34,7 +34,7 @@ describe("a step on a lab host whose connection breaks (F50)", function () {
         await seen(hosts, "begun");
         await hosts.lab("ssh", HOST, `pkill -KILL -f '${SSH_SESSIONS}'`);
         const killed = Date.now();
-        letGo(hosts);
+        releaseScript(hosts);
         await arrivedOnce(hosts, await outcome, killed);
     });
 
@@ -51,7 +51,7 @@ describe("a step on a lab host whose connection breaks (F50)", function () {
             const outcome = drive(hosts);
             await seen(hosts, "begun");
             await passPackets(hosts, false);
-            letGo(hosts);
+            releaseScript(hosts);
             await pause(seconds * 1000);
             const healed = Date.now();
             await passPackets(hosts, true);
@@ -86,7 +86,7 @@ function read(hosts: HostsLab, name: string): string {
     return existsSync(note(hosts, name)) ? readFileSync(note(hosts, name), "utf8") : "";
 }
 
-function letGo(hosts: HostsLab): void {
+function releaseScript(hosts: HostsLab): void {
     writeFileSync(note(hosts, "go"), "");
 }
 

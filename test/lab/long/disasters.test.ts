@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { findHost } from "../../../lab/topology";
 import { ClusterLab, untilPrinted } from "../clusterLab";
-import { HeldRun } from "../cluster/beside";
+import { HeldRun } from "../cluster/backgroundProcess";
 import {
     BROKEN_WEBHOOK,
     EXPIRE_SOON,
@@ -10,7 +10,7 @@ import {
     RAISE_CORRUPT,
     SMALL_QUOTA_BYTES,
     untilExpired,
-    works,
+    assertClusterWorks,
 } from "../cluster/broken";
 import { replaceHost } from "../cluster/inventory";
 import { enableSnapshots, snapshotKey } from "../cluster/restored";
@@ -75,12 +75,12 @@ describe("each recovery command in each state of a cluster", function () {
         console.log(
             `$ quorate ${args.join(" ")}\n${stderr}${stdout}exit ${status} after ${Math.round((Date.now() - started) / 1000)} s`,
         );
-        return { status, said: stderr + stdout };
+        return { status, output: stderr + stdout };
     }
 
     async function succeeds(...args: readonly string[]): Promise<void> {
-        const { status, said } = await quorate(...args);
-        assert.equal(status, 0, said);
+        const { status, output } = await quorate(...args);
+        assert.equal(status, 0, output);
     }
 
     const STATES: Record<string, State> = {
@@ -142,8 +142,8 @@ describe("each recovery command in each state of a cluster", function () {
             refused: { recover: "quorate restore" },
             unaffected: ["repair", "replace", "restore"],
             async end() {
-                const { said } = await quorate("abort", "--no-probe");
-                assert.match(said, /w1 was rolled back/);
+                const { output } = await quorate("abort", "--no-probe");
+                assert.match(output, /w1 was rolled back/);
             },
             cures: [],
         },
@@ -197,9 +197,9 @@ curl -sk --max-time 10 https://${findHost("cp1").address}:6443/readyz; true`;
 
             if (advice !== undefined)
                 it(`status names ${advice} first`, async () => {
-                    const { status, said } = await quorate("status");
+                    const { status, output } = await quorate("status");
                     assert.equal(status, 4);
-                    assert.ok(/PROBLEM[^]*?`(quorate [^`]+)`/.exec(said)?.[1]?.startsWith(advice), said);
+                    assert.ok(/PROBLEM[^]*?`(quorate [^`]+)`/.exec(output)?.[1]?.startsWith(advice), output);
                 });
 
             for (const [command, instead] of Object.entries(refused))
@@ -210,8 +210,8 @@ curl -sk --max-time 10 https://${findHost("cp1").address}:6443/readyz; true`;
                             "ls -A /var/lib/etcd /etc/kubernetes/manifests; pgrep -x etcd; cat /var/lib/quorate/restore; true",
                         );
                     const before = await data();
-                    const { status, said } = await quorate(...words(command as Command), "--yes");
-                    assert.deepEqual([status, said.includes(`\`${instead}`)], [4, true], said);
+                    const { status, output } = await quorate(...words(command as Command), "--yes");
+                    assert.deepEqual([status, output.includes(`\`${instead}`)], [4, true], output);
                     assert.equal(await data(), before);
                 });
 
@@ -223,14 +223,14 @@ curl -sk --max-time 10 https://${findHost("cp1").address}:6443/readyz; true`;
                     } finally {
                         await end?.();
                     }
-                    await works(lab, nodes);
+                    await assertClusterWorks(lab, nodes);
                 });
 
             for (const command of cures)
                 it(`${command} leaves the cluster healthy`, async () => {
                     isBroken = false;
                     await succeeds(...words(command), "--yes");
-                    await works(lab, nodes);
+                    await assertClusterWorks(lab, nodes);
                 });
         });
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { StatusReport } from "../../../maintenance/report/statusShape";
 import { kubectlOk } from "../cluster/pods";
-import { nothingLeft } from "../cluster/traces";
+import { assertNoLeftovers } from "../cluster/traces";
 import { type ClusterLab, describeProfile, suiteCluster, untilPrinted } from "../clusterLab";
 import { closeGaps } from "../existing/hosts";
 import { Operator } from "../existing/operator";
@@ -46,7 +46,7 @@ describeProfile("default", 20 * 60_000, () => {
         await applied(lab);
         assert.match(await kubectlOk(lab, "get", "node", "w1"), /SchedulingDisabled/);
         await succeeds(lab, "undrain", "w1", "--no-probe");
-        await nothingLeft(lab);
+        await assertNoLeftovers(lab);
     });
 
     repairCases(lab, () => lab);

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { until } from "../../../lab/wait";
-import { drilled } from "../cluster/drilled";
+import { runDrill } from "../cluster/drilled";
 import { succeeds } from "../cluster/hardened";
 import { healthy } from "../cluster/healthy";
 import { kubectlOk } from "../cluster/pods";
-import { HOSTS, noDrift } from "../cluster/traces";
+import { HOSTS, assertNoDrift } from "../cluster/traces";
 import { suiteCluster } from "../clusterLab";
 import { crash } from "../killed";
 import { applied } from "../preparedCluster";
@@ -68,7 +68,7 @@ describe("quorate drill", function () {
     });
 
     it("loses no write with a hung etcd leader and a reset load balancer at once", async () => {
-        const [{ verdict, hosts, figures }] = await drilled(lab, 0, "etcd-leader-hung+load-balancer-reset");
+        const [{ verdict, hosts, figures }] = await runDrill(lab, 0, "etcd-leader-hung+load-balancer-reset");
         assert.deepEqual([verdict, hosts.length, figures.lostWrites], ["passed", 2, 0]);
         await healthy(lab);
     });
@@ -78,7 +78,7 @@ describe("quorate drill", function () {
         await scale(1);
         try {
             await kubectlOk(lab, "wait", "deployment/web", "--for=jsonpath={.status.replicas}=1");
-            const [{ reasons }] = await drilled(lab, 5, "worker-isolated");
+            const [{ reasons }] = await runDrill(lab, 5, "worker-isolated");
             assert.match(reasons.join(), /application was unavailable .* default\/web has one replica, on w\d/);
         } finally {
             await scale(5);
@@ -91,7 +91,7 @@ describe("quorate drill", function () {
         check({ connectTimeout: "4s", apiCheck: { interval: "4s", timeout: "900ms" } });
         try {
             await applied(lab);
-            const [{ reasons }] = await drilled(lab, 5, "api-server-hung");
+            const [{ reasons }] = await runDrill(lab, 5, "api-server-hung");
             assert.match(reasons.join(), /health check is too slow.*endpoint\.apiCheck/);
         } finally {
             check({ connectTimeout: "1s", apiCheck: {} });
@@ -122,11 +122,11 @@ describe("quorate drill", function () {
                 satisfied: (renewed) => Date.now() - Date.parse(renewed) > 31_000,
                 describe: String,
             });
-            const [{ reasons }] = await drilled(lab, 5, "scheduler-leader-killed");
+            const [{ reasons }] = await runDrill(lab, 5, "scheduler-leader-killed");
             assert.match(reasons.join(), /leader election is off/);
         } finally {
             await succeeds(lab.quorate("reconcile", "--no-probe"));
         }
-        await noDrift(lab);
+        await assertNoDrift(lab);
     });
 });

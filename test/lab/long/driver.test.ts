@@ -4,7 +4,7 @@ import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
 import { PREFERENCE_FILE } from "../../../model/preferenceFile";
 import { startApplications } from "../awkward/applications";
-import { bootIds, HOSTS, lockHolder, nothingLeft, traces } from "../cluster/traces";
+import { bootIds, HOSTS, lockHolder, assertNoLeftovers, captureState } from "../cluster/traces";
 import { suiteCluster } from "../clusterLab";
 import { disturbed, phases, type Disturbance } from "../disturbedRun";
 import { PATIENT_RUN, ROUTE } from "../probing";
@@ -29,7 +29,7 @@ describe("the quorate process during a reboot", function () {
     it("finishes when its output is closed after three lines, as by `| head -3`", async () => {
         const before = await bootIds(lab, ["w1"]);
         const driver = lab.startQuorate("reboot", "--host", "w1", ...PATIENT_RUN);
-        const ended = once(driver, "exit");
+        const exited = once(driver, "exit");
         const outputs = [driver.stdout!, driver.stderr!];
         let lines = 0;
         for (const output of outputs) {
@@ -37,7 +37,7 @@ describe("the quorate process during a reboot", function () {
                 if (++lines === 3) outputs.forEach((one) => one.destroy());
             });
         }
-        assert.deepEqual(await ended, [0, null]);
+        assert.deepEqual(await exited, [0, null]);
         assert.ok(lines >= 3, `${lines} lines`);
         assert.notEqual((await bootIds(lab, ["w1"])).get("w1"), before.get("w1"));
         await nothingOfUs();
@@ -48,8 +48,8 @@ describe("the quorate process during a reboot", function () {
             once: true,
             phaseKey: (role, phase) => `${phase} of a ${role}`,
             disturb: (driver) => Promise.resolve(driver.signal("SIGHUP")),
-            async afterwards({ code, said }) {
-                assert.ok(code === 0 || code === INTERRUPTED, `exit status ${code}: ${said}`);
+            async afterwards({ code, output }) {
+                assert.ok(code === 0 || code === INTERRUPTED, `exit status ${code}: ${output}`);
                 assert.equal(await lockHolder(lab), "");
             },
         }));
@@ -63,9 +63,9 @@ describe("the quorate process during a reboot", function () {
                 await pause(STOPPED_MS);
                 driver.signal("SIGCONT");
             },
-            afterwards({ code, said, met }) {
+            afterwards({ code, output, met }) {
                 // An undisturbed process must succeed.
-                assert.ok(code === 0 || met.length > 0, `exit status ${code}: ${said}`);
+                assert.ok(code === 0 || met.length > 0, `exit status ${code}: ${output}`);
                 return Promise.resolve();
             },
         }));
@@ -98,7 +98,7 @@ describe("the quorate process during a reboot", function () {
 
     /** The state that a run changes on nodes and load balancers, without the boot IDs. */
     async function settings() {
-        const { nodes, servers } = await traces(lab);
+        const { nodes, servers } = await captureState(lab);
         return { nodes, servers, preferences: await preferences() };
     }
 
@@ -111,6 +111,6 @@ describe("the quorate process during a reboot", function () {
     async function nothingOfUs(): Promise<void> {
         assert.equal(await lockHolder(lab), "");
         assert.deepEqual(await preferences(), ["", ""]);
-        await nothingLeft(lab);
+        await assertNoLeftovers(lab);
     }
 });

@@ -11,7 +11,7 @@ import { ageKeys } from "../../contract/steps/snapshotHost";
 import { printedGaps } from "../../fakes/printedGaps";
 import { root } from "../../unit/docs/manualText";
 import { untilExpired } from "../cluster/broken";
-import { drilled } from "../cluster/drilled";
+import { runDrill } from "../cluster/drilled";
 import { kubectlOk } from "../cluster/pods";
 import { journal, newestRun, runs } from "../cluster/runFolders";
 import { bootIds } from "../cluster/traces";
@@ -285,7 +285,7 @@ function drills(lab: ClusterLab): void {
         const withoutHttp = "/^backend kube_api/,/^frontend/ { /httpchk\\|http-check\\|check-ssl/d }";
         await onBalancers(`sed -i.checked '${withoutHttp}' ${HAPROXY} && systemctl reload haproxy`);
         try {
-            const [{ reasons, gaps }] = await drilled(operator, 5, "api-server-hung");
+            const [{ reasons, gaps }] = await runDrill(operator, 5, "api-server-hung");
             assert.match(reasons.join(), /the likely cause is the availability gap readyz-check/);
             assert.match(JSON.stringify(gaps), /GET \/readyz/);
         } finally {
@@ -296,7 +296,7 @@ function drills(lab: ClusterLab): void {
     it("drills: with the gaps closed and the advised timing, every drill that applies passes", async () => {
         await closeGaps(operator);
         allowDrills();
-        const [{ reasons }] = await drilled(operator, 5, "api-server-hung");
+        const [{ reasons }] = await runDrill(operator, 5, "api-server-hung");
         const [, timeout, servers] = /set `(timeout .*?)` and `(default-server .*?)`/.exec(reasons.join()) ?? [];
         assert.ok(servers, reasons.join());
         const flush = `ip -4 address flush scope global to ${labNetwork.virtualAddress}/32`;
@@ -309,7 +309,7 @@ function drills(lab: ClusterLab): void {
             systemctl daemon-reload
             systemctl reload haproxy keepalived`);
         await operator.awaitHealthy();
-        const notPassed = (await drilled(operator, 0)).filter(({ verdict }) => verdict !== "passed");
+        const notPassed = (await runDrill(operator, 0)).filter(({ verdict }) => verdict !== "passed");
         assert.deepEqual(
             notPassed.map(({ name, verdict }) => [name, verdict]),
             [["disk-full", "skipped"]],

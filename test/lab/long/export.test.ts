@@ -6,7 +6,11 @@ import { clusterArtifacts } from "../../../lab/artifacts/catalogue";
 import { Progress } from "../../../lab/progress";
 import { importCases } from "../../contract/maintenance/importCases";
 import { KubeApiServer } from "../../contract/maintenance/kubeApiServer";
-import { bringsTheSame, exportsWhatPeopleDeclare, type RoundTrip } from "../../contract/maintenance/roundTrip";
+import {
+    assertImportMatchesExport,
+    assertExportsDeclaredObjects,
+    type RoundTrip,
+} from "../../contract/maintenance/roundTrip";
 
 /** Uses real API servers on loopback, and no hosts. Their binaries take long to build if the lab's cache is empty. */
 describe("objects of a real cluster", function () {
@@ -27,8 +31,9 @@ describe("objects of a real cluster", function () {
         if (trip !== undefined) rmSync(trip.folder, { recursive: true });
     });
 
-    it("are exported without the objects that the cluster generates", () => exportsWhatPeopleDeclare(trip));
-    it("are the same in an empty cluster, where a second import changes nothing", () => bringsTheSame(trip));
+    it("are exported without the objects that the cluster generates", () => assertExportsDeclaredObjects(trip));
+    it("are the same in an empty cluster, where a second import changes nothing", () =>
+        assertImportMatchesExport(trip));
 
     describe("in unusual cases", () => importCases(() => ({ ...trip, kubectlPath })));
 });

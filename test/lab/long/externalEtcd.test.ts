@@ -5,7 +5,7 @@ import { ensurePrograms } from "../../../lab/programs";
 import { Progress } from "../../../lab/progress";
 import { ageKeys } from "../../contract/steps/snapshotHost";
 import { succeeds } from "../cluster/hardened";
-import { heals } from "../cluster/heals";
+import { runRepair } from "../cluster/heals";
 import { healthy } from "../cluster/healthy";
 import { replaceHost } from "../cluster/inventory";
 import { kubectlOk } from "../cluster/pods";
@@ -66,10 +66,10 @@ describe("a cluster with external etcd", function () {
             const verified = await lab.quorate("snapshot", "verify", snapshot, "--key", keyFile, "--deep");
             assert.equal(verified.status, 0, verified.stderr + verified.stdout);
             await kubectlOk(lab, "create", "configmap", "later");
-            await heals(lab, "restore", snapshot, "--key", keyFile);
+            await runRepair(lab, "restore", snapshot, "--key", keyFile);
             assert.equal(await kubectlOk(lab, "get", "configmap", "later", "--ignore-not-found"), "");
             await hasThreeMembers();
-            await heals(lab, "restore", "--undo", "--key", keyFile);
+            await runRepair(lab, "restore", "--undo", "--key", keyFile);
             await kubectlOk(lab, "get", "configmap", "later");
         });
 
@@ -80,16 +80,16 @@ describe("a cluster with external etcd", function () {
                 `systemctl stop ${unit}; rm -rf /var/lib/etcd/member; systemctl start --no-block ${unit}`,
             );
             assert.equal((await lab.quorate("etcd", "members")).status, 4);
-            await heals(lab, "etcd", "replace", "e2");
+            await runRepair(lab, "etcd", "replace", "e2");
             await hasThreeMembers();
         });
 
         it("recovers from one remaining member, then adds a host that boots again and a new one", async () => {
             await kubectlOk(lab, "create", "configmap", "before-loss");
             for (const host of ["e2", "e3"]) assert.equal((await lab.lab("power", host, "off")).status, 0);
-            await heals(lab, "recover");
+            await runRepair(lab, "recover");
             assert.equal((await lab.lab("power", "e2", "on")).status, 0);
-            await heals(lab, "etcd", "replace", "e2");
+            await runRepair(lab, "etcd", "replace", "e2");
             assert.equal((await lab.lab("reset", "e3", "--new-keys")).status, 0);
             replaceHost(lab, "e3", "e3");
             const { seconds } = await applied(lab);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { memberNames } from "../cluster/changed";
 import { FILL, SMALL_QUOTA_BYTES } from "../cluster/broken";
 import { expiredCertificateCases } from "../cluster/expiredCertificates";
-import { heals, hungUp } from "../cluster/heals";
+import { runRepair, runWithHangup } from "../cluster/heals";
 import { healthy } from "../cluster/healthy";
 import { addHosts, removeHosts, replaceHost } from "../cluster/inventory";
 import { ClusterLab, untilPrinted } from "../clusterLab";
@@ -33,10 +33,10 @@ describe("a broken control plane", function () {
     after(async () => lab.stop());
 
     describe("whose certificates have expired", () => expiredCertificateCases(lab));
-    describe("whose etcd members are unhealthy", () => illMemberCases(lab));
+    describe("whose etcd members are unhealthy", () => unhealthyMemberCases(lab));
 });
 
-function illMemberCases(lab: ClusterLab): void {
+function unhealthyMemberCases(lab: ClusterLab): void {
     const members = async () => (await lab.quorate("etcd", "members")).stdout;
 
     // Only has an effect if --grep has skipped the previous group.
@@ -57,14 +57,14 @@ function illMemberCases(lab: ClusterLab): void {
     }
 
     async function healsUnwatched(from: RegExp, ...words: readonly string[]): Promise<void> {
-        const { status, said } = await hungUp(lab, from, ...words);
-        assert.equal(status, 0, said);
-        assert.match(said, /stopping: /);
+        const { status, output } = await runWithHangup(lab, from, ...words);
+        assert.equal(status, 0, output);
+        assert.match(output, /stopping: /);
     }
 
     it("transfers leadership to the named member, and fails no API request", async () => {
         for (const host of ["cp2", "cp3"]) {
-            await whileProbing(lab, `leads-${host}`, () => heals(lab, "etcd", "move-leader", host), API);
+            await whileProbing(lab, `leads-${host}`, () => runRepair(lab, "etcd", "move-leader", host), API);
             assert.match(await members(), new RegExp(`${host}\\b.*leader`));
         }
     });
@@ -78,7 +78,7 @@ function illMemberCases(lab: ClusterLab): void {
             );
             await healthyBut(found);
             const [, successor = ""] = found.exec((await lab.quorate("status")).stdout) ?? [];
-            await heals(lab, "etcd", "move-leader", successor);
+            await runRepair(lab, "etcd", "move-leader", successor);
             await untilPrinted(
                 "writes to go on",
                 30_000,
@@ -110,7 +110,7 @@ function illMemberCases(lab: ClusterLab): void {
         const { status, stdout, stderr } = await lab.quorate("etcd", "check");
         assert.equal(status, 4, stderr);
         assert.match(stdout + stderr, /quorate etcd replace cp2/);
-        await heals(lab, "etcd", "replace", "cp2", "--even-healthy");
+        await runRepair(lab, "etcd", "replace", "cp2", "--even-healthy");
         assert.equal((await lab.quorate("etcd", "check")).status, 0);
     });
 
@@ -138,7 +138,7 @@ function illMemberCases(lab: ClusterLab): void {
         await lab.on("cp3", "head -c 1G /dev/zero >/var/lib/etcd/fill 2>/dev/null || true");
         await lab.on("cp1", `${KUBECTL} create configmap beside-full-disk`);
         await lab.on("cp3", ON_OWN_DISK);
-        await heals(lab, "etcd", "replace", "cp3");
+        await runRepair(lab, "etcd", "replace", "cp3");
         await healthy(lab);
     });
 

@@ -5,9 +5,9 @@ import { ORDINARY } from "../../../lab/cluster/ordinaryApplication";
 import { GETS_AND_POSTS } from "../../../lab/cluster/quorate";
 import { labCaPath } from "../../../lab/cluster/tls";
 import { findHost, labNetwork } from "../../../lab/topology";
-import { Beside } from "../cluster/beside";
-import { overBudget } from "../cluster/overBudget";
-import { nothingLeft } from "../cluster/traces";
+import { BackgroundProcess } from "../cluster/backgroundProcess";
+import { overBudgetCases } from "../cluster/overBudget";
+import { assertNoLeftovers } from "../cluster/traces";
 import { newestRun } from "../cluster/runFolders";
 import { applyObjects, kubectlOk } from "../cluster/pods";
 import { type ClusterLab, describeProfile, suiteCluster, untilPrinted } from "../clusterLab";
@@ -31,13 +31,13 @@ describeProfile("default", 20 * 60_000, () => {
 
     rebootCases(lab, software, { workers, port: 443, owner: () => lab });
 
-    describe("a run over its error budget", () => overBudget(lab));
+    describe("a run over its error budget", () => overBudgetCases(lab));
 
     for (const command of ["abort", "resume"])
         describe(`quorate ${command} after SIGKILL`, () => {
             /** Kills a reboot of the host as soon as a command prints something that matches. */
             async function interrupt(host: string, observe, pattern: RegExp): Promise<void> {
-                const run = new Beside(lab.startQuorate("reboot", host, "--no-probe", ...ROUTE));
+                const run = new BackgroundProcess(lab.startQuorate("reboot", host, "--no-probe", ...ROUTE));
                 try {
                     await untilPrinted(`the step (${pattern})`, 180_000, observe, pattern);
                 } finally {
@@ -45,8 +45,8 @@ describeProfile("default", 20 * 60_000, () => {
                     await run.ended;
                 }
                 const { status, stderr } = await lab.quorate(command, "--no-probe");
-                assert.equal(status, 0, run.said + stderr);
-                await nothingLeft(lab);
+                assert.equal(status, 0, run.output + stderr);
+                await assertNoLeftovers(lab);
             }
 
             it("leaves no pod marked unready", async () => {

@@ -1,7 +1,7 @@
 import { awkwardPodCases } from "../cluster/awkward";
-import { emptied } from "../cluster/emptied";
-import { rebooted } from "../cluster/rebooted";
-import { renewed } from "../cluster/renewed";
+import { drainedPodCases } from "../cluster/emptied";
+import { rebootUnderLoadCases } from "../cluster/rebooted";
+import { renewalCases } from "../cluster/renewed";
 import { storageOperatorCases } from "../cluster/storageOperators";
 import { suiteCluster } from "../clusterLab";
 import { RATE } from "../probing";
@@ -13,10 +13,10 @@ describe("maintenance of a cluster that is in use", function () {
 
     // For a quiet machine; `npm run test:lab` has the same under a light load.
     describe("under full load", () => {
-        describe("a reboot", () => rebooted(lab, RATE.full));
-        describe("a certificate renewal", () => renewed(lab, RATE.full));
+        describe("a reboot", () => rebootUnderLoadCases(lab, RATE.full));
+        describe("a certificate renewal", () => renewalCases(lab, RATE.full));
     });
-    describe("with a StatefulSet", () => emptied(lab));
+    describe("with a StatefulSet", () => drainedPodCases(lab));
     describe("with storage operators like Rook, Longhorn and Strimzi", () => storageOperatorCases(lab));
     describe("with awkward pods", () => awkwardPodCases(lab));
 });

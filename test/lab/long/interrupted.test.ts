@@ -1,4 +1,4 @@
-import { interrupted } from "../cluster/interrupted";
+import { interruptedUpCases } from "../cluster/interrupted";
 import { killedCreationCases } from "../cluster/killedCreation";
 import { HOSTS } from "../cluster/traces";
 import { ClusterLab } from "../clusterLab";
@@ -15,5 +15,5 @@ describe("the creation of a cluster", function () {
     after(async () => lab.stop());
 
     describe("when pulumi up is killed thirty times", () => killedCreationCases(lab));
-    describe("when pulumi up is interrupted", () => interrupted(lab));
+    describe("when pulumi up is interrupted", () => interruptedUpCases(lab));
 });

@@ -1,8 +1,8 @@
-import { changed, changedBack } from "../cluster/changed";
-import { destroyed } from "../cluster/destroyed";
-import { failing } from "../cluster/failing";
-import { led } from "../cluster/led";
-import { served } from "../cluster/served";
+import { hostReplacementCases, hostReturnCases } from "../cluster/changed";
+import { destroyCases } from "../cluster/destroyed";
+import { hostFailureCases } from "../cluster/failing";
+import { leadershipTransferCases } from "../cluster/led";
+import { servingCases } from "../cluster/served";
 import { suiteCluster } from "../clusterLab";
 
 /** The groups share one cluster and run in this order. Each leaves it healthy. */
@@ -10,12 +10,12 @@ describe("the lifecycle of a cluster on the lab", function () {
     this.timeout(20 * 60_000);
     const lab = suiteCluster();
 
-    describe("when its workloads are disrupted", () => served(lab));
-    describe("when etcd's leader changes", () => led(lab));
-    describe("when something fails", () => failing(lab, ["lb1", "lb2"], ["cp1", "cp2", "cp3"]));
+    describe("when its workloads are disrupted", () => servingCases(lab));
+    describe("when etcd's leader changes", () => leadershipTransferCases(lab));
+    describe("when something fails", () => hostFailureCases(lab, ["lb1", "lb2"], ["cp1", "cp2", "cp3"]));
     describe("when its configuration is edited", () => {
-        changed(lab);
-        changedBack(lab);
+        hostReplacementCases(lab);
+        hostReturnCases(lab);
     });
-    describe("when it is destroyed", () => destroyed(lab));
+    describe("when it is destroyed", () => destroyCases(lab));
 });

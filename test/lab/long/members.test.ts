@@ -42,14 +42,14 @@ function membershipCases(lab: ClusterLab): void {
             async () => {
                 const { seconds } = await applied(lab);
                 console.log(`      pulumi up took ${seconds.toFixed(1)} s`);
-                if (!isCrowded) await whole(controlPlanes);
+                if (!isCrowded) await assertMembersHealthy(controlPlanes);
             },
             load,
         );
-        if (isCrowded) await whole(controlPlanes);
+        if (isCrowded) await assertMembersHealthy(controlPlanes);
     }
 
-    async function whole(controlPlanes: readonly string[]): Promise<void> {
+    async function assertMembersHealthy(controlPlanes: readonly string[]): Promise<void> {
         await healthy(lab);
         assert.deepEqual(await memberNames(lab, controlPlanes[0]), [...controlPlanes].sort());
         const role = "node-role.kubernetes.io/control-plane";
@@ -62,7 +62,7 @@ function membershipCases(lab: ClusterLab): void {
         removeHosts(lab, ["w2"]);
         addHosts(lab, ["w2"]);
         await applied(lab);
-        await whole(["cp1"]);
+        await assertMembersHealthy(["cp1"]);
     });
 
     it("grows from one control plane to three", async () => {
@@ -82,7 +82,7 @@ function membershipCases(lab: ClusterLab): void {
     });
 
     it("replaces two control planes in one up", async () => {
-        await withTheirImages("cp1", "cp3");
+        await startWithImages("cp1", "cp3");
         replaceHost(lab, "cp2", "cp1");
         replaceHost(lab, "cp4", "cp3");
         await changes("two-replaced", ["cp1", "cp3", "cp5"], WITH_FIVE);
@@ -90,7 +90,7 @@ function membershipCases(lab: ClusterLab): void {
     });
 
     it("replaces a dead control plane", async () => {
-        await withTheirImages("cp2");
+        await startWithImages("cp2");
         assert.equal((await lab.lab("power", "cp5", "off")).status, 0);
         await untilDown(lab, "cp5");
         replaceHost(lab, "cp5", "cp2");
@@ -98,13 +98,13 @@ function membershipCases(lab: ClusterLab): void {
     });
 
     it("rejoins a control plane that was reinstalled under its old name", async () => {
-        await installedAnew("cp3");
+        await reinstall("cp3");
         await untilDown(lab, "cp3");
         await changes("control-plane-installed-anew", ["cp1", "cp2", "cp3"]);
     });
 
     it("rejoins a worker that was reinstalled under its old name", async () => {
-        await installedAnew("w2");
+        await reinstall("w2");
         await changes("worker-installed-anew", ["cp1", "cp2", "cp3"]);
     });
 
@@ -115,20 +115,20 @@ function membershipCases(lab: ClusterLab): void {
     });
 
     it("rejoins a load balancer that was reinstalled under its old name", async () => {
-        await installedAnew("lb3");
+        await reinstall("lb3");
         await changes("balancer-installed-anew", ["cp1", "cp2", "cp3"]);
     });
 
     /**
      * Starts new hosts and waits for their images. Lab hosts share one disk, so a later image import would stall etcd.
      */
-    async function withTheirImages(...hosts: readonly string[]): Promise<void> {
+    async function startWithImages(...hosts: readonly string[]): Promise<void> {
         const { status, stderr } = await lab.lab("reset", ...hosts);
         assert.equal(status, 0, stderr);
     }
 
     /** Reinstalls a host under the same name and address, and pins its new key in the configuration. */
-    async function installedAnew(host: string): Promise<void> {
+    async function reinstall(host: string): Promise<void> {
         const { status, stderr } = await lab.lab("reset", host, "--new-keys");
         assert.equal(status, 0, stderr);
         replaceHost(lab, host, host);

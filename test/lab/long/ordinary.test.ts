@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { ORDINARY } from "../../../lab/cluster/ordinaryApplication";
 import { probeOptions } from "../../../lab/cluster/workloadsConfig";
-import { Beside } from "../cluster/beside";
+import { BackgroundProcess } from "../cluster/backgroundProcess";
 import { applyObjects, kubectlOk } from "../cluster/pods";
-import { nothingLeft } from "../cluster/traces";
+import { assertNoLeftovers } from "../cluster/traces";
 import { type ClusterLab, suiteCluster, untilPrinted } from "../clusterLab";
 import { closeGaps } from "../existing/hosts";
 import { Operator } from "../existing/operator";
@@ -113,9 +113,9 @@ async function inPause(lab: ClusterLab, disturb): Promise<void> {
     const renewed = () => read(".spec.renewTime", "lease", node, "--namespace=kube-node-lease");
     const before = await readySince();
     assert.match(before.stdout, /Z$/);
-    const quorate = new Beside(lab.startQuorate("reboot", node, "--no-probe", ...ROUTE));
+    const quorate = new BackgroundProcess(lab.startQuorate("reboot", node, "--no-probe", ...ROUTE));
     try {
-        await lab.on(node, awaitKubelet("=", 120)).catch((error) => assert.fail(`${error}\n${quorate.said}`));
+        await lab.on(node, awaitKubelet("=", 120)).catch((error) => assert.fail(`${error}\n${quorate.output}`));
         await disturb(node, quorate);
     } finally {
         quorate.signal("SIGKILL");
@@ -125,5 +125,5 @@ async function inPause(lab: ClusterLab, disturb): Promise<void> {
     assert.deepEqual(await readySince(), before);
     const { status, stderr } = await lab.quorate("abort", "--no-probe");
     assert.equal(status, 0, stderr);
-    await nothingLeft(lab);
+    await assertNoLeftovers(lab);
 }

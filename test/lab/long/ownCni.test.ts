@@ -9,7 +9,7 @@ import { dnsQuestion } from "../../../steps/cluster/verifyScript";
 import { healthy } from "../cluster/healthy";
 import { kubectlOk } from "../cluster/pods";
 import { assertRestored, enableSnapshots, markedSnapshot, restore } from "../cluster/restored";
-import { bootIds, noDrift } from "../cluster/traces";
+import { bootIds, assertNoDrift } from "../cluster/traces";
 import { assertEmptyPreview, assertNothingToUpgrade, releaseOf, stage, upgrade } from "../cluster/upgraded";
 import { orSkip, suiteCluster, untilPrinted } from "../clusterLab";
 import { countedInRun, countedText, ROUTE, underLoad } from "../probing";
@@ -19,7 +19,7 @@ const HOSTS = [...profiles.cilium.hosts];
 const RATE = 10;
 
 /** Queries the DNS Service's ClusterIP for the API's name, and prints the reply's ID, flags and response code. */
-const ASK_DNS = `exec 3<>/dev/udp/10.96.0.10/53
+const QUERY_DNS = `exec 3<>/dev/udp/10.96.0.10/53
 printf %b '${dnsQuestion("kubernetes.default.svc.cluster.local")}' | dd bs=1k iflag=fullblock status=none >&3
 timeout 4 head -c 4 <&3 | od -An -tx1 | tr -d ' \\n'`;
 
@@ -48,7 +48,7 @@ describe("a cluster whose program also installs Cilium, without kube-proxy", fun
         assert.doesNotMatch(objects, /\/(kube-proxy|kube-flannel)/);
         for (const host of HOSTS) {
             assert.doesNotMatch(await lab.on(host, "nft list ruleset"), /kube-proxy|KUBE-SERVICES/, host);
-            assert.match(await lab.on(host, ASK_DNS), /^5152...0$/, host);
+            assert.match(await lab.on(host, QUERY_DNS), /^5152...0$/, host);
         }
     }
 
@@ -58,7 +58,7 @@ describe("a cluster whose program also installs Cilium, without kube-proxy", fun
         assert.match(stdout, /DaemonSet::kube-system\/cilium/);
         await assertWorks();
         await assertEmptyPreview(lab);
-        await noDrift(lab);
+        await assertNoDrift(lab);
     });
 
     it("confines each agent to its host's cgroup, and leaves the machine's sysctls alone", async () => {

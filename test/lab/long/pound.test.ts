@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { labNetwork } from "../../../lab/topology";
-import { Beside } from "../cluster/beside";
+import { BackgroundProcess } from "../cluster/backgroundProcess";
 import { kubectlOk } from "../cluster/pods";
-import { renewed } from "../cluster/renewed";
+import { renewalCases } from "../cluster/renewed";
 import { RATE } from "../probing";
 import { profileCluster } from "../profileCluster";
 
@@ -22,9 +22,9 @@ describe("a cluster behind Pound", function () {
         ];
         await lab.kubectl("create", ...binding);
         const token = await kubectlOk(lab, "create", "token", "default");
-        const authority = path.join(lab.state, "ca.crt");
-        writeFileSync(authority, await lab.on("cp1", "cat /etc/kubernetes/pki/ca.crt"));
-        const server = ["--server", `https://${labNetwork.virtualAddress}:6443`, "--certificate-authority", authority];
+        const ca = path.join(lab.state, "ca.crt");
+        writeFileSync(ca, await lab.on("cp1", "cat /etc/kubernetes/pki/ca.crt"));
+        const server = ["--server", `https://${labNetwork.virtualAddress}:6443`, "--certificate-authority", ca];
         return ["--kubeconfig", "/dev/null", ...server, "--token", token.trim()];
     }
 
@@ -48,11 +48,11 @@ describe("a cluster behind Pound", function () {
         it("forwards all kubectl operations, with a certificate and with a token", async () => {
             for (const who of [[], await byToken()]) {
                 const kubectl = (...words: readonly string[]) => kubectlOk(lab, ...who, ...words);
-                const watch = goesOn(...who, "get", "configmaps", "--watch", "--output=name");
-                await watch.untilSaid(/kube-root-ca/);
+                const watch = startKubectl(...who, "get", "configmaps", "--watch", "--output=name");
+                await watch.untilOutput(/kube-root-ca/);
                 await kubectl("apply", "--filename", manifest());
                 await kubectl("patch", "configmap", "passed", "--patch", '{"data":{"word":"new"}}');
-                await watch.untilSaid(/(configmap\/passed\n){2}/);
+                await watch.untilOutput(/(configmap\/passed\n){2}/);
                 await kubectl("delete", "configmap", "passed");
                 assert.match(await kubectl("exec", "deployment/web", "--", "/agnhost", "--version"), /version/);
             }
@@ -61,23 +61,25 @@ describe("a cluster behind Pound", function () {
         it("supports port forwarding and streamed logs, with a certificate and with a token", async () => {
             const [pod = ""] = /^pod\/web-.*$/m.exec(await kubectlOk(lab, "get", "pods", "--output=name")) ?? [];
             for (const [word, who] of Object.entries({ certificate: [], token: await byToken() })) {
-                const logs = goesOn(...who, "logs", "--follow", pod);
-                await logs.untilSaid(/./);
-                const [, port] = await goesOn(...who, "port-forward", pod, ":8080").untilSaid(/127\.0\.0\.1:(\d+) ->/);
+                const logs = startKubectl(...who, "logs", "--follow", pod);
+                await logs.untilOutput(/./);
+                const [, port] = await startKubectl(...who, "port-forward", pod, ":8080").untilOutput(
+                    /127\.0\.0\.1:(\d+) ->/,
+                );
                 const { stdout } = await lab.program("curl", "-s", `http://127.0.0.1:${port}/echo?msg=${word}`);
                 assert.equal(stdout, word);
-                await logs.untilSaid(new RegExp(`echo.*${word}`));
+                await logs.untilOutput(new RegExp(`echo.*${word}`));
             }
         });
 
-        renewed(lab, RATE.full);
+        renewalCases(lab, RATE.full);
 
-        const running: Beside[] = [];
+        const running: BackgroundProcess[] = [];
         after(() => running.forEach((program) => program.signal("SIGTERM")));
 
         /** Starts a long-running `kubectl` command, which is stopped after the tests. */
-        function goesOn(...words: readonly string[]): Beside {
-            const program = new Beside(lab.startProgram("kubectl", ...words));
+        function startKubectl(...words: readonly string[]): BackgroundProcess {
+            const program = new BackgroundProcess(lab.startProgram("kubectl", ...words));
             running.push(program);
             return program;
         }

@@ -1,7 +1,7 @@
 import { pooledCases } from "../cluster/pooled";
 import { productionKeyCases } from "../cluster/productionKeys";
 import { prometheusCases } from "../cluster/scraped";
-import { strangerCases } from "../cluster/strangers";
+import { untrustedInputCases } from "../cluster/strangers";
 import { suiteCluster } from "../clusterLab";
 
 /** One cluster for all groups. None needs another, so `--grep` can select one by its title. */
@@ -12,5 +12,5 @@ describe("a production cluster", function () {
     describe("with Prometheus", () => prometheusCases(lab));
     describe("with site keys", () => productionKeyCases(lab));
     describe("with pool settings", () => pooledCases(lab));
-    describe("with forged VRRP packets and malicious Ingresses", () => strangerCases(lab));
+    describe("with forged VRRP packets and malicious Ingresses", () => untrustedInputCases(lab));
 });

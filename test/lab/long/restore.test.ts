@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { hungUp } from "../cluster/heals";
+import { runWithHangup } from "../cluster/heals";
 import { healthy } from "../cluster/healthy";
 import { killedRestoreCases } from "../cluster/killedRestore";
-import { controllersWork, enableSnapshots, restoreUnderLoad, snapshotKey } from "../cluster/restored";
+import { assertControllersWork, enableSnapshots, restoreUnderLoad, snapshotKey } from "../cluster/restored";
 import { lockHolder } from "../cluster/traces";
 import { suiteCluster } from "../clusterLab";
 
@@ -33,21 +33,21 @@ describe("a cluster that is restored from a snapshot", function () {
             await restoreUnderLoad(lab, snapshot);
             assert.equal(await uids(), before);
             assert.equal(await lab.on("cp1", `${KUBECTL} get configmap later --ignore-not-found`), "");
-            await controllersWork(lab);
+            await assertControllersWork(lab);
         });
 
         it("is unchanged after a signal before the data swap, and is restored after a later signal", async () => {
             const words = ["restore", snapshot, "--key", snapshotKey(lab)];
             const kept = () => lab.on("cp1", `${KUBECTL} get configmap kept --ignore-not-found -o name`);
             await lab.on("cp1", `${KUBECTL} create configmap kept`);
-            const early = await hungUp(lab, /stage-data/, ...words);
-            assert.equal(early.status, 130, early.said);
+            const early = await runWithHangup(lab, /stage-data/, ...words);
+            assert.equal(early.status, 130, early.output);
             assert.deepEqual([await kept(), await lockHolder(lab)], ["configmap/kept", ""]);
             await healthy(lab);
-            const late = await hungUp(lab, /stop-etcd/, ...words);
-            assert.equal(late.status, 0, late.said);
+            const late = await runWithHangup(lab, /stop-etcd/, ...words);
+            assert.equal(late.status, 0, late.output);
             assert.equal(await kept(), "");
-            await controllersWork(lab);
+            await assertControllersWork(lab);
         });
 
         it("has its previous data after the restore is undone", async () => {
@@ -55,7 +55,7 @@ describe("a cluster that is restored from a snapshot", function () {
             const { status, stderr } = await lab.quorate("restore", "--undo", "--key", snapshotKey(lab), "--yes");
             assert.equal(status, 0, stderr);
             assert.equal(await lab.on("cp1", `${KUBECTL} get configmap after --ignore-not-found`), "");
-            await controllersWork(lab);
+            await assertControllersWork(lab);
         });
     });
 });

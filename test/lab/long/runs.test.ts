@@ -1,7 +1,7 @@
-import { controlled } from "../cluster/controlled";
+import { runControlCases } from "../cluster/controlled";
 import { killedRebootCases } from "../cluster/killedReboot";
-import { refused } from "../cluster/refused";
-import { stopped } from "../cluster/stopped";
+import { refusedRunCases } from "../cluster/refused";
+import { stoppedRunCases } from "../cluster/stopped";
 import { upDuringRebootCases } from "../cluster/upDuringReboot";
 import { suiteCluster } from "../clusterLab";
 
@@ -10,9 +10,9 @@ describe("a run of quorate reboot", function () {
     this.timeout(40 * 60_000);
     const lab = suiteCluster();
 
-    describe("that must not start", () => refused(lab));
-    describe("with a window, hooks or a second run", () => controlled(lab));
-    describe("that cannot continue", () => stopped(lab));
+    describe("that must not start", () => refusedRunCases(lab));
+    describe("with a window, hooks or a second run", () => runControlCases(lab));
+    describe("that cannot continue", () => stoppedRunCases(lab));
     describe("that is killed", () => killedRebootCases(lab));
     describe("during a pulumi up, under load", () => upDuringRebootCases(lab));
 });

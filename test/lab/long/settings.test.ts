@@ -12,7 +12,7 @@ import { succeeds } from "../cluster/hardened";
 import { applyObjects } from "../cluster/pods";
 import { healthy } from "../cluster/healthy";
 import { replaceHost } from "../cluster/inventory";
-import { bootIds, noDrift, nothingLeft } from "../cluster/traces";
+import { bootIds, assertNoDrift, assertNoLeftovers } from "../cluster/traces";
 import { suiteCluster, untilPrinted } from "../clusterLab";
 import { startIssuer } from "../oidcIssuer";
 import { applied } from "../preparedCluster";
@@ -118,19 +118,22 @@ describe("a cluster with extra settings", function () {
     it("rolls back a flag that stops the first API server, and fails no request", async () => {
         const others = () => Promise.all(["cp2", "cp3"].map((host) => commandOf(host, "kube-apiserver")));
         const before = await others();
-        const said = await refused("wrong flag", (cluster) => ({
+        const output = await refused("wrong flag", (cluster) => ({
             ...cluster,
             apiServer: { extraArgs: { "no-such-flag": 1 } },
         }));
-        assert.match(said, /cp1: kube-apiserver did not become healthy .* rolled back[^]*unknown flag: --no-such-flag/);
+        assert.match(
+            output,
+            /cp1: kube-apiserver did not become healthy .* rolled back[^]*unknown flag: --no-such-flag/,
+        );
         assert.match(await commandOf("cp1", "kube-apiserver"), /DenyServiceExternalIPs/);
         assert.deepEqual(await others(), before);
     });
 
     it("rolls back a flag that stops the controller manager only as the leader", async () => {
         const controllerManager = { extraArgs: { [RECYCLER]: "/missing" } };
-        const said = await refused("wrong leader flag", (cluster) => ({ ...cluster, controllerManager }));
-        assert.match(said, /cp1: the new settings failed on the leader.* rolled back[^]*\/missing/);
+        const output = await refused("wrong leader flag", (cluster) => ({ ...cluster, controllerManager }));
+        assert.match(output, /cp1: the new settings failed on the leader.* rolled back[^]*\/missing/);
         for (const host of CONTROL_PLANES) assert.doesNotMatch(await lab.on(host, `cat ${MANIFEST}`), /missing/);
         await applied(lab);
         await healthy(lab);
@@ -163,8 +166,8 @@ describe("a cluster with extra settings", function () {
 
     it("rolls back a field that stops the first kubelet, and fails no request", async () => {
         const pools = [{ name: "default", kubelet: { eventBurst: -1 } }];
-        const said = await refused("wrong kubelet field", (cluster) => ({ ...cluster, pools }));
-        assert.match(said, /w1: kubelet did not become healthy .* rolled back.*eventBurst/);
+        const output = await refused("wrong kubelet field", (cluster) => ({ ...cluster, pools }));
+        assert.match(output, /w1: kubelet did not become healthy .* rolled back.*eventBurst/);
         await applied(lab);
         await healthy(lab);
         assert.equal((await kubeletConfig(lab, "w1")).eventBurst, 77);
@@ -178,11 +181,11 @@ describe("a cluster with extra settings", function () {
         const others = () => Promise.all(["w2", "cp1"].map((host) => lab.on(host, "pgrep -x containerd")));
         const before = await others();
         const wrong = "[plugins.'io.containerd.cri.v1.runtime'.cni]\nconf_dir = '/etc/cni/none'\n";
-        const said = await refused("wrong drop-in", (cluster) => ({
+        const output = await refused("wrong drop-in", (cluster) => ({
             ...cluster,
             containerd: { ...containerd, dropIns: { wrong } },
         }));
-        assert.match(said, /w1: containerd.service did not work .* rolled back.*not Ready/);
+        assert.match(output, /w1: containerd.service did not work .* rolled back.*not Ready/);
         assert.deepEqual(await others(), before);
         await applied(lab);
         await healthy(lab);
@@ -259,8 +262,8 @@ describe("a cluster with extra settings", function () {
         for (const host of hosts) assert.notEqual(after.get(host), before.get(host), host);
         assert.match(await commandOf("cp1", "kube-apiserver"), /DenyServiceExternalIPs/);
         assert.equal((await kubeletConfig(lab, "w1")).eventBurst, 77);
-        await nothingLeft(lab);
-        await noDrift(lab);
+        await assertNoLeftovers(lab);
+        await assertNoDrift(lab);
     });
 
     it("deletes metrics-server, but not an APIService that now points at another Service", async () => {

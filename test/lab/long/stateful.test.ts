@@ -3,7 +3,7 @@ import { prepareLab } from "../../../lab/prepare";
 import { Progress } from "../../../lab/progress";
 import { ensureStatefulSoftware } from "../../../lab/stateful/software";
 import { kubectlOk } from "../cluster/pods";
-import { HOSTS, bootIds, nothingLeft } from "../cluster/traces";
+import { HOSTS, bootIds, assertNoLeftovers } from "../cluster/traces";
 import { releaseOf } from "../cluster/upgraded";
 import { LAB } from "../hostsLab";
 import { orSkip, suiteCluster } from "../clusterLab";
@@ -38,7 +38,7 @@ describe("a cluster with CloudNativePG, MetalLB and broken workloads, under writ
         const resets = stderr.match(/, new connection, read ECONNRESET$/gm)?.length ?? 0;
         assert.ok(resets <= ADDRESS_MOVES, `${resets} new connections were reset`);
         assert.match(stderr, new RegExp(`of \\d{3,} requests failed: ${resets} on new connections`));
-        await nothingLeft(lab);
+        await assertNoLeftovers(lab);
         const pods = await kubectlOk(lab, "get", "pods", "--namespace=tenant");
         assert.match(pods, /^crash-loop-/m);
         assert.equal(pods.match(/^never-ready-\S+ +0\/1/gm)?.length, NODES.length, pods);

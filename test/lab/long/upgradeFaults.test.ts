@@ -5,10 +5,10 @@ import { findHost } from "../../../lab/topology";
 import { until } from "../../../lab/wait";
 import { deprecatedApisCommand } from "../../../steps/release/releaseScripts";
 import { TYPESCRIPT } from "../../runner/typescript";
-import { Beside } from "../cluster/beside";
+import { BackgroundProcess } from "../cluster/backgroundProcess";
 import { addHosts } from "../cluster/inventory";
 import { journal, newestRun } from "../cluster/runFolders";
-import { nothingLeft, traces, unchanged } from "../cluster/traces";
+import { assertNoLeftovers, captureState, assertUnchanged } from "../cluster/traces";
 import { assertNothingToUpgrade, olderCluster, releaseOf, stage } from "../cluster/upgraded";
 import { ClusterLab, orSkip } from "../clusterLab";
 import { applied, startHosts } from "../preparedCluster";
@@ -67,7 +67,7 @@ describe("an upgrade with faults", function () {
     after(async () => lab.stop());
 
     it("is refused with all findings together, before anything stops", async () => {
-        const before = await traces(lab);
+        const before = await captureState(lab);
         await lab.on("w2", "echo >>/usr/local/lib/quorate/staged/files/usr/local/bin/kubelet");
         await lab.on("w3", "ctr -n k8s.io images rm registry.k8s.io/kube-proxy:v1.36.3");
         await create(WEBHOOK);
@@ -81,7 +81,7 @@ describe("an upgrade with faults", function () {
             /--no-snapshot/,
         ])
             assert.match(stderr, finding);
-        await unchanged(lab, before);
+        await assertUnchanged(lab, before);
 
         await lab.on("cp1", `${KUBECTL} delete validatingwebhookconfiguration orphan`);
         const advised = [...stderr.matchAll(/--replace '([^']+)'/g)].flatMap(([, urn]) => ["--replace", urn]);
@@ -135,25 +135,25 @@ describe("an upgrade with faults", function () {
         assert.ok(seconds < 120);
         assert.equal(countedInRun(lab).failed, 0);
         assert.equal(await releaseOf(lab, "cp1"), "older");
-        await nothingLeft(lab);
+        await assertNoLeftovers(lab);
     });
 
     /** Runs a command, and kills it when a phase of that host has reached that state. */
     async function killedAt(point: string, ...words: string[]): Promise<void> {
-        const [folder, known] = [newestRun(lab), journal(lab).length];
-        const run = new Beside(lab.startQuorate(...words));
+        const [directory, known] = [newestRun(lab), journal(lab).length];
+        const run = new BackgroundProcess(lab.startQuorate(...words));
         try {
             await until({
                 what: point,
                 deadlineMs: 10 * 60_000,
                 intervalMs: 20,
                 observe: () => {
-                    assert.equal(run.child.exitCode, null, run.said);
-                    return journal(lab).slice(newestRun(lab) === folder ? known : 0);
+                    assert.equal(run.child.exitCode, null, run.output);
+                    return journal(lab).slice(newestRun(lab) === directory ? known : 0);
                 },
                 satisfied: (entries) =>
                     entries.some((entry) => `${entry.host} ${entry.phase} ${entry.state}` === point),
-                describe: () => run.said.slice(-2000),
+                describe: () => run.output.slice(-2000),
             });
         } finally {
             run.signal("SIGKILL");
@@ -171,7 +171,7 @@ describe("an upgrade with faults", function () {
             const { status, stderr } = await lab.quorate("abort", "--no-probe");
             assert.equal(status, 0, stderr);
             assert.equal(await releaseOf(lab, "cp1"), release);
-            await nothingLeft(lab);
+            await assertNoLeftovers(lab);
         });
     }
 
@@ -208,7 +208,7 @@ describe("an upgrade with faults", function () {
         const { status, stderr } = await lab.quorate("resume", "--no-probe");
         assert.equal(status, 0, stderr);
         assert.deepEqual([...new Set(await releases("cp1", "cp2", "cp3", "w1", "w2", "w3"))], ["current"]);
-        await nothingLeft(lab);
+        await assertNoLeftovers(lab);
     });
 
     it("stops a kube-proxy that runs but programs nothing at the first node, and restores that node", async () => {
@@ -247,7 +247,7 @@ describe("an upgrade with faults", function () {
         const again = await lab.quorate("upgrade", ...QUIET);
         assert.equal(again.status, 0, again.stderr);
         assert.doesNotMatch(await system("get services"), /quorate-canary/);
-        await nothingLeft(lab);
+        await assertNoLeftovers(lab);
     });
 
     it("lets the refused host join afterwards", async () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { healthy } from "../cluster/healthy";
-import { traces } from "../cluster/traces";
+import { captureState } from "../cluster/traces";
 import { assertNothingToUpgrade, olderCluster, releaseOf, stage, upgrade } from "../cluster/upgraded";
 import { ClusterLab, orSkip } from "../clusterLab";
 import { RATE, underLoad } from "../probing";
@@ -42,14 +42,14 @@ describe("an upgrade from Kubernetes 1.34", function () {
         await serveAlpha(true);
         await until(`${OWN_API} get --raw ${REMOVED}`);
         await healthy(lab);
-        const before = await traces(lab, HOSTS);
+        const before = await captureState(lab, HOSTS);
         const { status, stderr } = await lab.quorate("upgrade", "--no-snapshot", "--no-probe");
         assert.equal(status, 4, stderr);
         assert.match(
             stderr,
             /Kubernetes 1\.35 removes storage\.k8s\.io\/v1alpha1 volumeattributesclasses, but clients/,
         );
-        assert.deepEqual(await traces(lab, HOSTS), before);
+        assert.deepEqual(await captureState(lab, HOSTS), before);
 
         await serveAlpha(false);
         await until(`${OWN_API} get --raw ${REMOVED} 2>&1 | grep -q NotFound`);

@@ -14,7 +14,7 @@ import { applied, preparedCluster, startHosts } from "../preparedCluster";
 
 const VM = "w5";
 /** Without KVM, everything in the virtual machine is about 20 times slower. */
-const PATIENCE_MS = 10 * 60_000;
+const TIMEOUT_MS = 10 * 60_000;
 const TIMEOUTS = ["--timeout", "60s", "--ready-timeout", "10m"];
 
 /** DaemonSets, so that both pods return to the virtual machine after its reboot. */
@@ -53,12 +53,12 @@ describe("a virtual machine with stock Debian 12", function () {
     this.bail(true);
     const lab = new ClusterLab();
     const healthy = () =>
-        untilPrinted("a healthy cluster", PATIENCE_MS, () => lab.quorate("status", "--timeout", "60s"), /is healthy/);
+        untilPrinted("a healthy cluster", TIMEOUT_MS, () => lab.quorate("status", "--timeout", "60s"), /is healthy/);
     /** The reply crosses only the node's bridge, so it needs br_netfilter. */
     const reachesService = () => {
         const connect = ["/agnhost", "connect", "--timeout=20s", "server.default.svc.cluster.local:80"];
         const exec = () => lab.program("kubectl", "exec", "daemonset/client", "--", ...connect);
-        return untilPrinted("the client to connect to the Service", PATIENCE_MS, exec, /^$/);
+        return untilPrinted("the client to connect to the Service", TIMEOUT_MS, exec, /^$/);
     };
 
     before(async function () {
@@ -102,7 +102,7 @@ describe("a virtual machine with stock Debian 12", function () {
 
     // Here, because the kernel that the containers share may lack nft_queue.
     it("enforces a deny-all NetworkPolicy, and one that allows a client", () =>
-        assertNetworkPolicyEnforced(lab, VM, PATIENCE_MS));
+        assertNetworkPolicyEnforced(lab, VM, TIMEOUT_MS));
 
     it("is rebooted by quorate reboot, after which the Service is reachable again", async () => {
         const before = await bootIds(lab, [VM]);

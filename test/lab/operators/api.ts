@@ -3,7 +3,7 @@ import { type IncomingMessage, request } from "node:http";
 import os from "node:os";
 import path from "node:path";
 import { text } from "node:stream/consumers";
-import { Beside } from "../cluster/beside";
+import { BackgroundProcess } from "../cluster/backgroundProcess";
 import type { ClusterLab } from "../clusterLab";
 
 /** Any Kubernetes object, with the fields that the test operators read. */
@@ -27,17 +27,17 @@ export interface ApiObject {
 /** The lab's API, through `kubectl proxy` on a Unix socket, because the test is outside the lab's network namespace. */
 export class Api {
     private readonly socketPath = path.join(mkdtempSync(path.join(os.tmpdir(), "quorate-api-")), "socket");
-    private readonly proxy: Beside;
+    private readonly proxy: BackgroundProcess;
     /** By URL: the body that was last applied, or "" after a deletion. */
     private readonly written = new Map<string, string>();
 
     private constructor(lab: ClusterLab) {
-        this.proxy = new Beside(lab.startProgram("kubectl", "proxy", `--unix-socket=${this.socketPath}`));
+        this.proxy = new BackgroundProcess(lab.startProgram("kubectl", "proxy", `--unix-socket=${this.socketPath}`));
     }
 
     static async open(lab: ClusterLab): Promise<Api> {
         const api = new Api(lab);
-        await api.proxy.untilSaid(/Starting to serve/);
+        await api.proxy.untilOutput(/Starting to serve/);
         return api;
     }
 

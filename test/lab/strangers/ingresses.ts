@@ -9,7 +9,7 @@ export const OUTSIDE_PORT = 9999;
 export const outside = `http://${labNetwork.gateway}:${OUTSIDE_PORT}`;
 
 /** Skipper annotations that the author of an Ingress may try, by their effect. */
-export const TRIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+export const MALICIOUS_ANNOTATIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "serve the proxy's files": { "zalando.org/skipper-filter": 'static("/", "/etc")' },
     "run code in the proxy": {
         "zalando.org/skipper-filter":
@@ -41,7 +41,7 @@ export function apply(lab: ClusterLab, name: string, annotations: Readonly<Recor
 }
 
 /** The response to a request for a path of that Ingress: the status, then the body. */
-export async function ask(lab: ClusterLab, name: string, pathname: string): Promise<string> {
+export async function request(lab: ClusterLab, name: string, pathname: string): Promise<string> {
     const url = `http://${labNetwork.virtualAddress}${pathname}`;
     const shown = ["-sS", "--max-time", "5", "-w", "\\n%{http_code}", "-H", `Host: ${hostOf(name)}`];
     const { stdout, stderr } = await lab.inNamespace(["curl", ...shown, url]);

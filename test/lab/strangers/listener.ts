@@ -23,11 +23,15 @@ http.server.ThreadingHTTPServer((sys.argv[1], int(sys.argv[2])), Handler).serve_
  * Listens at the gateway, outside the cluster, during some work. First verifies that a control plane can reach it.
  * @returns the paths that were requested during the work
  */
-export async function heardOutside(lab: ClusterLab, port: number, work: () => Promise<void>): Promise<string[]> {
+export async function requestsOutsideDuring(
+    lab: ClusterLab,
+    port: number,
+    work: () => Promise<void>,
+): Promise<string[]> {
     const server = lab.startProgram("python3", "-c", SERVER, labNetwork.gateway, String(port));
-    let heard = "";
+    let output = "";
     let complaints = "";
-    server.stdout?.on("data", (chunk: Buffer) => (heard += chunk.toString()));
+    server.stdout?.on("data", (chunk: Buffer) => (output += chunk.toString()));
     server.stderr?.on("data", (chunk: Buffer) => (complaints += chunk.toString()));
     const url = `http://${labNetwork.gateway}:${port}/tried`;
     try {
@@ -39,10 +43,10 @@ export async function heardOutside(lab: ClusterLab, port: number, work: () => Pr
             satisfied: (answer) => answer.includes("stranger"),
             describe: (answer) => `${answer}; the listener said: ${complaints}`,
         });
-        heard = "";
+        output = "";
         await work();
     } finally {
         await crash(server);
     }
-    return heard.split("\n").filter(Boolean);
+    return output.split("\n").filter(Boolean);
 }

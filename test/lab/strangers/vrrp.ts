@@ -49,7 +49,7 @@ print(sent)
 `;
 
 /** The sender of such packets. */
-export interface Stranger {
+export interface VrrpSender {
     /** The command prefix that runs a program in the sender's network. */
     readonly enter: readonly string[];
     /** The source address in the packets; by default, the sender's own. */
@@ -71,7 +71,7 @@ export function podOn(lab: ClusterLab, host: string): readonly string[] {
  * Sends packets for a while, and polls both load balancers ten times a second.
  * @returns for each load balancer, whether it had the VIP at each poll
  */
-export async function sendVrrp(lab: ClusterLab, { enter, forged }: Stranger): Promise<readonly string[]> {
+export async function sendVrrp(lab: ClusterLab, { enter, forged }: VrrpSender): Promise<readonly string[]> {
     const targets = [...BALANCERS.map((name) => findHost(name).address), "224.0.0.18"];
     const words = [forged ?? "-", labNetwork.virtualAddress, String(ROUTER_ID), String(SECONDS), ...targets];
     const program = [...enter, "python3", "-c", SENDER, ...words];

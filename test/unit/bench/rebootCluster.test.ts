@@ -7,10 +7,10 @@ import { runProgram } from "../../../bench/reboot/runProgram";
 import { missingOfDeployment, missingOfNode } from "../../../bench/reboot/whole";
 import { fakeClock } from "../../fakes/fakeClock";
 import { sampleInventory } from "../../fakes/sampleCluster";
-import { HandHosts } from "./rebootHosts";
+import { FakeHosts } from "./rebootHosts";
 
 describe("the reboot benchmark's pod counter", () => {
-    const clock = () => new HandHosts({ bootSeconds: 0, readySeconds: 0 }).clock;
+    const clock = () => new FakeHosts({ bootSeconds: 0, readySeconds: 0 }).clock;
     const pods = (...uids: string[]): SeenPod[] =>
         uids.map((uid) => ({ uid, node: uid.startsWith("x") ? "w2" : "w1" }));
 
@@ -24,12 +24,12 @@ describe("the reboot benchmark's pod counter", () => {
     });
 
     it("continues when the API is unreachable for a while", async () => {
-        let asked = 0;
+        let calls = 0;
         const list = () => {
-            asked += 1;
-            return asked === 2
+            calls += 1;
+            return calls === 2
                 ? Promise.reject(new Error("no answer"))
-                : Promise.resolve(pods(asked === 1 ? "a" : "b"));
+                : Promise.resolve(pods(calls === 1 ? "a" : "b"));
         };
         const watch = clock();
         const census = await startCensus(list, ["w1"], watch);
@@ -40,30 +40,30 @@ describe("the reboot benchmark's pod counter", () => {
 
 describe("quorate in the reboot bench", () => {
     const scripted = (statuses: Readonly<Record<string, number>>) => {
-        const asked: string[][] = [];
+        const calls: string[][] = [];
         const run: Quorate = (command, args, options) => {
-            asked.push([command, ...args]);
+            calls.push([command, ...args]);
             if (command === "reboot") options?.onStdoutLine?.("an event");
             return Promise.resolve({ status: statuses[command] ?? 0, stdout: "", stderr: "the end of it" });
         };
         const copied: string[] = [];
         const log = { record: () => undefined, copy: (line: string) => void copied.push(line) };
         const { signal: stop } = new AbortController();
-        return { asked, copied, reboot: () => quorateReboot({ run, log, stop, detail: () => undefined }) };
+        return { calls, copied, reboot: () => quorateReboot({ run, log, stop, detail: () => undefined }) };
     };
 
     it("reboots without its own prober, and forwards its events", async () => {
-        const { asked, copied, reboot } = scripted({ reboot: 0 });
+        const { calls, copied, reboot } = scripted({ reboot: 0 });
         await reboot();
-        assert.equal(asked.length, 1);
-        assert.ok(asked[0]!.includes("--no-probe") && asked[0]!.includes("--json"));
+        assert.equal(calls.length, 1);
+        assert.ok(calls[0]!.includes("--no-probe") && calls[0]!.includes("--json"));
         assert.deepEqual(copied, ["an event"]);
     });
 
     it("is aborted when it leaves a host unfinished", async () => {
-        const { asked, reboot } = scripted({ reboot: 1, abort: 0 });
+        const { calls, reboot } = scripted({ reboot: 1, abort: 0 });
         await assert.rejects(reboot(), /status 1; expected 0:\nthe end of it\nit was aborted/);
-        assert.deepEqual(asked[1], ["abort", "--no-probe"]);
+        assert.deepEqual(calls[1], ["abort", "--no-probe"]);
     });
 
     it("reports that it cannot be aborted", async () => {
@@ -72,9 +72,9 @@ describe("quorate in the reboot bench", () => {
 
     for (const status of [4, 75, 130]) {
         it(`is not aborted after exit status ${status}, which leaves nothing behind`, async () => {
-            const { asked, reboot } = scripted({ reboot: status });
+            const { calls, reboot } = scripted({ reboot: status });
             await assert.rejects(reboot(), new RegExp(`status ${status}`));
-            assert.equal(asked.length, 1);
+            assert.equal(calls.length, 1);
         });
     }
 });
@@ -85,10 +85,10 @@ describe("a program that the bench runs", () => {
 
     it("returns its exit status, stdout and stderr, and also streams them by line", async () => {
         const lines: string[] = [];
-        const ended = await node("console.log('one'); console.error('two'); process.exitCode = 3", {
+        const result = await node("console.log('one'); console.error('two'); process.exitCode = 3", {
             onStdoutLine: (line) => lines.push(line),
         });
-        assert.deepEqual(ended, { status: 3, stdout: "one\n", stderr: "two\n" });
+        assert.deepEqual(result, { status: 3, stdout: "one\n", stderr: "two\n" });
         assert.deepEqual(lines, ["one"]);
     });
 
@@ -96,8 +96,8 @@ describe("a program that the bench runs", () => {
         const stop = new AbortController();
         const script =
             "process.on('SIGINT', () => { console.log('put back'); process.exit(130); }); setInterval(() => {}, 1000); console.log('ready')";
-        const ended = await node(script, { stop: stop.signal, onStdoutLine: () => stop.abort() });
-        assert.deepEqual(ended, { status: 130, stdout: "ready\nput back\n", stderr: "" });
+        const result = await node(script, { stop: stop.signal, onStdoutLine: () => stop.abort() });
+        assert.deepEqual(result, { status: 130, stdout: "ready\nput back\n", stderr: "" });
     });
 
     it("is not started after an interruption", async () => {
@@ -144,7 +144,7 @@ describe("a healthy cluster", () => {
 
 describe("restoring the cluster after a round", () => {
     it("retries until load balancers and API accept it, and every node is Ready and uncordoned", async () => {
-        const hosts = new HandHosts({ bootSeconds: 0, readySeconds: 0, kubectlFailures: 1 });
+        const hosts = new FakeHosts({ bootSeconds: 0, readySeconds: 0, kubectlFailures: 1 });
         let balancerFailures = 1;
         let lists = 0;
         const ports = {

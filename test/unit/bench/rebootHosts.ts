@@ -44,7 +44,7 @@ class SharedClock implements Clock {
 }
 
 /** Fake hosts that boot and become Ready after a delay, and record the commands that they receive. */
-export class HandHosts implements HandPorts {
+export class FakeHosts implements HandPorts {
     readonly done: string[] = [];
     readonly clock = new SharedClock();
     readonly uninterruptibleClock = this.clock;

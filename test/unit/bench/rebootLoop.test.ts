@@ -10,7 +10,7 @@ import { WAYS } from "../../../bench/reboot/ways";
 import { type PhaseEvent, parseEvents } from "../../../maintenance/probe/maintenanceEvents";
 import { phaseSpans } from "../../../maintenance/probe/spans";
 import { Duration } from "../../../model/duration";
-import { HandHosts, recordingLog } from "./rebootHosts";
+import { FakeHosts, recordingLog } from "./rebootHosts";
 
 const PAUSE = Duration.seconds(10);
 /** @param way `a` waits a fixed 30 s, `b` also controls the load balancers, and `c` waits until the node is Ready */
@@ -26,7 +26,7 @@ const lengths = (events: readonly PhaseEvent[], phase: string): number[] =>
 
 describe("a manual reboot loop", () => {
     it("drains, reboots, waits 30 s whatever the host does, uncordons and pauses", async () => {
-        const hosts = new HandHosts({ bootSeconds: 5, readySeconds: 3 });
+        const hosts = new FakeHosts({ bootSeconds: 5, readySeconds: 3 });
         const log = recordingLog(hosts.clock);
         const { start, end } = await handLoop(loop("a", ["w1", "w2"]), hosts, log);
         assert.deepEqual(hosts.done, [
@@ -43,7 +43,7 @@ describe("a manual reboot loop", () => {
     });
 
     it("records when the host was back, although it does not wait for it", async () => {
-        const hosts = new HandHosts({ bootSeconds: 5, readySeconds: 3 });
+        const hosts = new FakeHosts({ bootSeconds: 5, readySeconds: 3 });
         const log = recordingLog(hosts.clock);
         await handLoop(loop("a", ["w1"]), hosts, log);
         assert.deepEqual(lengths(log.events, "reboot"), [5000]);
@@ -51,7 +51,7 @@ describe("a manual reboot loop", () => {
     });
 
     it("continues after 30 s if the host is not back, and waits for it at the end", async () => {
-        const hosts = new HandHosts({ bootSeconds: 40, readySeconds: 5 });
+        const hosts = new FakeHosts({ bootSeconds: 40, readySeconds: 5 });
         const log = recordingLog(hosts.clock);
         const { start, end } = await handLoop(loop("a", ["w1"]), hosts, log);
         assert.equal(end - start, 30_000);
@@ -60,26 +60,26 @@ describe("a manual reboot loop", () => {
     });
 
     it("with load balancer control takes the host out of rotation first and returns it last", async () => {
-        const hosts = new HandHosts({ bootSeconds: 5, readySeconds: 3 });
+        const hosts = new FakeHosts({ bootSeconds: 5, readySeconds: 3 });
         await handLoop(loop("b", ["cp1"]), hosts, recordingLog(hosts.clock));
         assert.equal(hosts.done[0], "ingress cp1 maint");
         assert.equal(hosts.done.at(-1), "ingress cp1 ready");
     });
 
     it("uncordons as soon as the node is Ready, if it waits for that", async () => {
-        const hosts = new HandHosts({ bootSeconds: 5, readySeconds: 3 });
+        const hosts = new FakeHosts({ bootSeconds: 5, readySeconds: 3 });
         const { start, end } = await handLoop(loop("c", ["w1", "w2"]), hosts, recordingLog(hosts.clock));
         assert.equal(end - start, 16_000);
     });
 
     it("retries a failed kubectl command", async () => {
-        const hosts = new HandHosts({ bootSeconds: 5, readySeconds: 3, kubectlFailures: 2 });
+        const hosts = new FakeHosts({ bootSeconds: 5, readySeconds: 3, kubectlFailures: 2 });
         await handLoop(loop("c", ["w1"]), hosts, recordingLog(hosts.clock));
         assert.equal(hosts.done.filter((line) => line.startsWith("kubectl drain")).length, 3);
     });
 
     it("fails with the last error when kubectl never succeeds", async () => {
-        const hosts = new HandHosts({ bootSeconds: 5, readySeconds: 3, kubectlFailures: Infinity });
+        const hosts = new FakeHosts({ bootSeconds: 5, readySeconds: 3, kubectlFailures: Infinity });
         const log = recordingLog(hosts.clock);
         await assert.rejects(handLoop(loop("c", ["w1"]), hosts, log), /kubectl drain w1 to succeed.*no answer/);
         assert.deepEqual(
@@ -89,7 +89,7 @@ describe("a manual reboot loop", () => {
     });
 
     it("fails when a host does not come back", async () => {
-        const hosts = new HandHosts({ bootSeconds: Infinity, readySeconds: 0 });
+        const hosts = new FakeHosts({ bootSeconds: Infinity, readySeconds: 0 });
         await assert.rejects(
             handLoop(loop("c", ["w1"]), hosts, recordingLog(hosts.clock)),
             /w1 to respond with a new boot ID; last seen: no answer/,
@@ -98,7 +98,7 @@ describe("a manual reboot loop", () => {
 
     it("stops during a wait when it is interrupted, once the host is back", async () => {
         const stop = new AbortController();
-        const hosts = new HandHosts({ bootSeconds: 5, readySeconds: 3 });
+        const hosts = new FakeHosts({ bootSeconds: 5, readySeconds: 3 });
         const ports: HandPorts = {
             kubectl: hosts.kubectl,
             balancers: hosts.balancers,
@@ -119,17 +119,17 @@ describe("a manual reboot loop", () => {
 
 describe("the events of a manual reboot loop", () => {
     it("are what the prober reads", () => {
-        const folder = mkdtempSync(path.join(tmpdir(), "quorate-bench-"));
+        const directory = mkdtempSync(path.join(tmpdir(), "quorate-bench-"));
         try {
-            const file = path.join(folder, "events.ndjson");
-            const log = openEventLog(file, new HandHosts({ bootSeconds: 1, readySeconds: 1 }).clock);
+            const file = path.join(directory, "events.ndjson");
+            const log = openEventLog(file, new FakeHosts({ bootSeconds: 1, readySeconds: 1 }).clock);
             log.record("w1", "drain", "started");
             log.copy(JSON.stringify({ time: "2026-11-21T22:00:01.000Z", host: "w1", phase: "gate", state: "started" }));
             const { phases, unreadableLines } = parseEvents(readFileSync(file, "utf8"));
             assert.deepEqual(phases.map(({ phase }) => phase).sort(), ["drain", "gate"]);
             assert.equal(unreadableLines, 0);
         } finally {
-            rmSync(folder, { recursive: true });
+            rmSync(directory, { recursive: true });
         }
     });
 });

@@ -27,7 +27,7 @@ import { fakeIo } from "../../fakes/fakeIo";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { ANN } from "../maintenance/engine/lock/lockInMemory";
 import { bashHost } from "../steps/bashHost";
-import { acceptable, assertRefused, contents } from "../steps/host/acceptableHost";
+import { makeAcceptable, assertRefused, contents } from "../steps/host/acceptableHost";
 import { MARK, OURS, PROGRAMS, script as resetScript, resettable } from "../steps/host/resettableHost";
 import leaveRequest from "../../fakes/leaveRequest.json";
 import { apiWith } from "./objectStore";
@@ -147,9 +147,9 @@ describe("the version of a stored format", () => {
         }
 
         it("stops the preflight checks, steps, a reset and host removal when the owner file is newer", async () => {
-            acceptable(host()).write(MARK, `${OURS}format=2\n`);
-            const said = new RegExp(`${MARK} has format ${NEWER}`);
-            assertRefused(host(), [said]);
+            makeAcceptable(host()).write(MARK, `${OURS}format=2\n`);
+            const expected = new RegExp(`${MARK} has format ${NEWER}`);
+            assertRefused(host(), [expected]);
             resettable(host());
             host().runWith(PROGRAMS, "true");
             const before = contents(host());
@@ -158,14 +158,14 @@ describe("the version of a stored format", () => {
                 { cluster: "sample", host: "w1" },
             );
             for (const { code, stderr } of [host().run(step), host().runWith(PROGRAMS, resetScript)]) {
-                assert.match(stderr, said);
+                assert.match(stderr, expected);
                 assert.equal(code, 1);
             }
             assert.deepEqual(contents(host()), before);
-            const looks = { storedState: openHostTeardown(remote()).storedState, whyUnready: async () => "" };
+            const queries = { storedState: openHostTeardown(remote()).storedState, whyUnready: async () => "" };
             const progress = { report: () => undefined, warn: () => undefined };
             await assert.rejects(
-                awaitServing({ controlPlanes: [cp1] }, looks, { clock, progress }, () => true),
+                awaitServing({ controlPlanes: [cp1] }, queries, { clock, progress }, () => true),
                 refusal(`${MARK} on cp1`, "format"),
             );
         });
@@ -211,16 +211,16 @@ describe("the version of a stored format", () => {
 
         /** A cluster whose store holds these manifests. */
         function storing(...manifests: string[]) {
-            const asked: string[] = [];
+            const queried: string[] = [];
             const files = [1, 2, 3].map((day) => `file 1 ${nameAt(day)}.tar.zst.age`);
             const exec = async (_, command: string) => {
-                asked.push(command);
+                queried.push(command);
                 return { code: 0, stdout: ["store offsite", ...files, ...manifests].join("\n"), stderr: "" };
             };
             const own = { ...inventory, snapshotPolicy: { intervalMs: 1, alarmAgeMs: 1, stores: ["offsite"] } };
             const snapshots = openSnapshots({ exec, close: () => undefined }, { inventory: own, clock, timeout });
             const find = async (name?: string) => findSnapshot(await snapshots.contents(), own, name).snapshot.name;
-            return { cluster: { inventory: own, snapshots }, find, asked };
+            return { cluster: { inventory: own, snapshots }, find, queried };
         }
         const options = { cwd: "/", json: false, timeout, dryRun: false };
 
@@ -244,12 +244,12 @@ describe("the version of a stored format", () => {
         }
 
         it("keeps quorate snapshot prune away from a store that has a newer one", async () => {
-            const { cluster, asked } = storing(manifest(1), '{"format":2}');
+            const { cluster, queried } = storing(manifest(1), '{"format":2}');
             const { io, printed } = fakeIo();
             assert.equal(await pruneSnapshots(cluster, options, io), 4);
             assert.match(printed().err, new RegExp(`offsite: a manifest: format is ${NEWER}`));
             assert.deepEqual(
-                asked.filter((command) => command.includes("prune")),
+                queried.filter((command) => command.includes("prune")),
                 [],
             );
         });

@@ -92,25 +92,25 @@ describe("a journal of the released version", () => {
 
     describe("and its version", () => {
         const [header = "", ...rest] = linesOf("reboot-workers").slice(0, 5);
-        const begin = JSON.parse(header);
-        const older = () => store([header], { ...begin, runId: "20200101-000000-aaaa" });
+        const firstEntry = JSON.parse(header);
+        const older = () => store([header], { ...firstEntry, runId: "20200101-000000-aaaa" });
 
         it("is written into new journals", async () => {
-            const { file } = store([], begin);
+            const { file } = store([], firstEntry);
             const journal = openJournalFile(file, fakeClock());
-            await journal.append(begin);
+            await journal.append(firstEntry);
             journal.close();
             assert.equal(JSON.parse(readFileSync(file, "utf8")).formatVersion, 1);
         });
 
         for (const [where, lines] of Object.entries({
-            "in its first line": [`${JSON.stringify({ ...begin, formatVersion: 2 })}\n`, ...rest],
+            "in its first line": [`${JSON.stringify({ ...firstEntry, formatVersion: 2 })}\n`, ...rest],
             "with another shape": ['{"formatVersion":2,"type":"header"}\n'],
             "after a newer quorate resumed it": [header, ...rest, '{"kind":"resumed","formatVersion":2}\n'],
         })) {
             it(`is refused when newer ${where}, and no older run is resumed instead`, () => {
                 older();
-                const { runs, runId, file } = store(lines, begin);
+                const { runs, runId, file } = store(lines, firstEntry);
                 const message = `${file}: 1 problem\n  formatVersion: is 2; this quorate reads 1: a newer quorate wrote it; use that version or a later one`;
                 assert.throws(() => findRun(runs, undefined, ROLLING_ACTIONS), { message });
                 assert.throws(() => hasEnded(runs, runId), { message });
@@ -119,7 +119,7 @@ describe("a journal of the released version", () => {
 
         it("is refused without its first line, and no older run is resumed instead", () => {
             older();
-            const { runs } = store(rest, begin);
+            const { runs } = store(rest, firstEntry);
             assert.throws(() => findRun(runs, undefined, ROLLING_ACTIONS), /journal\.ndjson: .*\n.*has no "run" entry/);
         });
     });

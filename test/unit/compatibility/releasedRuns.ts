@@ -15,7 +15,7 @@ import { simCluster } from "../maintenance/cli/simExecution";
 import { assertNothingBroken, assertNothingLeft } from "../maintenance/engine/simulation/invariants";
 import { random } from "../maintenance/engine/simulation/random";
 import { simPorts } from "../maintenance/engine/simulation/simPorts";
-import { quietWorld, type World } from "../maintenance/engine/simulation/world";
+import { idleWorld, type World } from "../maintenance/engine/simulation/world";
 import { leaves, releasedJson, releasedText } from "./released";
 
 const OPTIONS = { cwd: "/", json: false, timeout: Duration.seconds(1), probe: false };
@@ -37,7 +37,7 @@ export function worldAt({ inventory, worlds }, entry: number): World {
         if (key === "handWritten") return { ...value, stoppedAt: new Map(Object.entries(value.stoppedAt)) };
         return value === "Infinity" ? Infinity : value;
     });
-    const world = quietWorld(parseInventory(inventory));
+    const world = idleWorld(parseInventory(inventory));
     for (const [name, host] of world.hosts) Object.assign(host, stored.hosts[name]);
     return {
         ...world,

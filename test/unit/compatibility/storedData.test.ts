@@ -33,7 +33,7 @@ import { restoreNodesScript } from "../../../steps/restore/restoreScripts";
 import { remoteTo } from "../../contract/maintenance/remoteTo";
 import { fakeClock } from "../../fakes/fakeClock";
 import { bashHost } from "../steps/bashHost";
-import { accept, acceptable, contents } from "../steps/host/acceptableHost";
+import { accept, makeAcceptable, contents } from "../steps/host/acceptableHost";
 import { PROGRAMS, script as resetScript, resettable } from "../steps/host/resettableHost";
 import { apiWith } from "./objectStore";
 import {
@@ -177,7 +177,7 @@ describe("what the released version stored", () => {
         beforeEach(() => cpSync(path.join(RELEASED, "host"), host().at("/var/lib/quorate"), { recursive: true }));
 
         it("still matches: the owner file, for the preflight checks, for steps and for host removal", async () => {
-            const before = contents(acceptable(host()));
+            const before = contents(makeAcceptable(host()));
             const accepted = accept(host(), {
                 name: "cp1",
                 founding: cluster.foundingId,
@@ -237,10 +237,10 @@ describe("what the released version stored", () => {
         });
 
         it("is read: the result of the last snapshot check", async () => {
-            const look = await readSnapshotStatus(remote(), cp1);
+            const status = await readSnapshotStatus(remote(), cp1);
             const { takenAt } = releasedJson(`snapshot/${releasedJson("host/restore").snapshot}.json`);
-            assert.deepEqual([look?.newest, look?.failure], [{ "own disk": new Date(takenAt) }, ""]);
-            assert.ok(look!.lookedAt >= new Date(takenAt));
+            assert.deepEqual([status?.newest, status?.failure], [{ "own disk": new Date(takenAt) }, ""]);
+            assert.ok(status!.lookedAt >= new Date(takenAt));
         });
     });
 

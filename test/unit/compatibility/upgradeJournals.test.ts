@@ -4,7 +4,7 @@ import { openRunLease } from "../../../maintenance/adapters/kubernetes/runRecord
 import { executePlan, rollBackRun } from "../../../maintenance/engine/execution";
 import { clusterObjects, stage } from "../maintenance/engine/simulation/simReleases";
 import { assertConsistent, hostsWith } from "../maintenance/engine/simulation/simUpgrade";
-import { quietWorld, type World } from "../maintenance/engine/simulation/world";
+import { idleWorld, type World } from "../maintenance/engine/simulation/world";
 import { apiWith } from "./objectStore";
 import { releasedJson, releasedNames } from "./released";
 import { afterEachKill, heldHere, linesOf, storedRuns, vocabulary, worldAt } from "./releasedRuns";
@@ -31,21 +31,21 @@ describe("an upgrade that the released version started", function () {
 
     describe("on real hosts, killed after the first cordon", () => {
         const lines = linesOf("lab-upgrade");
-        const begin = JSON.parse(lines[0]!);
+        const firstEntry = JSON.parse(lines[0]!);
 
         /** The stored inventory and Lease, with simulated hosts in the state that the journal describes. */
         async function stoppedWorld(): Promise<World> {
             const { api } = apiWith(
                 ...["quorate-inventory", "lease"].map((name) => releasedJson(`journals/lab-upgrade/${name}.json`)),
             );
-            const world = quietWorld(await readInventoryRecord(api));
-            const [name] = begin.plan.steps[0].hosts;
-            const { from } = begin.settings.upgrade.hosts[name];
+            const world = idleWorld(await readInventoryRecord(api));
+            const [name] = firstEntry.plan.steps[0].hosts;
+            const { from } = firstEntry.settings.upgrade.hosts[name];
             Object.assign(stage(world, from, world.inventory.release!).hosts[name]!, {
                 backup: from,
                 isPrepared: true,
             });
-            world.hosts.get(name)!.cordonedBy = begin.runId;
+            world.hosts.get(name)!.cordonedBy = firstEntry.runId;
             for (const { host } of world.inventory.loadBalancers) world.ingress.set(`${host}/${name}`, "maint");
             const lease = (await openRunLease(api).read())!;
             return { ...world, lease: { ...lease, holder: heldHere(lease.holder) } };
@@ -54,7 +54,7 @@ describe("an upgrade that the released version started", function () {
         it("is resumed", async () => {
             const world = await stoppedWorld();
             await finish(world, lines, executePlan);
-            assertUpgraded(world, begin);
+            assertUpgraded(world, firstEntry);
         });
 
         it("is aborted", async () => {
@@ -68,8 +68,8 @@ describe("an upgrade that the released version started", function () {
 
     for (const name of releasedNames("journals").filter((each) => each.startsWith("upgrade-"))) {
         const lines = linesOf(name);
-        const begin = JSON.parse(lines[0]!);
-        const lastOfEachSequence = new Map(begin.plan.steps.map(({ sequence, hosts }) => [sequence, hosts[0]]));
+        const firstEntry = JSON.parse(lines[0]!);
+        const lastOfEachSequence = new Map(firstEntry.plan.steps.map(({ sequence, hosts }) => [sequence, hosts[0]]));
         const isWanted = ({ host }) => [undefined, "@cluster", ...lastOfEachSequence.values()].includes(host);
 
         it(`uses no phase, state or note that has been renamed since: ${name}`, async () => {
@@ -84,7 +84,7 @@ describe("an upgrade that the released version started", function () {
         it(`is resumed after a kill in any phase: ${name} @simulation`, async () => {
             const resume = async (world, prefix) => {
                 await finish(world, prefix, executePlan);
-                assertUpgraded(world, begin);
+                assertUpgraded(world, firstEntry);
             };
             await afterEachKill(name, resume, isWanted);
         });

@@ -33,13 +33,13 @@ describe("the manual on commands", () => {
 });
 
 describe("troubleshooting", () => {
-    const said = sources("maintenance", "components", "stacks", "model", "steps");
+    const sourceText = sources("maintenance", "components", "stacks", "model", "steps");
 
     it("quotes only messages that exist in the code", () => {
         const quoted = codeRows("docs/operations/troubleshooting.md").flatMap(({ codes }) => codes);
         assert.ok(quoted.length > 10);
         assert.deepEqual(
-            quoted.filter((text) => !said.includes(text)),
+            quoted.filter((text) => !sourceText.includes(text)),
             [],
         );
     });

@@ -20,12 +20,12 @@ export const USERS_PAGES: readonly string[] = DOCUMENTS.filter(
 );
 
 /** The text of all programs and scripts in these directories. */
-export function sources(...folders: readonly string[]): string {
-    return folders
-        .flatMap((folder) =>
-            readdirSync(path.join(root, folder), { recursive: true, encoding: "utf8" })
+export function sources(...directories: readonly string[]): string {
+    return directories
+        .flatMap((directory) =>
+            readdirSync(path.join(root, directory), { recursive: true, encoding: "utf8" })
                 .filter((name) => /\.(ts|sh)$/.test(name))
-                .map((name) => read(path.join(folder, name))),
+                .map((name) => read(path.join(directory, name))),
         )
         .join("\n");
 }

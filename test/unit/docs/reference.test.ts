@@ -64,9 +64,9 @@ describe("the reference of the command line", () => {
 
 describe("the reference of the cluster file", () => {
     it("describes every key", () => {
-        const silent = allKeys(CLUSTER_FILE).filter((key) => !isGroup(key) && !key.schema.description);
+        const undocumented = allKeys(CLUSTER_FILE).filter((key) => !isGroup(key) && !key.schema.description);
         assert.deepEqual(
-            silent.map((key) => key.path),
+            undocumented.map((key) => key.path),
             [],
             "add .describe() to the key's schema",
         );
@@ -92,17 +92,17 @@ describe("the reference of the configuration", () => {
     const workloads = allKeys(CONFIGURATION["quorate:workloads"]).filter((key) => !isGroup(key));
 
     it("describes every key", () => {
-        const silent = [...cluster, ...workloads].filter(({ schema }) => !schema.description);
+        const undocumented = [...cluster, ...workloads].filter(({ schema }) => !schema.description);
         assert.deepEqual(
-            silent.map((key) => key.path),
+            undocumented.map((key) => key.path),
             [],
         );
     });
 
     it("states for every cluster key whether it can be changed later", () => {
-        const silent = cluster.filter(({ schema }) => schema.later === undefined);
+        const undocumented = cluster.filter(({ schema }) => schema.later === undefined);
         assert.deepEqual(
-            silent.map((key) => key.path),
+            undocumented.map((key) => key.path),
             [],
         );
     });
@@ -130,8 +130,8 @@ describe("the reference of the configuration", () => {
             (error) => {
                 assert.ok(error instanceof ConfigError);
                 const refused = error.problems.map((problem) => problem.path.replace(/\[\d+\]/, "[]"));
-                const said = cluster.filter(({ schema }) => schema.later === "refused").map((key) => key.path);
-                assert.deepEqual(refused.sort(), said.sort());
+                const documented = cluster.filter(({ schema }) => schema.later === "refused").map((key) => key.path);
+                assert.deepEqual(refused.sort(), documented.sort());
                 return true;
             },
         );

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import Ajv, { type ErrorObject } from "ajv";
 import { parse } from "yaml";
-import { rightClusters, rightWorkloads } from "../hostile/rightConfigs";
+import { validClusters, validWorkloads } from "../hostile/rightConfigs";
 import { read, root } from "./manualText";
 
 const EXAMPLES = ["Pulumi.compact.yaml", "Pulumi.site.yaml", "Pulumi.small.yaml", "Pulumi.workloads.yaml"];
@@ -38,9 +38,9 @@ describe("the JSON schema of a stack's file", () => {
     }
 
     it("accepts what the stack accepts", () => {
-        const refused = rightClusters.filter((cluster) => wrong({ config: { "quorate:cluster": cluster } }).length > 0);
+        const refused = validClusters.filter((cluster) => wrong({ config: { "quorate:cluster": cluster } }).length > 0);
         assert.deepEqual(refused, []);
-        assert.deepEqual(wrong({ config: { "quorate:layer": "workloads", "quorate:workloads": rightWorkloads } }), []);
+        assert.deepEqual(wrong({ config: { "quorate:layer": "workloads", "quorate:workloads": validWorkloads } }), []);
     });
 
     it("accepts what Pulumi and other programs keep in the file", () => {

@@ -22,7 +22,7 @@ function leaves(value: unknown, at = ""): [string, unknown][] {
 }
 
 /** Whether a table cell states the default that the component applies. */
-function saysDefault(cell: string, value: unknown): boolean {
+function statesDefault(cell: string, value: unknown): boolean {
     const text = cell.replaceAll("`", "");
     if (value === undefined) return text === "none";
     if (value instanceof Duration) return Duration.parse(text).milliseconds === value.milliseconds;
@@ -43,7 +43,7 @@ describe("the guide to workloads", () => {
         const required = rows.filter(({ byDefault }) => byDefault === "required").map(({ key }) => key);
         assert.deepEqual(required, ["autoscaling.min", "probes.readiness.path", "resources"]);
         assert.deepEqual(
-            rows.filter(({ key, byDefault }) => !required.includes(key) && !saysDefault(byDefault, filled.get(key))),
+            rows.filter(({ key, byDefault }) => !required.includes(key) && !statesDefault(byDefault, filled.get(key))),
             [],
         );
     });

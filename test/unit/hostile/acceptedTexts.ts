@@ -18,7 +18,7 @@ export interface Accepted {
 }
 
 /** A key's value in a valid configuration, or its default. */
-export function rightText(inputs: readonly unknown[], { path, byDefault }: StringKey): string | undefined {
+export function validText(inputs: readonly unknown[], { path, byDefault }: StringKey): string | undefined {
     const written = inputs.map((input) => textAt(input, path)).find((text) => text !== undefined);
     return written ?? (typeof byDefault === "string" ? byDefault : undefined);
 }

@@ -4,10 +4,10 @@ import { type ClusterConfig, clusterSchema } from "../../../model/clusterConfig"
 import { ConfigError } from "../../../model/configError";
 import { parseConfig } from "../../../model/parseConfig";
 import type { HostScript } from "../../../steps/hostScript";
-import { type Accepted, acceptedTexts, rightText, withoutStacks } from "./acceptedTexts";
+import { type Accepted, acceptedTexts, validText, withoutStacks } from "./acceptedTexts";
 import { assertArrive, wordsOf } from "./askBash";
 import { CLUSTER_STEPS, previewCluster } from "./renderCluster";
-import { rightClusters } from "./rightConfigs";
+import { validClusters } from "./rightConfigs";
 import { type StringKey, stringKeys, textAt, withText } from "./stringKeys";
 import { structureOf } from "./structure";
 
@@ -21,8 +21,8 @@ const keys = stringKeys(clusterSchema);
 const SERIALIZED =
     /\.(ca|expression)$|\.(extraArgs|featureGates|files|oidc|extraConfig|dropIns|runtimes|power\.options)\.|^pools\.\[\]\.kubelet\./;
 const fitsBash = (text: string) => !text.includes("\0") && !/\p{Surrogate}/u.test(text);
-const written = (right: unknown, texts: Texts) =>
-    texts.reduce<unknown>((input, [{ key }, text]) => withText(input, key.path, text), right);
+const written = (valid: unknown, texts: Texts) =>
+    texts.reduce<unknown>((input, [{ key }, text]) => withText(input, key.path, text), valid);
 
 /** By top-level key, a schema that ignores all others. */
 const SECTIONS = Object.fromEntries(
@@ -55,7 +55,7 @@ class Previews {
     }
 
     /** Tests one string for each key in a single configuration, except the strings that cross-field rules refuse. */
-    look(texts: Texts): void {
+    tryTexts(texts: Texts): void {
         let taken = texts;
         let config = this.preview(taken);
         for (const fits of [(text) => this.fitsSection(text), (text) => this.preview([text])]) {
@@ -98,10 +98,10 @@ class Previews {
     }
 
     private compare(name: string, script: HostScript, texts: Texts): void {
-        const right = this.right.get(name)!;
+        const valid = this.right.get(name)!;
         const message = () =>
             `${name} with ${texts.map(([{ path }, text]) => `${path}: ${JSON.stringify(text)}`).join("\n")}`;
-        const [found, wanted] = [structureOf(script), (this.structures[name] ??= structureOf(right))];
+        const [found, wanted] = [structureOf(script), (this.structures[name] ??= structureOf(valid))];
         if (found.join("\n") !== wanted.join("\n")) assert.deepEqual(found, wanted, message());
         for (const value of Object.values(script.settings ?? {}).flat()) this.rendered.add(String(value));
         // UTF-8 has no lone surrogate, so a file gets U+FFFD for it.
@@ -110,8 +110,8 @@ class Previews {
             this.seenFiles.add(content);
             for (const line of Buffer.from(content).toString().split("\n")) this.rendered.add(line);
         }
-        if (script.body === right.body) return;
-        const [lines, before] = [script, right].map(({ body }) => body.split("\n"));
+        if (script.body === valid.body) return;
+        const [lines, before] = [script, valid].map(({ body }) => body.split("\n"));
         assert.equal(lines!.length, before!.length, message());
         lines!.forEach((line, index) => {
             if (line !== before![index]) this.lines.set(line, before![index]!);
@@ -128,7 +128,7 @@ describe("hostile text in a cluster's configuration", function () {
     });
 
     it("has a valid text to compare with at every key", () => {
-        const without = keys.filter((key) => rightText(rightClusters, key) === undefined);
+        const without = keys.filter((key) => validText(validClusters, key) === undefined);
         assert.deepEqual(
             without.map(({ path }) => path.join(".")),
             [],
@@ -138,16 +138,16 @@ describe("hostile text in a cluster's configuration", function () {
 
     it("is refused, or stays a plain value in every step @simulation", () => {
         const texts = new Set<string>();
-        const previews = rightClusters.map((right, index) => {
-            const here = keys.filter((key) => homeOf(key) === index);
-            const accepted = here.map((key) => acceptedTexts(key, rightText(rightClusters, key)!));
+        const previews = validClusters.map((valid, index) => {
+            const keysOfCluster = keys.filter((key) => homeOf(key) === index);
+            const accepted = keysOfCluster.map((key) => acceptedTexts(key, validText(validClusters, key)!));
             for (const { path, all } of accepted)
                 for (const text of SERIALIZED.test(path) ? all.filter(fitsBash) : all) texts.add(text);
-            const preview = new Previews(right);
+            const preview = new Previews(valid);
             const rounds = Math.max(...accepted.map(({ texts }) => texts.length));
             for (let round = 0; round < rounds; round++) {
                 const still = accepted.filter(({ texts }) => round < texts.length);
-                preview.look(still.map((key) => [key, key.texts[round]!]));
+                preview.tryTexts(still.map((key) => [key, key.texts[round]!]));
             }
             return preview;
         });
@@ -160,6 +160,6 @@ describe("hostile text in a cluster's configuration", function () {
 
 /** The first valid configuration that sets a key. */
 function homeOf({ path }: StringKey): number {
-    const first = rightClusters.findIndex((input) => textAt(input, path) !== undefined);
+    const first = validClusters.findIndex((input) => textAt(input, path) !== undefined);
     return Math.max(first, 0);
 }

@@ -2,7 +2,7 @@ import type { ClusterConfigInput } from "../../../model/clusterConfig";
 import type { WorkloadsConfigInput } from "../../../model/workloadsConfig";
 import releases from "../../../steps/artifacts/releases.json";
 import { RECIPIENTS } from "../../fakes/ageKeys";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { HOST_KEY, sampleInput } from "../model/sampleConfig";
 
 type Artifacts = ClusterConfigInput["artifacts"];
@@ -34,7 +34,7 @@ const STORES: readonly Stores[] = [
             endpoint: "https://s3.example.org",
             bucket: "snapshots",
             accessKeyId: "AKIAIOSFODNN7EXAMPLE",
-            ca: testAuthority().pem,
+            ca: testCa().pem,
         },
     ],
     [
@@ -91,7 +91,7 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
             },
         }),
         registries: [
-            { host: "docker.io", mirrors: ["https://cache.example.org"], ca: testAuthority().pem, username: "puller" },
+            { host: "docker.io", mirrors: ["https://cache.example.org"], ca: testCa().pem, username: "puller" },
         ],
         healthChecks: [
             {
@@ -152,7 +152,7 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
                 {
                     issuer: "https://login.example.org",
                     audiences: ["kubectl"],
-                    ca: testAuthority().pem,
+                    ca: testCa().pem,
                     groupsClaim: "groups",
                     requiredClaims: { hd: "example.org" },
                     // Not in the cluster that tests OIDC claims, because an expression replaces its claim.
@@ -178,7 +178,7 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
 });
 
 /** Valid clusters that together set every key without a default. The last has an external load balancer. */
-export const rightClusters: readonly ClusterConfigInput[] = [
+export const validClusters: readonly ClusterConfigInput[] = [
     ...clusters,
     ...clusters.slice(0, 1).map((cluster) => ({
         ...cluster,
@@ -199,7 +199,7 @@ export const rightClusters: readonly ClusterConfigInput[] = [
 ];
 
 /** A valid workloads configuration that sets every key. */
-export const rightWorkloads: WorkloadsConfigInput = {
+export const validWorkloads: WorkloadsConfigInput = {
     cluster: "prod",
     ingress: {
         controller: "skipper",

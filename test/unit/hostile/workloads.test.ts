@@ -14,8 +14,8 @@ import { skipperArgs } from "../../../stacks/skipper";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { backupsArgs as sampleBackups } from "../components/workload/sampleArgs";
 import { configWith } from "../model/sampleConfig";
-import { acceptedTexts, rightText } from "./acceptedTexts";
-import { rightWorkloads } from "./rightConfigs";
+import { acceptedTexts, validText } from "./acceptedTexts";
+import { validWorkloads } from "./rightConfigs";
 import { stringKeys, withText } from "./stringKeys";
 import { valueStructure } from "./structure";
 
@@ -39,17 +39,17 @@ function objects(input: unknown): unknown {
 }
 
 describe("hostile text in the configuration of workloads", () => {
-    const right = JSON.stringify(valueStructure(objects(rightWorkloads)));
+    const valid = JSON.stringify(valueStructure(objects(validWorkloads)));
 
     for (const key of stringKeys(workloadsSchema)) {
         const path = key.path.join(".");
         it(`is refused at ${path}, or stays a plain value`, () => {
-            const before = rightText([rightWorkloads], key);
+            const before = validText([validWorkloads], key);
             assert.ok(before !== undefined, "write a right text into rightConfigs.ts");
             for (const text of acceptedTexts(key, before).texts) {
                 try {
-                    const structure = JSON.stringify(valueStructure(objects(withText(rightWorkloads, key.path, text))));
-                    assert.equal(structure, right, JSON.stringify(text));
+                    const structure = JSON.stringify(valueStructure(objects(withText(validWorkloads, key.path, text))));
+                    assert.equal(structure, valid, JSON.stringify(text));
                 } catch (error) {
                     if (!(error instanceof ConfigError)) throw error;
                 }

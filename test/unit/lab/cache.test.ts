@@ -11,14 +11,14 @@ describe("lab cache", () => {
     const lab = temporaryLab();
 
     it("creates an entry once", async () => {
-        let made = 0;
-        const make = async (directory: string): Promise<void> => {
-            made += 1;
+        let builds = 0;
+        const build = async (directory: string): Promise<void> => {
+            builds += 1;
             await writeFile(path.join(directory, "file"), "content");
         };
-        const first = await ensureCached("artifacts/etcd-1", make);
-        const second = await ensureCached("artifacts/etcd-1", make);
-        assert.equal(made, 1);
+        const first = await ensureCached("artifacts/etcd-1", build);
+        const second = await ensureCached("artifacts/etcd-1", build);
+        assert.equal(builds, 1);
         assert.equal(first, second);
         assert.ok(existsSync(path.join(first, "file")));
     });
@@ -49,8 +49,8 @@ describe("lab cache", () => {
 
     it("removes what a killed run left, and nothing of a live run", async () => {
         const entry = (name: string): string => lab.path("cache", "artifacts", name);
-        const nobody = 4_194_305; // above the highest process number Linux gives
-        for (const name of [`a-1.partial-${nobody}-x`, `b-1.partial-${process.pid}-x`, "c-1"]) {
+        const deadPid = 4_194_305; // above the highest process number Linux gives
+        for (const name of [`a-1.partial-${deadPid}-x`, `b-1.partial-${process.pid}-x`, "c-1"]) {
             mkdirSync(entry(name), { recursive: true });
         }
         await removeAbandonedEntries();
@@ -58,10 +58,10 @@ describe("lab cache", () => {
     });
 
     it("kills a dead run's child that still works in the directory being removed", async () => {
-        const folder = lab.path("cache", "image-1.partial-4194305-x");
-        mkdirSync(folder, { recursive: true });
+        const directory = lab.path("cache", "image-1.partial-4194305-x");
+        mkdirSync(directory, { recursive: true });
         const script = `echo; while :; do mkdir -p "$0/$$"; done`;
-        const orphan = spawn("sh", ["-c", script, folder], { stdio: ["ignore", "pipe", "ignore"] });
+        const orphan = spawn("sh", ["-c", script, directory], { stdio: ["ignore", "pipe", "ignore"] });
         await once(orphan.stdout, "data");
         await removeAbandonedEntries();
         assert.deepEqual(readdirSync(lab.path("cache")), []);

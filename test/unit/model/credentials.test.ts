@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { clusterSchema, parseClusterConfig } from "../../../model/clusterConfig";
 import { clusterWarnings } from "../../../model/clusterWarnings";
-import { rightClusters } from "../hostile/rightConfigs";
+import { validClusters } from "../hostile/rightConfigs";
 import { stringKeys, textAt, withText } from "../hostile/stringKeys";
 import { problemsOf } from "./refusals";
 import { configWith, sampleInput } from "./sampleConfig";
@@ -10,9 +10,9 @@ describe("credentials in the configuration", () => {
     for (const text of ['robot:hunter2/"@ x@r.example', "ftp://hunter2@r.example", "https://r.example/?key=hunter2"]) {
         it(`are in no error, at any key: ${text}`, () => {
             const leaks = stringKeys(clusterSchema).filter(({ path }) => {
-                const right = rightClusters.find((input) => textAt(input, path) !== undefined) ?? sampleInput();
+                const valid = validClusters.find((input) => textAt(input, path) !== undefined) ?? sampleInput();
                 try {
-                    parseClusterConfig(withText(right, path, text));
+                    parseClusterConfig(withText(valid, path, text));
                     return false;
                 } catch (error) {
                     return (error as Error).message.includes("hunter2");

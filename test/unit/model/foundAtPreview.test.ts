@@ -116,16 +116,16 @@ describe("resource reservations for the system and Kubernetes", () => {
         ["0.0001", "cpu"],
     ] as const) {
         it(`cannot be ${JSON.stringify(amount)}`, () => {
-            const said = new RegExp(`is not a quantity of ${reads}; write for example`);
+            const expected = new RegExp(`is not a quantity of ${reads}; write for example`);
             refuses(
                 (input) => (input.kubelet = { systemReserved: { [reads]: amount } }),
                 [`kubelet.systemReserved.${reads}`],
-                said,
+                expected,
             );
             refuses(
                 (input) => (input.kubelet = { kubeReserved: { [reads]: amount } }),
                 [`kubelet.kubeReserved.${reads}`],
-                said,
+                expected,
             );
         });
     }

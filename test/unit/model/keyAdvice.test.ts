@@ -8,7 +8,7 @@ const network = (keys) => (input) => Object.assign(input.network, keys);
 const host = (keys) => (input) => Object.assign(input.hosts[5], keys);
 
 describe("advice for keys and values from other installers", () => {
-    for (const [what, change, said] of [
+    for (const [what, change, expected] of [
         ["kubeProxy.mode", top({ kubeProxy: { mode: "ipvs" } }), /always runs in nftables mode/],
         ["kubeProxy.extraArgs", top({ kubeProxy: { extraArgs: {} } }), /kubeProxy\.extraConfig/],
         ["a field of kube-proxy", top({ kubeProxy: { metricsBindAddress: "" } }), /extraConfig\.metricsBindAddress/],
@@ -19,7 +19,8 @@ describe("advice for keys and values from other installers", () => {
         ["cloudProvider", top({ cloudProvider: "external" }), /pools\[]\.kubeletExtraArgs/],
         ["two audiences in one", top({ apiServer: { apiAudiences: ["a,b"] } }), /example https:\/\/api\.example\.org/],
     ] as const) {
-        it(`comes with the refusal of ${what}`, () => assert.throws(() => parseClusterConfig(inputWith(change)), said));
+        it(`comes with the refusal of ${what}`, () =>
+            assert.throws(() => parseClusterConfig(inputWith(change)), expected));
     }
 
     const warnings = (keys) => clusterWarnings(configWith(top(keys))).map(({ path, message }) => `${path}: ${message}`);

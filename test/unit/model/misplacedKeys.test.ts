@@ -8,7 +8,7 @@ const messageFor = (settings) =>
         .join("\n");
 
 describe("a key in the wrong place", () => {
-    for (const [settings, says] of [
+    for (const [settings, expected] of [
         [{ kubelet: { maxPods: 200 } }, /"maxPods" \(did you mean kubelet\.extraConfig\.maxPods\?\)/],
         [{ pools: [{ name: "a", maxpods: 200 }] }, /did you mean pools\[0]\.kubelet\.maxPods\?/],
         [{ apiServer: { "event-ttl": "2h" } }, /did you mean apiServer\.extraArgs\.event-ttl\?/],
@@ -19,7 +19,8 @@ describe("a key in the wrong place", () => {
         [{ ssh: { privateKey: "hunter2" } }, /quorate:sshPrivateKey/],
         [{ snapshots: { webhook: "hunter2" } }, /quorate:snapshotSecrets/],
     ] as const) {
-        it(`gets a hint where it belongs: ${JSON.stringify(settings)}`, () => assert.match(messageFor(settings), says));
+        it(`gets a hint where it belongs: ${JSON.stringify(settings)}`, () =>
+            assert.match(messageFor(settings), expected));
     }
 
     it("gets no suggestion if it fits nowhere, in many places, or only another variant of its section", () => {

@@ -17,7 +17,7 @@ const warnings = (config) => clusterWarnings(config).map(({ path }) => path);
 const EXTERNAL = { kubeletExtraArgs: { "cloud-provider": "external" } };
 
 describe("the settings of a pool and of control planes", () => {
-    for (const [keys, said] of [
+    for (const [keys, expected] of [
         [{ packages: ["curl-"] }, /packages\[0]: is not a package name/],
         [{ packages: ["containerd.io"] }, /packages\[0]: conflicts/],
         [{ kernelModules: ["rbd single_major=Y"] }, /kernelModules\[0]: is not the name of a kernel module/],
@@ -35,8 +35,8 @@ describe("the settings of a pool and of control planes", () => {
         [{ kubeletExtraArgs: { "cloud-provider": "aws" } }, /cloud-provider.*: .*write external/],
     ] as const) {
         it(`are refused with ${JSON.stringify(keys)}`, () => {
-            assert.throws(() => withPool(keys), said);
-            assert.throws(() => withKeys({ controlPlanes: keys }), said);
+            assert.throws(() => withPool(keys), expected);
+            assert.throws(() => withKeys({ controlPlanes: keys }), expected);
         });
     }
 

@@ -4,7 +4,7 @@ import { alarmAge } from "../../../model/cluster/snapshots";
 import { ConfigError } from "../../../model/configError";
 import { parseSnapshotSecrets } from "../../../model/snapshotSecrets";
 import { RECIPIENTS } from "../../fakes/ageKeys";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { problemsOf, refuses } from "./refusals";
 import { configWith, HOST_KEY, inputWith } from "./sampleConfig";
 
@@ -68,7 +68,7 @@ describe("the snapshot settings", () => {
     });
 
     it("accept a store's CA only as complete certificates, and show no private key", () => {
-        const { pem, key } = testAuthority();
+        const { pem, key } = testCa();
         const problems = (ca: string) => problemsOf(inputWith(snapshots({ stores: [{ ...s3, ca }] })));
         configWith(snapshots({ stores: [{ ...s3, ca: `# Root\n${pem}${pem}`.replaceAll("\n", "\r\n  ") }] }));
         for (const wrong of ["/etc/ssl/ca.crt", "", pem + pem.slice(0, 200), pem.replace("MII", "")])
@@ -116,8 +116,11 @@ describe("the secrets of snapshots", () => {
     });
 
     it("are in no message, also when they are wrong", () => {
-        const told = problems({ stores: { offsite: "my secret\n[other]", backup1: privateKey }, webhook: "hunter2" });
-        assert.equal(told.length, 2);
-        assert.ok(!/my secret|hunter2/.test(JSON.stringify(told)));
+        const messages = problems({
+            stores: { offsite: "my secret\n[other]", backup1: privateKey },
+            webhook: "hunter2",
+        });
+        assert.equal(messages.length, 2);
+        assert.ok(!/my secret|hunter2/.test(JSON.stringify(messages)));
     });
 });

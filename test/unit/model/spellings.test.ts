@@ -3,7 +3,7 @@ import { parseBackups } from "../../../components/workload/veleroArgs";
 import { veleroObjects } from "../../../components/workload/veleroObjects";
 import { parseClusterConfig } from "../../../model/clusterConfig";
 import { backupsArgs } from "../components/workload/sampleArgs";
-import { rightClusters } from "../hostile/rightConfigs";
+import { validClusters } from "../hostile/rightConfigs";
 import { problemsOf } from "./refusals";
 import { HOST_KEY, OTHER_HOST_KEY, sampleInput } from "./sampleConfig";
 
@@ -43,7 +43,7 @@ describe("a configuration as people write it", () => {
         });
     }
 
-    for (const [path, written, says] of [
+    for (const [path, written, expected] of [
         ["versions.kubernetes", 1.36, /major, minor and patch.*v1\.36\.3/],
         ["versions.etcd", 3.6, /major, minor and patch/],
         ["versions.pause", 3.1, /is a number.*quotes/],
@@ -66,7 +66,7 @@ describe("a configuration as people write it", () => {
     ] as const) {
         it(`suggests the correct spelling for ${path}: ${JSON.stringify(written)?.slice(0, 40)}`, () => {
             const messages = problemsOf(withValue(path, written)).map(({ message }) => message);
-            assert.match(messages.find((message) => says.test(message)) ?? messages.join("\n"), says);
+            assert.match(messages.find((message) => expected.test(message)) ?? messages.join("\n"), expected);
         });
     }
 
@@ -77,14 +77,14 @@ describe("a configuration as people write it", () => {
                 ? []
                 : Object.entries(value).flatMap(([key, below]) => [key, ...paths(below).map((at) => `${key}.${at}`)]);
         const seen = new Set<string>();
-        for (const right of rightClusters) {
-            for (const path of paths(right)) {
+        for (const valid of validClusters) {
+            for (const path of paths(valid)) {
                 const key = path.replace(/\d+/g, "");
                 if (seen.has(key)) continue;
                 seen.add(key);
                 for (const value of [undefined, null, "", "?", -1, 1.5, 1e12, true, [], {}]) {
                     try {
-                        parseClusterConfig(withValue(path, value, right));
+                        parseClusterConfig(withValue(path, value, valid));
                     } catch (error) {
                         assert.equal((error as Error).name, "ConfigError", `${path}: ${(error as Error).stack}`);
                         assert.doesNotMatch((error as Error).message, /Invalid |Too (small|big)|"undefined"/);

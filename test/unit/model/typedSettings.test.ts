@@ -59,7 +59,7 @@ describe("a flag that takes a list", () => {
 });
 
 describe("the preview warns", () => {
-    for (const [settings, says] of [
+    for (const [settings, expected] of [
         [kubelet({ maxpods: 200 }), /^kubelet\.extraConfig\.maxpods: .*did you mean maxPods\?/],
         [kubelet({ constructor: 1 }), /^kubelet\.extraConfig\.constructor: is not a known field/],
         [kubelet({ memorySwap: { swapbehavior: "a" } }), /memorySwap\.swapbehavior: .*did you mean swapBehavior/],
@@ -73,7 +73,7 @@ describe("the preview warns", () => {
     ] as const) {
         it(`about ${JSON.stringify(settings)}`, () => {
             const [first = "", ...others] = warningsOf(settings);
-            assert.match(first, says);
+            assert.match(first, expected);
             assert.deepEqual(others, []);
         });
     }

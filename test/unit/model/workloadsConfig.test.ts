@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { parseWorkloadsConfig } from "../../../model/workloadsConfig";
-import { rightWorkloads } from "../hostile/rightConfigs";
+import { validWorkloads } from "../hostile/rightConfigs";
 
-type Application = NonNullable<(typeof rightWorkloads)["applications"]>[number];
+type Application = NonNullable<(typeof validWorkloads)["applications"]>[number];
 
-const [web] = rightWorkloads.applications!;
+const [web] = validWorkloads.applications!;
 const withAnother = (change: Partial<Application>) =>
-    parseWorkloadsConfig({ ...rightWorkloads, applications: [web, { ...web, ...change }] });
+    parseWorkloadsConfig({ ...validWorkloads, applications: [web, { ...web, ...change }] });
 
 describe("applications", () => {
     it("have unique names within a namespace", () => {

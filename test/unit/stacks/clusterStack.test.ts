@@ -14,7 +14,7 @@ import program from "../../../stacks/index";
 import { RECIPIENTS } from "../../fakes/ageKeys";
 import { framed } from "../../fakes/remoteHost";
 import { startSshServer, testKey, type TestSshServer } from "../../fakes/sshServer";
-import { testAuthority } from "../../fakes/testCertificates";
+import { testCa } from "../../fakes/testCertificates";
 import { configWith, inputWith, sampleInput } from "../model/sampleConfig";
 
 const PKI = "founding none\ntoken abcdef.0123456789abcdef\nca-hash sha256:0a\nauthority Y2E=\nidentity aWQ=\n";
@@ -183,7 +183,7 @@ describe("the cluster stack", () => {
     it("reads the admin kubeconfig again once when its certificate is about to expire", async () => {
         const recorded = clusterInventory(configWith(), "sha256:0a");
         const kubeconfig = (days: number) => {
-            const { cert } = testAuthority().issue("127.0.0.1", new Date(Date.now() + days * 86_400_000));
+            const { cert } = testCa().issue("127.0.0.1", new Date(Date.now() + days * 86_400_000));
             const user = { "client-certificate-data": Buffer.from(cert).toString("base64") };
             return stringify({ users: [{ name: "admin", user }] });
         };

@@ -6,15 +6,15 @@ import { parseWorkloadsConfig } from "../../../model/workloadsConfig";
 import { proxyWarnings, referenceTo } from "../../../stacks/onCluster";
 import { configWith } from "../model/sampleConfig";
 
-const here = { organization: "acme", project: "quorate" };
+const current = { organization: "acme", project: "quorate" };
 
 describe("the stack of the cluster", () => {
     it("is in this project if given by name alone", () => {
-        assert.equal(referenceTo("prod", here), "acme/quorate/prod");
+        assert.equal(referenceTo("prod", current), "acme/quorate/prod");
     });
 
     it("is used unchanged if given by its full name", () => {
-        assert.equal(referenceTo("organization/contract/prod", here), "organization/contract/prod");
+        assert.equal(referenceTo("organization/contract/prod", current), "organization/contract/prod");
     });
 });
 

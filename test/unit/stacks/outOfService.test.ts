@@ -48,13 +48,13 @@ describe("a host that is out of service", () => {
     });
 
     it("is named by every pulumi up until it has returned", () => {
-        const meanwhile = clusterInventory(out("w3"), "sha256:00");
+        const whileOut = clusterInventory(out("w3"), "sha256:00");
         assert.match(
             serviceNotices(out("w3"), recorded()).join(),
             /^w3 is out of service.*nothing changes on the host$/,
         );
-        assert.deepEqual(serviceNotices(out("w3"), meanwhile), ["w3 is out of service and is skipped"]);
-        assert.match(serviceNotices(configWith(), meanwhile).join(), /^w3 returns to service; run `quorate upgrade`/);
+        assert.deepEqual(serviceNotices(out("w3"), whileOut), ["w3 is out of service and is skipped"]);
+        assert.match(serviceNotices(configWith(), whileOut).join(), /^w3 returns to service; run `quorate upgrade`/);
         assert.deepEqual(serviceNotices(configWith(), recorded()), []);
     });
 });

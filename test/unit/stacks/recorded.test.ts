@@ -285,7 +285,7 @@ describe("the control plane that holds the cluster's CA and keys", () => {
 });
 
 /** The sample configuration with these hosts reinstalled. */
-const anew =
+const withReinstalled =
     (...names: readonly string[]) =>
     (input: ClusterConfigInput) => {
         for (const host of input.hosts) if (names.includes(host.name)) host.hostKey = OTHER_HOST_KEY;
@@ -293,12 +293,12 @@ const anew =
 
 describe("a reinstalled control plane", () => {
     it("does not hold the identity, another member does", () => {
-        assert.equal(identityHolder(configWith(anew("cp1")), recorded()).name, "cp2");
-        assert.equal(identityHolder(configWith(anew("cp1", "cp2")), recorded()).name, "cp3");
+        assert.equal(identityHolder(configWith(withReinstalled("cp1")), recorded()).name, "cp2");
+        assert.equal(identityHolder(configWith(withReinstalled("cp1", "cp2")), recorded()).name, "cp3");
     });
 
     it("holds it if all have new keys, which means that the keys were rotated", () => {
-        assert.equal(identityHolder(configWith(anew("cp1", "cp2", "cp3")), recorded()).name, "cp1");
+        assert.equal(identityHolder(configWith(withReinstalled("cp1", "cp2", "cp3")), recorded()).name, "cp1");
     });
 });
 
@@ -318,7 +318,7 @@ describe("the hosts that have not joined yet", () => {
 
     it("are the new ones, and those with another key, ignoring its comment", () => {
         const config = configWith((input) => {
-            anew("w1", "cp2")(input);
+            withReinstalled("w1", "cp2")(input);
             input.hosts.push(hostInput("worker", "w4", 34));
             for (const host of input.hosts) host.hostKey += " root@somewhere";
         });

@@ -96,8 +96,8 @@ describe("a machine that is replaced under its name", () => {
 
         it(`stays recorded as the previous machine after an up --target without its steps: ${what}`, () => {
             const seen = renderVerify(cluster()).settings?.["machines"] as string[];
-            const said = seen.map((line) => `verified ${line}`).join("\n");
-            assert.deepEqual(clusterInventory(verifiedConfig(config, said, recorded()), "sha256:00"), recorded());
+            const output = seen.map((line) => `verified ${line}`).join("\n");
+            assert.deepEqual(clusterInventory(verifiedConfig(config, output, recorded()), "sha256:00"), recorded());
         });
     }
 
@@ -108,7 +108,7 @@ describe("a machine that is replaced under its name", () => {
 
     it("is not assumed from the verification of an earlier version, which has only names and keys", () => {
         const { hosts } = cluster();
-        const said = hosts.map(({ name, hostKey }) => `verified ${name} ${hostKey}`).join("\n");
-        assert.deepEqual(verifiedConfig(cluster(), said).hosts, hosts);
+        const output = hosts.map(({ name, hostKey }) => `verified ${name} ${hostKey}`).join("\n");
+        assert.deepEqual(verifiedConfig(cluster(), output).hosts, hosts);
     });
 });

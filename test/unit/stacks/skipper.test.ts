@@ -51,9 +51,9 @@ describe("Skipper", () => {
     });
 
     it("classifies each filter exactly once", () => {
-        const judged = [...HARMLESS_FILTERS, ...DISABLED_FILTERS];
+        const classified = [...HARMLESS_FILTERS, ...DISABLED_FILTERS];
         assert.deepEqual(
-            judged.filter((name, index) => judged.indexOf(name) !== index),
+            classified.filter((name, index) => classified.indexOf(name) !== index),
             [],
         );
     });

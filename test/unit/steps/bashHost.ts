@@ -47,7 +47,7 @@ export class BashHost {
     private readonly copies: string[] = [];
 
     remove(): void {
-        for (const folder of [this.root, ...this.copies]) rmSync(folder, { recursive: true, force: true });
+        for (const directory of [this.root, ...this.copies]) rmSync(directory, { recursive: true, force: true });
     }
 
     /** Saves the host's current state. Returns a function that restores it, and that can be called repeatedly. */

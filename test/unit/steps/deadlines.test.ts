@@ -43,9 +43,9 @@ describe("the shell function wait_for @slow", () => {
     });
 
     it("also refuses at the deadline if the check hangs", () => {
-        for (const look of ["sleep 30", "hangs"]) {
+        for (const check of ["sleep 30", "hangs"]) {
             const started = Date.now();
-            const body = `hangs() { echo asked; sleep 30 | cat; }\nwait_for 1 "the moon" ${look}`;
+            const body = `hangs() { echo asked; sleep 30 | cat; }\nwait_for 1 "the moon" ${check}`;
             assert.match(
                 host().step({ body }).stderr,
                 /timed out waiting for the moon; last seen: .*gave no answer within 1 s/,
@@ -55,15 +55,15 @@ describe("the shell function wait_for @slow", () => {
     });
 
     it("keeps the last observation in the refusal if the deadline cuts off the next check", () => {
-        const look = "slows() { [ ! -e /run/asked ] || sleep 30; touch /run/asked; echo cloudy; false; }";
-        const { stderr } = host().step({ body: `${look}\nwait_for 5 "the moon" slows` });
+        const check = "slows() { [ ! -e /run/asked ] || sleep 30; touch /run/asked; echo cloudy; false; }";
+        const { stderr } = host().step({ body: `${check}\nwait_for 5 "the moon" slows` });
         assert.match(stderr, /last seen: cloudy; slows gave no answer within \d s\n$/);
     });
 
     it("prefers the partial output of an interrupted check to an older observation", () => {
-        const look =
+        const check =
             "slows() { [ ! -e /run/asked ] || { echo clear; sleep 30; }; touch /run/asked; echo cloudy; false; }";
-        const { stderr } = host().step({ body: `${look}\nwait_for 5 "the moon" slows` });
+        const { stderr } = host().step({ body: `${check}\nwait_for 5 "the moon" slows` });
         assert.match(stderr, /last seen: clear; slows gave no answer/);
     });
 

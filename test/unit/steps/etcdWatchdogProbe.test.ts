@@ -6,7 +6,7 @@ import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
 import { promisify } from "node:util";
 import { renderEtcdWatchdog } from "../../../steps/etcd/watchdogScript";
-import { testAuthority, type TestAuthority } from "../../fakes/testCertificates";
+import { testCa, type TestCa } from "../../fakes/testCertificates";
 import { configWith } from "../model/sampleConfig";
 import { bashHost } from "./bashHost";
 
@@ -19,18 +19,18 @@ const hung: RequestListener = () => undefined;
 
 describe("the etcd watchdog's probe", () => {
     const host = bashHost();
-    let authority: TestAuthority;
-    let own: ReturnType<TestAuthority["issue"]>;
+    let ca: TestCa;
+    let own: ReturnType<TestCa["issue"]>;
     let servers: Server[];
     let handshakes: number;
 
     before(() => {
-        authority = testAuthority();
-        own = authority.issue("127.0.0.1", TOMORROW);
+        ca = testCa();
+        own = ca.issue("127.0.0.1", TOMORROW);
     });
     beforeEach(() => {
         [servers, handshakes] = [[], 0];
-        host().write(`${PKI}/etcd/ca.crt`, authority.pem);
+        host().write(`${PKI}/etcd/ca.crt`, ca.pem);
         host().write(`${PKI}/apiserver-etcd-client.crt`, own.cert);
         host().write(`${PKI}/apiserver-etcd-client.key`, own.key);
     });
@@ -38,7 +38,7 @@ describe("the etcd watchdog's probe", () => {
 
     /** Responds to each request with the next listener, and then with the last one. Returns its address. */
     async function member(listeners: RequestListener[], identity = own): Promise<string> {
-        const options = { ...identity, ca: authority.pem, requestCert: true, keepAliveTimeout: 60_000 };
+        const options = { ...identity, ca: ca.pem, requestCert: true, keepAliveTimeout: 60_000 };
         const server = createServer(options, (...exchange) =>
             (listeners.length > 1 ? listeners.shift()! : listeners[0])(...exchange),
         );
@@ -76,8 +76,8 @@ describe("the etcd watchdog's probe", () => {
 
     it("counts an unready, a refusing and an untrusted member as errors", async () => {
         const unready = await member([(_, response) => void response.writeHead(503).end("[-]linearizable_read")]);
-        const foreign = await member([ready], testAuthority().issue("127.0.0.1", TOMORROW));
-        const misnamed = await member([ready], authority.issue("127.0.0.2", TOMORROW));
+        const foreign = await member([ready], testCa().issue("127.0.0.1", TOMORROW));
+        const misnamed = await member([ready], ca.issue("127.0.0.2", TOMORROW));
         const refusing = await member([ready]);
         await once(servers.pop()!.close(), "close");
         assert.deepEqual(await run(20, `show ${unready} ${foreign} ${misnamed} ${refusing}`), [

@@ -50,7 +50,7 @@ function dns(config: ClusterConfig): Replicas {
  * Drains and uncordons every node that is not the only one of its kind, and asserts that all replicas are always
  * scheduled.
  */
-function assertNodesCanGo(config: ClusterConfig, workload: Replicas): SmallScheduler {
+function assertNodesDrainable(config: ClusterConfig, workload: Replicas): SmallScheduler {
     const scheduler = new SmallScheduler(nodesOf(config), workload);
     assert.equal(scheduler.places.length, workload.replicas, "not all replicas run in the new cluster");
     const controlPlanes = config.hosts.filter(({ role }) => role === "control-plane");
@@ -68,7 +68,7 @@ describe("cluster DNS", () => {
             const title = `${workers} workers and ${controlPlanes} control plane${controlPlanes === 1 ? "" : "s"}`;
             it(`is schedulable in a cluster of ${title}, whichever node is drained`, () => {
                 const config = cluster(workers, controlPlanes);
-                assertNodesCanGo(config, dns(config));
+                assertNodesDrainable(config, dns(config));
             });
         }
     }
@@ -100,7 +100,7 @@ describe("cluster DNS", () => {
             for (const host of input.hosts) if (host.role === "worker") host.pool = "gpu";
         });
         assert.deepEqual([cluster(3), cluster(2), reserved].map(isOpen), [false, true, true]);
-        assertNodesCanGo(reserved, dns(reserved));
+        assertNodesDrainable(reserved, dns(reserved));
     });
 
     it("prefers workers", () => {
@@ -114,10 +114,10 @@ describe("workloads on two workers", () => {
         const config = cluster(2);
         const { deployment, budget } = workloadObjects(parseWorkload("shop", workloadArgs()));
         const { template, replicas = 0 } = deployment.spec;
-        assertNodesCanGo(config, { template, replicas, maxUnavailable: budget.spec.maxUnavailable });
+        assertNodesDrainable(config, { template, replicas, maxUnavailable: budget.spec.maxUnavailable });
         const stateful = statefulObjects(parseStatefulWorkload("store", statefulArgs()));
         const pods = stateful.statefulSet.spec;
-        assertNodesCanGo(config, {
+        assertNodesDrainable(config, {
             template: pods.template,
             replicas: pods.replicas,
             maxUnavailable: stateful.budget.spec.maxUnavailable,

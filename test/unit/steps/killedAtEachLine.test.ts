@@ -1,14 +1,17 @@
 import assert from "node:assert/strict";
 import { bashHost } from "./bashHost";
-import { assertSameEndWhenKilled } from "./killedAtEachLine";
+import { assertSameStateAfterKills } from "./killedAtEachLine";
 
 describe("a step killed at each of its lines", () => {
     const host = bashHost();
     const fails = (text: string) =>
-        assert.throws(() => assertSameEndWhenKilled(host(), `set -eu\n${text}`), /killed before/);
+        assert.throws(() => assertSameStateAfterKills(host(), `set -eu\n${text}`), /killed before/);
 
     it("passes if each line can be repeated", () => {
-        assertSameEndWhenKilled(host(), "mkdir -p /var/lib/app\necho data >/var/lib/app/data\ntouch /var/lib/app/done");
+        assertSameStateAfterKills(
+            host(),
+            "mkdir -p /var/lib/app\necho data >/var/lib/app/data\ntouch /var/lib/app/done",
+        );
     });
 
     it("fails if a marker is written before the work that it records", () => {
@@ -30,7 +33,7 @@ describe("a step killed at each of its lines", () => {
     it("starts each attempt from the host's original state", () => {
         host().write("/var/lib/count", "1\n");
         let runs = 0;
-        assertSameEndWhenKilled(host(), "[ $(wc -l </var/lib/count) = 1 ]\n:", { check: () => runs++ });
+        assertSameStateAfterKills(host(), "[ $(wc -l </var/lib/count) = 1 ]\n:", { check: () => runs++ });
         assert.ok(runs > 0);
     });
 });

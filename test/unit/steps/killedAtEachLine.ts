@@ -23,7 +23,7 @@ export const KILL_TIMEOUT_MS = 300_000;
 const KILLS = process.env["QUORATE_KILLS"] === "all" ? Infinity : 6;
 
 /** Files that are not compared: the test's bookkeeping, and counters of a step's runs. */
-const OWN = /^\/(fakes|programs|calls|lines.*|command|tmp$|run\/quorate\.lock$|var\/log\/quorate)/;
+const IGNORED_FILES = /^\/(fakes|programs|calls|lines.*|command|tmp$|run\/quorate\.lock$|var\/log\/quorate)/;
 
 /**
  * Runs a step once undisturbed. Then kills it at its lines, subshells included, reruns it, and asserts the same end
@@ -32,16 +32,16 @@ const OWN = /^\/(fakes|programs|calls|lines.*|command|tmp$|run\/quorate\.lock$|v
  *
  * Of the lines that leave the same host state, only the first is tried.
  */
-export function assertSameEndWhenKilled(
+export function assertSameStateAfterKills(
     host: BashHost,
     script: Partial<HostScript> | string,
     killing: Killing = {},
 ): void {
     const restore = host.save();
-    const whole = run(host, script, killing, LOOK);
-    assert.equal(whole.code, 0, `undisturbed: ${whole.stderr}`);
-    const lines = linesThatMatter(host);
-    const wanted = end(host, killing);
+    const uninterrupted = run(host, script, killing, RECORD_STATE);
+    assert.equal(uninterrupted.code, 0, `undisturbed: ${uninterrupted.stderr}`);
+    const lines = linesThatChangeState(host);
+    const expected = endState(host, killing);
     for (const line of spread(lines, KILLS)) {
         restore();
         const broken = run(host, script, killing, killAt(line));
@@ -51,9 +51,9 @@ export function assertSameEndWhenKilled(
         killing.between?.(host);
         const again = run(host, script, killing);
         assert.equal(again.code, 0, `${where}: ${again.stderr}`);
-        assert.deepEqual(end(host, killing), wanted, where);
+        assert.deepEqual(endState(host, killing), expected, where);
         // Once it has printed its result, it may have cleared its list of changes.
-        if (broken.stdout === "") assertAnswersAll(again, whole, killing, where);
+        if (broken.stdout === "") assertReportsAllChanges(again, uninterrupted, killing, where);
         killing.check?.(host, line);
     }
 }
@@ -68,7 +68,7 @@ function spread<T>(items: readonly T[], count: number): readonly T[] {
 }
 
 /** The lines at which the host's state has changed since the previous line. */
-function linesThatMatter(host: BashHost): readonly number[] {
+function linesThatChangeState(host: BashHost): readonly number[] {
     const lines: number[] = [];
     const count = host.read("/lines").length;
     let before: string | undefined;
@@ -87,10 +87,10 @@ export function reboot(host: BashHost): void {
 }
 
 /** Matches shell lines without side effects: tests and assignments that have no substitution or redirection. */
-const LOOKS_ONLY = String.raw`^((\[|\[\[|local|return|case|shift|read)( |$)|[a-z_]+=[^ ]*$)`;
+const NO_SIDE_EFFECTS = String.raw`^((\[|\[\[|local|return|case|shift|read)( |$)|[a-z_]+=[^ ]*$)`;
 
 /** Records the host's state before a line, unless the previous line cannot have changed it. */
-const LOOK = `
+const RECORD_STATE = `
     [ $((\${#quorate_lines} - quorate_count)) = 1 ] && [[ $quorate_before =~ $quorate_looks_only && $quorate_before != *[\\>\\(]* ]] ||
         find "$quorate_host" -mindepth 1 -regextype posix-extended \\
             -regex "$quorate_host/(fakes|programs|calls|lines.*|var/log/quorate)" -prune \\
@@ -121,26 +121,31 @@ function run(host: BashHost, script: Partial<HostScript> | string, { stdin }: Ki
         `quorate_host=${host.at("")}`,
         'mkdir -p "$quorate_host/tmp"; export TMPDIR=$quorate_host/tmp',
         "sync() { :; }",
-        `quorate_before= quorate_count=0 quorate_looks_only='${LOOKS_ONLY}'`,
+        `quorate_before= quorate_count=0 quorate_looks_only='${NO_SIDE_EFFECTS}'`,
         ...(each === undefined ? [] : [`set -T; trap '${orphan}; ${counted}; ${each}' DEBUG`]),
     ];
     return host.run(`${prelude.join("\n")}\n${step}`, stdin);
 }
 
-function end(host: BashHost, { ignore, normalise = same }: Killing): Record<string, string> {
-    const kept = [...host.tree()].filter(([path]) => !OWN.test(path) && !ignore?.test(path));
+function endState(host: BashHost, { ignore, normalise = same }: Killing): Record<string, string> {
+    const kept = [...host.tree()].filter(([path]) => !IGNORED_FILES.test(path) && !ignore?.test(path));
     return Object.fromEntries(kept.sort().map(([path, content]) => [path, normalise(content)]));
 }
 
 /**
  * A rerun's list of changes may be longer, because it reloads services again. The body's own output must be the same.
  */
-function assertAnswersAll(again: Finished, whole: Finished, { normalise = same }: Killing, where: string): void {
-    const [said, wanted] = [changes(again), changes(whole)];
-    if (wanted === undefined) assert.equal(normalise(again.stdout), normalise(whole.stdout), where);
+function assertReportsAllChanges(
+    again: Finished,
+    uninterrupted: Finished,
+    { normalise = same }: Killing,
+    where: string,
+): void {
+    const [reported, expected] = [changes(again), changes(uninterrupted)];
+    if (expected === undefined) assert.equal(normalise(again.stdout), normalise(uninterrupted.stdout), where);
     else
         assert.deepEqual(
-            wanted.filter((change) => !said?.includes(change)),
+            expected.filter((change) => !reported?.includes(change)),
             [],
             `${where}: changed and not told`,
         );

@@ -35,7 +35,7 @@ const LIMITED = /\b(limited|bounded|timeout) "?[$\w]+"? $|\bwait_for \d+ ("[^"]*
 const HERE_DOCUMENT = /<<'?([A-Z]+)'?$[^]*?^\1$/gm;
 
 /** The calls without a timeout, each with its line. */
-function endless(script: string): readonly string[] {
+function callsWithoutTimeout(script: string): readonly string[] {
     const lines = script.replaceAll("\\\n", " ").replaceAll(HERE_DOCUMENT, "").split("\n");
     return lines.filter((line) => {
         if (/^\s*#/.test(line)) return false;
@@ -55,18 +55,23 @@ function endless(script: string): readonly string[] {
 
 describe("the commands of steps", () => {
     it("are classified as this test expects", () => {
-        assert.deepEqual(endless("timeout 9 nft -f - <<RULES\nip daddr 10.0.0.1\nRULES\nip link"), ["ip link"]);
-        assert.deepEqual(endless("systemd-run --on-active=9 --timer-property=AccuracySec=1s systemctl start x"), []);
-        assert.deepEqual(endless("with_proxy curl x || refuse y").length, 1);
-        assert.deepEqual(endless("with_proxy limited 60 curl x || refuse y"), []);
-        assert.deepEqual(endless("curl --fail x"), ["curl --fail x"]);
-        assert.deepEqual(endless("x=$(kubectl get y) || true").length, 1);
-        assert.deepEqual(endless("    is_changed /a && systemctl daemon-reload").length, 1);
-        assert.deepEqual(endless("limited 60 systemctl start x\n# curl x\nset_up ctr x"), []);
-        assert.deepEqual(endless('wait_for 20 "ctr to answer" ctr version\ncurl --max-time 3 x'), []);
+        assert.deepEqual(callsWithoutTimeout("timeout 9 nft -f - <<RULES\nip daddr 10.0.0.1\nRULES\nip link"), [
+            "ip link",
+        ]);
+        assert.deepEqual(
+            callsWithoutTimeout("systemd-run --on-active=9 --timer-property=AccuracySec=1s systemctl start x"),
+            [],
+        );
+        assert.deepEqual(callsWithoutTimeout("with_proxy curl x || refuse y").length, 1);
+        assert.deepEqual(callsWithoutTimeout("with_proxy limited 60 curl x || refuse y"), []);
+        assert.deepEqual(callsWithoutTimeout("curl --fail x"), ["curl --fail x"]);
+        assert.deepEqual(callsWithoutTimeout("x=$(kubectl get y) || true").length, 1);
+        assert.deepEqual(callsWithoutTimeout("    is_changed /a && systemctl daemon-reload").length, 1);
+        assert.deepEqual(callsWithoutTimeout("limited 60 systemctl start x\n# curl x\nset_up ctr x"), []);
+        assert.deepEqual(callsWithoutTimeout('wait_for 20 "ctr to answer" ctr version\ncurl --max-time 3 x'), []);
     });
 
     for (const { name, text } of stepFiles(".sh")) {
-        it(`have a timeout in ${name}`, () => assert.deepEqual(endless(text), []));
+        it(`have a timeout in ${name}`, () => assert.deepEqual(callsWithoutTimeout(text), []));
     }
 });

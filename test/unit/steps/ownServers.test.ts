@@ -85,8 +85,8 @@ describe("a host whose pods run their own control planes", () => {
     });
 
     it("has its own servers killed if they do not exit, and sooner an API server without etcd", () => {
-        const told = (signal: string) => `grep -q "^kill -${signal}" "${host().at("/calls")}"`;
-        host().fake("pgrep", `${told("KILL")} || echo 11`);
+        const wasSignalled = (signal: string) => `grep -q "^kill -${signal}" "${host().at("/calls")}"`;
+        host().fake("pgrep", `${wasSignalled("KILL")} || echo 11`);
         const waited = () => {
             host().write("/calls", "");
             assert.equal(host().run(stopApiServerScript([])).code, 0);

@@ -138,12 +138,12 @@ cat`;
 });
 
 describe("the output of a remote command", () => {
-    const begun = (text: string) => `Welcome\n\nquorate:answer\n${text}`;
+    const withStartMarker = (text: string) => `Welcome\n\nquorate:answer\n${text}`;
 
     it("is the text between the markers, byte for byte", () => {
         for (const text of ["", "one", "one\n", "\n\none\n\n"]) {
-            assert.equal(answerOf(begun(`${text}\nquorate:end\n`)), text);
-            assert.equal(answerOf(begun(`${text}\nquorate:end`)), text, "as the plugin of Pulumi keeps it");
+            assert.equal(answerOf(withStartMarker(`${text}\nquorate:end\n`)), text);
+            assert.equal(answerOf(withStartMarker(`${text}\nquorate:end`)), text, "as the plugin of Pulumi keeps it");
         }
     });
 
@@ -154,8 +154,8 @@ describe("the output of a remote command", () => {
     });
 
     it("is partial when its end is missing", () => {
-        assert.deepEqual(readAnswer(begun("half")), { kind: "partial", text: "half" });
-        assert.equal(answerOf(begun("half")), undefined);
+        assert.deepEqual(readAnswer(withStartMarker("half")), { kind: "partial", text: "half" });
+        assert.equal(answerOf(withStartMarker("half")), undefined);
     });
 
     it("excludes the login shell's errors", () => {

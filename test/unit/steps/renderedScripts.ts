@@ -115,21 +115,21 @@ export function steps(): readonly HostScript[] {
     const bundle = configWith(
         (input) => (input.artifacts = { source: "bundle", directory: "/it's here", sha256sums: "a".repeat(64) }),
     );
-    const beside = configWith(withExternalEtcd);
-    const e1 = beside.hosts.find(({ name }) => name === "e1");
+    const withExternal = configWith(withExternalEtcd);
+    const e1 = withExternal.hosts.find(({ name }) => name === "e1");
     assert.ok(e1);
     const pound = configWith((input) => (input.endpoint.kind = "pound"));
     return [
-        renderAccept(e1, beside, { founding: "0a" }),
-        renderPrepare(e1, beside),
-        renderEtcdInstall(beside, e1),
+        renderAccept(e1, withExternal, { founding: "0a" }),
+        renderPrepare(e1, withExternal),
+        renderEtcdInstall(withExternal, e1),
         renderEtcdInstall(bundle, e1),
-        renderPki(beside, cp1),
+        renderPki(withExternal, cp1),
         renderEtcdIdentity(),
-        renderEtcdBootstrap(beside, e1),
-        renderEtcdRollingUpdate(beside, e1),
-        renderBootstrap(beside, cp1),
-        renderMember(beside, cp1),
+        renderEtcdBootstrap(withExternal, e1),
+        renderEtcdRollingUpdate(withExternal, e1),
+        renderBootstrap(withExternal, cp1),
+        renderMember(withExternal, cp1),
         ...[lb1, cp1, w1].map((host) => renderAccept(host, config, { founding: "0a" })),
         ...[lb1, cp1, w1].map((host) => renderPrepare(host, config)),
         renderInstall("control-plane", config),

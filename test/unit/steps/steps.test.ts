@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { hostname } from "node:os";
 import { renderHostScript } from "../../../steps/hostScript";
 import { bashHost } from "./bashHost";
-import { KILL_TIMEOUT_MS, assertSameEndWhenKilled, reboot } from "./killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameStateAfterKills, reboot } from "./killedAtEachLine";
 
 const file = (content: string, mode = "0644") => ({ files: [{ path: "/etc/app/app.conf", mode, content }] });
 
@@ -47,8 +47,8 @@ describe("a step", () => {
     });
 
     it("holds the host lock while it runs, and releases it", () => {
-        const asks = "flock -n /run/quorate.lock true && changed free || changed taken";
-        assert.deepEqual(host().changes({ body: asks }), ["taken"]);
+        const checksLock = "flock -n /run/quorate.lock true && changed free || changed taken";
+        assert.deepEqual(host().changes({ body: checksLock }), ["taken"]);
         assert.equal(host().run("flock -n /run/quorate.lock echo free").stdout, "free\n");
     });
 });
@@ -88,32 +88,32 @@ describe("the shell function put_file", () => {
 
 describe("the shell function is_changed", () => {
     const host = bashHost();
-    const asked = (prefix: string) => ({ ...file("a"), body: `if is_changed ${prefix}; then changed yes; fi` });
+    const stepChecking = (prefix: string) => ({ ...file("a"), body: `if is_changed ${prefix}; then changed yes; fi` });
 
     it("reports whether this run changed something below a path", () => {
-        assert.deepEqual(host().changes(asked("/etc/app/")), ["/etc/app/app.conf", "yes"]);
-        assert.deepEqual(host().changes(asked("/etc/app/")), []);
+        assert.deepEqual(host().changes(stepChecking("/etc/app/")), ["/etc/app/app.conf", "yes"]);
+        assert.deepEqual(host().changes(stepChecking("/etc/app/")), []);
     });
 
     it("is false for another path", () => {
-        assert.deepEqual(host().changes(asked("/etc/other/")), ["/etc/app/app.conf"]);
+        assert.deepEqual(host().changes(stepChecking("/etc/other/")), ["/etc/app/app.conf"]);
     });
 });
 
 describe("a step's list of changes", () => {
     const host = bashHost();
-    const asked = { ...file("a"), body: "if is_changed /etc/app/; then changed reloaded; fi" };
+    const stepChecking = { ...file("a"), body: "if is_changed /etc/app/; then changed reloaded; fi" };
 
     it("is acted on and reported by the run that completes an interrupted one", () => {
-        assert.equal(host().step({ ...asked, body: "kill -KILL $$" }).code, null);
-        assert.deepEqual(host().changes(asked), ["/etc/app/app.conf", "reloaded"]);
-        assert.deepEqual(host().changes(asked), []);
+        assert.equal(host().step({ ...stepChecking, body: "kill -KILL $$" }).code, null);
+        assert.deepEqual(host().changes(stepChecking), ["/etc/app/app.conf", "reloaded"]);
+        assert.deepEqual(host().changes(stepChecking), []);
     });
 
     it("outlives a boot of the host", () => {
-        host().step({ ...asked, body: "kill -KILL $$" });
+        host().step({ ...stepChecking, body: "kill -KILL $$" });
         reboot(host());
-        assert.deepEqual(host().changes(asked), ["/etc/app/app.conf", "reloaded"]);
+        assert.deepEqual(host().changes(stepChecking), ["/etc/app/app.conf", "reloaded"]);
     });
 
     it("counts in pipes and subshells, too", () => {
@@ -122,18 +122,18 @@ describe("a step's list of changes", () => {
     });
 
     it("is separate for each step", () => {
-        host().step({ ...asked, body: "exit 1" });
-        assert.deepEqual(host().changes({ ...asked, step: "other" }), []);
+        host().step({ ...stepChecking, body: "exit 1" });
+        assert.deepEqual(host().changes({ ...stepChecking, step: "other" }), []);
     });
 
     it("is cleared after the result, also by steps that print their own", () => {
-        assert.equal(host().step({ ...asked, body: "echo mine >&3", output: "own" }).stdout, "mine\n");
-        assert.deepEqual(host().changes(asked), []);
+        assert.equal(host().step({ ...stepChecking, body: "echo mine >&3", output: "own" }).stdout, "mine\n");
+        assert.deepEqual(host().changes(stepChecking), []);
     });
 
     it("is kept if the result could not be printed", () => {
         host().step({ ...file("a"), body: "exec 3>&-" });
-        assert.deepEqual(host().changes(asked), ["/etc/app/app.conf", "reloaded"]);
+        assert.deepEqual(host().changes(stepChecking), ["/etc/app/app.conf", "reloaded"]);
     });
 
     it("is reported as valid JSON, whatever is in a name", () => {
@@ -154,7 +154,7 @@ describe("a step's list of changes", () => {
             ...{ path: `/etc/app/${name}.conf`, mode: "0640", content: "ours" },
         }));
         const body = "if is_changed /etc/app/; then cat /etc/app/*.conf >/run/loaded; fi";
-        assertSameEndWhenKilled(host(), { files, body });
+        assertSameStateAfterKills(host(), { files, body });
         assert.equal(host().original("/etc/app/app.conf"), "theirs\n");
     }).timeout(KILL_TIMEOUT_MS);
 });
@@ -183,7 +183,7 @@ describe("the ownership marker that a step requires", () => {
         assert.equal(code, 1);
         assert.equal(stdout, "");
         assert.match(stderr, /owner does not name cluster sample and host w1: /);
-        for (const made of ["/etc/app/app.conf", "/var/log/quorate"]) assert.equal(host().exists(made), false, made);
+        for (const path of ["/etc/app/app.conf", "/var/log/quorate"]) assert.equal(host().exists(path), false, path);
     });
 });
 

@@ -95,17 +95,17 @@ const asAdmin = (input: ClusterConfigInput) => (input.ssh = { user: "admin" });
 
 /** Records a program lazily, and only once. */
 function once<T>(make: () => Promise<T>): () => Promise<T> {
-    let made: Promise<T> | undefined;
-    return () => (made ??= make());
+    let cached: Promise<T> | undefined;
+    return () => (cached ??= make());
 }
 /** The recorded resources of the unmodified sample cluster. */
-export const usual = once(() => record());
+export const defaultCluster = once(() => record());
 /** The recorded resources of the sample cluster after all its hosts have joined. */
-export const settledCluster = once(() => record(undefined, { joining: [], recorded: RECORDED }));
+export const joinedCluster = once(() => record(undefined, { joining: [], recorded: RECORDED }));
 /** The sample cluster whose hosts are reached through a bastion. */
-export const behindBastion = once(() => record(bastion));
+export const clusterBehindBastion = once(() => record(bastion));
 /** The sample cluster with a login user who is not root. */
-export const forAdmin = once(() => record(asAdmin));
+export const withSudoUser = once(() => record(asAdmin));
 
 /** All command resources, local and remote. */
 export const commands = (program: RecordedProgram) => [...program.ofType(REMOTE), ...program.ofType(LOCAL)];

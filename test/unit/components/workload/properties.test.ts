@@ -6,7 +6,7 @@ import { ConfigError } from "../../../../model/configError";
 import { type Changeable, workloadArgs } from "./sampleArgs";
 
 /** The generated arguments: small numbers, so that valid and invalid combinations are both common. */
-interface Drawn {
+interface Generated {
     readonly replicas: number | undefined;
     readonly autoscaling: { readonly min: number; readonly max: number } | undefined;
     readonly maxUnavailable: number;
@@ -20,7 +20,7 @@ interface Drawn {
 const small = fc.integer({ min: 0, max: 6 });
 const pace = fc.record({ period: fc.integer({ min: 1, max: 12 }), failures: fc.integer({ min: 1, max: 6 }) });
 const sometimes = <T>(value: fc.Arbitrary<T>) => fc.option(value, { nil: undefined });
-const drawn: fc.Arbitrary<Drawn> = fc.record({
+const drawn: fc.Arbitrary<Generated> = fc.record({
     replicas: sometimes(small),
     autoscaling: sometimes(fc.record({ min: small, max: small })),
     maxUnavailable: small,
@@ -32,7 +32,16 @@ const drawn: fc.Arbitrary<Drawn> = fc.record({
 });
 
 /** Whether the arguments are valid, stated independently of the component. */
-function sound({ replicas, autoscaling, maxUnavailable, preStop, app, grace, readiness, liveness }: Drawn): boolean {
+function isValid({
+    replicas,
+    autoscaling,
+    maxUnavailable,
+    preStop,
+    app,
+    grace,
+    readiness,
+    liveness,
+}: Generated): boolean {
     if (replicas !== undefined && autoscaling !== undefined) return false;
     const fewest = autoscaling === undefined ? (replicas ?? 3) : autoscaling.min;
     const most = autoscaling === undefined ? fewest : autoscaling.max;
@@ -47,8 +56,8 @@ function sound({ replicas, autoscaling, maxUnavailable, preStop, app, grace, rea
     );
 }
 
-function argsOf({ replicas, autoscaling, maxUnavailable, preStop, app, grace, readiness, liveness }: Drawn) {
-    const every = ({ period, failures }: Drawn["readiness"]) => ({ period: `${period}s`, failures });
+function argsOf({ replicas, autoscaling, maxUnavailable, preStop, app, grace, readiness, liveness }: Generated) {
+    const every = ({ period, failures }: Generated["readiness"]) => ({ period: `${period}s`, failures });
     return {
         ...workloadArgs(),
         ...(replicas !== undefined && { replicas }),
@@ -74,7 +83,7 @@ function render(args: PlainWorkloadArgs): Changeable {
 describe("for any arguments, a workload", () => {
     it("is accepted if and only if they are valid", () => {
         fc.assert(
-            fc.property(drawn, (given) => assert.equal(render(argsOf(given)) !== undefined, sound(given))),
+            fc.property(drawn, (given) => assert.equal(render(argsOf(given)) !== undefined, isValid(given))),
             { numRuns: 1000 },
         );
     });
@@ -83,7 +92,7 @@ describe("for any arguments, a workload", () => {
 describe("for any accepted arguments, a workload", () => {
     const holds = (invariant: (objects: Changeable) => void) =>
         fc.assert(
-            fc.property(drawn.filter(sound), (given) => invariant(render(argsOf(given)))),
+            fc.property(drawn.filter(isValid), (given) => invariant(render(argsOf(given)))),
             { numRuns: 200 },
         );
     const podOf = (objects: Changeable) => objects.deployment.spec.template.spec;

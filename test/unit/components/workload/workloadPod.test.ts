@@ -41,15 +41,15 @@ describe("a workload's probes", () => {
     });
 
     it("use the liveness check at startup", () => {
-        const asked = container((args) => {
+        const withVariables = container((args) => {
             args.ports.push({ name: "admin", containerPort: 8081 });
             args.probes.liveness = { path: "/alive", port: "admin" };
             args.probes.startup = { limit: "5m", period: "7s" };
         });
-        assert.deepEqual(asked.livenessProbe.httpGet, { path: "/alive", port: "admin" });
-        assert.deepEqual(asked.startupProbe.httpGet, { path: "/alive", port: "admin" });
-        assert.equal(asked.startupProbe.failureThreshold, 43);
-        assert.deepEqual(asked.readinessProbe.httpGet, { path: "/ready", port: "http" });
+        assert.deepEqual(withVariables.livenessProbe.httpGet, { path: "/alive", port: "admin" });
+        assert.deepEqual(withVariables.startupProbe.httpGet, { path: "/alive", port: "admin" });
+        assert.equal(withVariables.startupProbe.failureThreshold, 43);
+        assert.deepEqual(withVariables.readinessProbe.httpGet, { path: "/ready", port: "http" });
     });
 });
 

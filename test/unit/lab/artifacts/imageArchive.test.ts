@@ -50,11 +50,11 @@ describe("lab artifacts: image archives", () => {
     it("are reproducible: the same contents give the same bytes", async () => {
         const sums: string[] = [];
         for (const round of ["one", "two"]) {
-            const folder = lab.path(round);
-            mkdirSync(folder);
-            for (const file of round === "one" ? ["a", "b"] : ["b", "a"]) writeFileSync(`${folder}/${file}`, file);
-            utimesSync(`${folder}/a`, 1_000, round === "one" ? 1_000 : 2_000);
-            await tar(folder, lab.path(`${round}.layer.tar`), ["a", "b"]);
+            const directory = lab.path(round);
+            mkdirSync(directory);
+            for (const file of round === "one" ? ["a", "b"] : ["b", "a"]) writeFileSync(`${directory}/${file}`, file);
+            utimesSync(`${directory}/a`, 1_000, round === "one" ? 1_000 : 2_000);
+            await tar(directory, lab.path(`${round}.layer.tar`), ["a", "b"]);
             await writeImageArchive(recipe, [lab.path(`${round}.layer.tar`)], lab.path(`${round}.tar`));
             sums.push(await sha256OfFile(lab.path(`${round}.tar`)));
         }

@@ -26,8 +26,8 @@ describe("lab hosts: container arguments", () => {
 
     it("use real directories for what cannot be on an overlay", () => {
         const words = nspawnArguments(w1, hostFolders("w1"), settings);
-        for (const [name, folder] of Object.entries(hostFolders("w1").data)) {
-            assert.ok(words.includes(`--bind=${folder}:/var/lib/${name}`));
+        for (const [name, directory] of Object.entries(hostFolders("w1").data)) {
+            assert.ok(words.includes(`--bind=${directory}:/var/lib/${name}`));
         }
     });
 
@@ -50,9 +50,9 @@ describe("lab hosts: supervisor", () => {
 
     /** Runs the real script with a fake container program that exits with the given statuses, one per boot. */
     async function supervise(version: 1 | 2, statuses: readonly number[]): Promise<string[]> {
-        const folders = hostFolders("w1");
-        for (const folder of [folders.directory, lab.path("bin"), lab.path("group")])
-            mkdirSync(folder, { recursive: true });
+        const directories = hostFolders("w1");
+        for (const directory of [directories.directory, lab.path("bin"), lab.path("group")])
+            mkdirSync(directory, { recursive: true });
         writeFileSync(lab.path("statuses"), statuses.join("\n") + "\n");
         const boot = `#!/bin/sh
 echo "boot groups=$(ls -d ${lab.path("group")}/*/dead 2>/dev/null) legacy=$SYSTEMD_NSPAWN_UNIFIED_HIERARCHY" >> ${lab.path("boots")}
@@ -62,8 +62,8 @@ status=$(head -1 ${lab.path("statuses")}); sed -i 1d ${lab.path("statuses")}; ex
         writeFileSync(lab.path("bin", "systemd-nspawn"), boot);
         chmodSync(lab.path("bin", "systemd-nspawn"), 0o755);
         const settings = { cgroupVersion: version, cgroups: [lab.path("group")] };
-        writeFileSync(folders.supervisor, renderSupervisor(w1, folders, settings));
-        await run("/bin/sh", [folders.supervisor], { env: { PATH: `${lab.path("bin")}:${process.env["PATH"]}` } });
+        writeFileSync(directories.supervisor, renderSupervisor(w1, directories, settings));
+        await run("/bin/sh", [directories.supervisor], { env: { PATH: `${lab.path("bin")}:${process.env["PATH"]}` } });
         return readFileSync(lab.path("boots"), "utf8").trim().split("\n");
     }
 

@@ -9,10 +9,10 @@ import { HOST_ACTIONS, ROLLING_ACTIONS } from "../../../../maintenance/actions/a
 const ROOT = path.resolve(__dirname, "../../../..");
 const load = createRequire(__filename);
 
-function sourcesIn(folder: string): string[] {
-    return readdirSync(path.join(ROOT, folder), { encoding: "utf8", recursive: true })
+function sourcesIn(directory: string): string[] {
+    return readdirSync(path.join(ROOT, directory), { encoding: "utf8", recursive: true })
         .filter((file) => file.endsWith(".ts"))
-        .map((file) => path.posix.join(folder, file));
+        .map((file) => path.posix.join(directory, file));
 }
 
 describe("an action", () => {
@@ -54,7 +54,7 @@ describe("an action", () => {
         ["takes the lock", /\b(HostLock\.acquire|lockForPulumiStep : takeLock)\b/, "engine/lock/clusterLock.ts"],
     ] as const)
         it(`does not duplicate the engine, where a single place ${what}`, () => {
-            const sources = ["actions", "engine"].flatMap((folder) => sourcesIn(`maintenance/${folder}`));
+            const sources = ["actions", "engine"].flatMap((directory) => sourcesIn(`maintenance/${directory}`));
             const users = sources.filter((source) => pattern.test(readFileSync(path.join(ROOT, source), "utf8")));
             assert.deepEqual(users, [`maintenance/${file}`]);
         });

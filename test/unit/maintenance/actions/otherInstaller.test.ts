@@ -18,21 +18,21 @@ import { assertNothingBroken, assertNothingLeft } from "../engine/simulation/inv
 import { random } from "../engine/simulation/random";
 import { simPorts } from "../engine/simulation/simPorts";
 import { stage } from "../engine/simulation/simReleases";
-import { quietWorld } from "../engine/simulation/world";
+import { idleWorld } from "../engine/simulation/world";
 import { REBOOT_W1 } from "./reboot/sampleRebootOptions";
 
 const KURED = { kind: "kured", namespace: "kube-system", name: "kured" } as const;
 
 describe("another installer's cluster", () => {
-    let folder: string;
-    beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "state-"))));
-    afterEach(() => rmSync(folder, { recursive: true }));
+    let directory: string;
+    beforeEach(() => (directory = mkdtempSync(join(tmpdir(), "state-"))));
+    afterEach(() => rmSync(directory, { recursive: true }));
 
     function setUp(inventory = kubeadmInventory()) {
-        const world = quietWorld(inventory);
+        const world = idleWorld(inventory);
         const { hosts } = stage(world, OLD_RELEASE, OLD_RELEASE);
         const ports = simPorts(world, random(1), () => undefined);
-        const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: folder } });
+        const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: directory } });
         const cluster = simCluster(world, ports);
         const choices = { host: [], packages: "all", reboot: "required", snapshot: true } as const;
         const reboot = () => rebootCluster(cluster, REBOOT_W1, io);

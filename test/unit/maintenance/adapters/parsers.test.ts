@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { parseCertificates } from "../../../../maintenance/adapters/host/certificateFiles";
 import { parseAddresses } from "../../../../maintenance/adapters/host/addressOutput";
 import { nodeFacts } from "../../../../maintenance/adapters/kubernetes/node";
-import { testAuthority } from "../../../fakes/testCertificates";
+import { testCa } from "../../../fakes/testCertificates";
 import { tail } from "../../../../maintenance/adapters/ssh/remote";
 import { shellQuote } from "../../../../steps/shellQuote";
 
@@ -18,9 +18,9 @@ describe("the output of ip -j addr", () => {
 });
 
 describe("certificates on a host", () => {
-    const authority = testAuthority();
-    const late = authority.issue("127.0.0.1", new Date("2036-11-18T01:20:02Z")).cert;
-    const soon = authority.issue("127.0.0.1", new Date("2027-11-21T01:20:02Z")).cert;
+    const ca = testCa();
+    const late = ca.issue("127.0.0.1", new Date("2036-11-18T01:20:02Z")).cert;
+    const soon = ca.issue("127.0.0.1", new Date("2027-11-21T01:20:02Z")).cert;
 
     it("have their expiry, both in files and inside kubeconfigs", () => {
         const text = `file /etc/kubernetes/pki/ca.crt\n${late}file /etc/kubernetes/admin.conf\n${Buffer.from(soon).toString("base64")}\n`;

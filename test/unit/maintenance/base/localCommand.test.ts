@@ -3,8 +3,8 @@ import { InterruptedError } from "../../../../maintenance/base/interruptedError"
 import { runLocally } from "../../../../maintenance/base/localCommand";
 
 describe("an operator's hook command", () => {
-    const said: string[] = [];
-    const runIt = runLocally((line) => said.push(line));
+    const output: string[] = [];
+    const runIt = runLocally((line) => output.push(line));
 
     it("gets its context in the environment", async () => {
         await runIt('test "$HOST" = w1', { HOST: "w1" });
@@ -32,8 +32,8 @@ describe("an operator's hook command", () => {
 
     it("has its output shown, and is not awaited for a background process that keeps the output open", async () => {
         await runIt("echo one; echo two >&2; sleep 600 & echo $!", {});
-        while (said.length < 3) await new Promise(setImmediate);
-        process.kill(Number(said.find((line) => /^\d+$/.test(line))));
-        assert.deepEqual(said.filter((line) => !/^\d+$/.test(line)).sort(), ["one", "two"]);
+        while (output.length < 3) await new Promise(setImmediate);
+        process.kill(Number(output.find((line) => /^\d+$/.test(line))));
+        assert.deepEqual(output.filter((line) => !/^\d+$/.test(line)).sort(), ["one", "two"]);
     });
 });

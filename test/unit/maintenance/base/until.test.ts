@@ -39,10 +39,10 @@ describe("waiting", () => {
     it("polls again if its process was stopped past the deadline, and fails soon if that does not help", async () => {
         const stopped = (looksUntilDone: number) => {
             const clock = fakeClock();
-            let [looks, after] = [0, 0];
+            let [polls, after] = [0, 0];
             const observe = async () => {
-                if (++looks === 2) await clock.pause(120_000);
-                if (looks > 2) after++;
+                if (++polls === 2) await clock.pause(120_000);
+                if (polls > 2) after++;
                 return after;
             };
             const deadline = Duration.seconds(5);
@@ -59,9 +59,9 @@ describe("waiting", () => {
     it("keeps its timeout if the wall clock is corrected, or the machine is suspended", async () => {
         for (const hours of [8, -8]) {
             const clock = fakeClock();
-            const begun = clock.monotonic();
+            const startedAt = clock.monotonic();
             const observe = () => {
-                if (clock.monotonic() - begun === 2000) clock.correct(hours * 3_600_000);
+                if (clock.monotonic() - startedAt === 2000) clock.correct(hours * 3_600_000);
                 return Promise.resolve("nothing");
             };
             const deadline = Duration.seconds(5);
@@ -74,7 +74,7 @@ describe("waiting", () => {
                 describe: (seen: string) => seen,
             };
             await assert.rejects(until(wait), DeadlineError);
-            assert.equal(clock.monotonic() - begun, 5000);
+            assert.equal(clock.monotonic() - startedAt, 5000);
         }
     });
 });

@@ -38,8 +38,8 @@ describe("quorate bundle", () => {
     const writeStack = (cluster) =>
         writeFileSync(at("Pulumi.prod.yaml"), stringify({ config: { "quorate:cluster": cluster } }));
     const bundle = async (...words) => {
-        const said = { stdout: "", stderr: "" };
-        const output = (name) => ({ write: (text) => (said[name] += text) });
+        const printed = { stdout: "", stderr: "" };
+        const output = (name) => ({ write: (text) => (printed[name] += text) });
         const io = {
             environment: {},
             stdout: output("stdout"),
@@ -48,7 +48,7 @@ describe("quorate bundle", () => {
             exit() {},
         };
         const stack = words[0] === "verify" ? [] : ["--stack", "prod", "--cwd", directory, "--arch", "arm64"];
-        return { status: await run(["bundle", ...words, ...stack], io), ...said };
+        return { status: await run(["bundle", ...words, ...stack], io), ...printed };
     };
 
     before((done) => void server.listen(0, "127.0.0.1", done));

@@ -14,7 +14,7 @@ export interface Case {
     readonly change: Change;
     readonly severity: "problem" | "warning";
     /** Must match the text of exactly one finding of that check. */
-    readonly says: RegExp;
+    readonly expected: RegExp;
 }
 
 export const days = (count: number) => new Date(NOW.getTime() + count * 24 * 3600 * 1000);

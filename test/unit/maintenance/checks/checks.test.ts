@@ -18,14 +18,14 @@ describe("the checks", () => {
         assert.deepEqual(statusFindings(observation()), []);
     });
 
-    for (const { check, when, change, severity, says } of CASES) {
+    for (const { check, when, change, severity, expected } of CASES) {
         it(`${check} finds that ${when}`, () => {
             const findings = statusFindings(observation(change)).filter((finding) => finding.check === check);
             assert.deepEqual(
                 findings.map((finding) => finding.severity),
                 [severity],
             );
-            assert.match(findings.map(findingText).join(), says);
+            assert.match(findings.map(findingText).join(), expected);
         });
     }
 
@@ -51,7 +51,7 @@ describe("etcd health", () => {
         statusFindings(observation(change))
             .filter(({ check }) => check === "etcd-health")
             .map(findingText);
-    const sick = (...hosts: string[]) =>
+    const unhealthy = (...hosts: string[]) =>
         etcd(({ health }) => ({
             health: {
                 ...health,
@@ -62,13 +62,13 @@ describe("etcd health", () => {
         }));
 
     it("names the member, and how many quorum needs", () => {
-        const [member, quorum] = healthOf(sick("cp3"));
+        const [member, quorum] = healthOf(unhealthy("cp3"));
         assert.match(member ?? "", /^cp3: its etcd member fails a linearizable read \(deadline\)/);
         assert.match(quorum ?? "", /2 of 3 voters are healthy and quorum needs 2; expected 3/);
     });
 
     it("reports when quorum is lost", () => {
-        const findings = healthOf(sick("cp2", "cp3"));
+        const findings = healthOf(unhealthy("cp2", "cp3"));
         assert.match(findings.at(-1) ?? "", /1 of 3 voters are healthy and quorum needs 2/);
     });
 

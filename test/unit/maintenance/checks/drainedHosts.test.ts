@@ -15,8 +15,8 @@ const OFF = { answered: false, why: "no route to host" };
 
 describe("the status of a cluster with a drained host", () => {
     async function report(drained: string, ...off: string[]) {
-        const whole = sampleInventory();
-        const facts = healthyFacts(whole);
+        const fullInventory = sampleInventory();
+        const facts = healthyFacts(fullInventory);
         for (const answers of [
             ...Object.values(facts),
             ...Object.values(facts.etcd),
@@ -28,11 +28,13 @@ describe("the status of a cluster with a drained host", () => {
         for (const [name, { value }] of Object.entries(facts.balancers))
             if (value)
                 facts.balancers[name] = querySucceeded(down(value, { operational: "down", administrative: "maint" }));
-        const ports = Object.assign(observationPorts(whole, facts), {
+        const ports = Object.assign(observationPorts(fullInventory, facts), {
             drains: { read: async () => ({ [drained]: DRAIN }) },
         });
         const options = { timeout: Duration.seconds(5), clock: { now: () => facts.observedAt } };
-        return statusReport(await gatherInService(whole, (inventory) => gatherFacts(inventory, ports, options)));
+        return statusReport(
+            await gatherInService(fullInventory, (inventory) => gatherFacts(inventory, ports, options)),
+        );
     }
 
     for (const host of ["w3", "cp3", "lb2"])

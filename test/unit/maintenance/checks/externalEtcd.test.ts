@@ -35,16 +35,16 @@ describe("the checks of a cluster with external etcd", () => {
         const [found, ...others] = findings(() => ({ controlPlaneServices }));
         assert.match(found ?? "", /^e2: its etcd member is ejected by the watchdog on cp1 and cp2;/);
         assert.deepEqual(others, []);
-        const sick = etcd(({ health }) => ({
+        const unhealthy = etcd(({ health }) => ({
             health: { ...health, e2: querySucceeded({ healthy: false, reason: "deadline" }) },
         }));
-        const folded = findings((facts) => ({ ...sick(facts), controlPlaneServices }));
+        const folded = findings((facts) => ({ ...unhealthy(facts), controlPlaneServices }));
         assert.match(folded.join("\n"), /^e2: its etcd member is ejected.*fix the cause first/m);
     });
 
     it("explain where a member's log is, and how members are started", () => {
-        const sick = querySucceeded({ healthy: false, reason: "deadline" });
-        const one = findings(etcd(({ health }) => ({ health: { ...health, e1: sick } })));
+        const unhealthy = querySucceeded({ healthy: false, reason: "deadline" });
+        const one = findings(etcd(({ health }) => ({ health: { ...health, e1: unhealthy } })));
         assert.match(one.join(), /e1: its etcd member fails.*read `journalctl -u quorate-etcd` on the host/);
         const noList = etcd(() => ({ members: { e1: queryFailed("no SSH") } }));
         const none = findings((facts) => ({ ...noList(facts), apiServers: { ...facts.apiServers, direct: {} } }));

@@ -1,16 +1,16 @@
 import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
 import type { ClusterFacts } from "../../../../maintenance/facts/clusterFacts";
-import { QUIET_SERVICES, sampleLook } from "../../../fakes/sampleFacts";
+import { QUIET_SERVICES, sampleSnapshotCheck } from "../../../fakes/sampleFacts";
 import { CLEAN_PACKAGES } from "../../../fakes/sampleReleases";
 import { days, kubeconfig, readiness, api, type Case } from "./changes";
 
 /** Sets the snapshot check of one control plane, or of all. */
-const looks =
-    (change: Parameters<typeof sampleLook>[0], hosts = ["cp1", "cp2", "cp3"]) =>
+const snapshotChecks =
+    (change: Parameters<typeof sampleSnapshotCheck>[0], hosts = ["cp1", "cp2", "cp3"]) =>
     ({ snapshots }: ClusterFacts) => ({
         snapshots: {
             ...snapshots,
-            ...Object.fromEntries(hosts.map((host) => [host, querySucceeded(sampleLook(change))])),
+            ...Object.fromEntries(hosts.map((host) => [host, querySucceeded(sampleSnapshotCheck(change))])),
         },
     });
 
@@ -19,44 +19,46 @@ export const hostCases: readonly Case[] = [
     {
         check: "snapshots",
         when: "the last one failed",
-        change: looks({ failure: "offsite did not take the snapshot: status code: 403" }, ["cp2"]),
+        change: snapshotChecks({ failure: "offsite did not take the snapshot: status code: 403" }, ["cp2"]),
         severity: "problem",
-        says: /^cp2: its last snapshot failed: offsite did not take the snapshot: status code: 403; /,
+        expected: /^cp2: its last snapshot failed: offsite did not take the snapshot: status code: 403; /,
     },
     {
         check: "snapshots",
         when: "a store's newest one is late",
-        change: looks({ newest: { offsite: days(-0.2) } }),
+        change: snapshotChecks({ newest: { offsite: days(-0.2) } }),
         severity: "problem",
-        says: /^offsite: its newest snapshot is 5 h old; expected a snapshot from the last 2 h; run `quorate snapshot create`/,
+        expected:
+            /^offsite: its newest snapshot is 5 h old; expected a snapshot from the last 2 h; run `quorate snapshot create`/,
     },
     {
         check: "snapshots",
         when: "a store has none",
-        change: looks({ newest: { offsite: null } }),
+        change: snapshotChecks({ newest: { offsite: null } }),
         severity: "problem",
-        says: /^offsite: it has no snapshot; /,
+        expected: /^offsite: it has no snapshot; /,
     },
     {
         check: "snapshots",
         when: "a control plane looks no more",
-        change: looks({ lookedAt: days(-0.1) }, ["cp3"]),
+        change: snapshotChecks({ lookedAt: days(-0.1) }, ["cp3"]),
         severity: "problem",
-        says: /^cp3: its snapshot timer last ran 2 h ago; expected a check every 5 minutes .*systemctl status quorate-snapshot\.timer/,
+        expected:
+            /^cp3: its snapshot timer last ran 2 h ago; expected a check every 5 minutes .*systemctl status quorate-snapshot\.timer/,
     },
     {
         check: "snapshots",
         when: "a control plane has never looked",
         change: ({ snapshots }) => ({ snapshots: { ...snapshots, cp3: querySucceeded(undefined) } }),
         severity: "problem",
-        says: /^cp3: its snapshot timer has not run yet; /,
+        expected: /^cp3: its snapshot timer has not run yet; /,
     },
     {
         check: "snapshots",
         when: "a control plane does not tell",
         change: ({ snapshots }) => ({ snapshots: { ...snapshots, cp1: queryFailed("exit status 1") } }),
         severity: "warning",
-        says: /^cp1: its snapshot status cannot be read \(exit status 1\)/,
+        expected: /^cp1: its snapshot status cannot be read \(exit status 1\)/,
     },
     {
         check: "hosts-reachable",
@@ -65,7 +67,7 @@ export const hostCases: readonly Case[] = [
             units: { ...units, w2: queryFailed("w2: cannot connect to SSH at 10.89.0.32:22: timed out") },
         }),
         severity: "problem",
-        says: /^w2: cannot connect to SSH at 10\.89\.0\.32:22: timed out; expected SSH as root/,
+        expected: /^w2: cannot connect to SSH at 10\.89\.0\.32:22: timed out; expected SSH as root/,
     },
     {
         check: "host-services",
@@ -74,7 +76,7 @@ export const hostCases: readonly Case[] = [
             units: { ...units, cp2: querySucceeded({ containerd: "active", kubelet: "inactive" }) },
         }),
         severity: "problem",
-        says: /^cp2: kubelet is inactive; expected kubelet active; read `journalctl -u kubelet`/,
+        expected: /^cp2: kubelet is inactive; expected kubelet active; read `journalctl -u kubelet`/,
     },
     {
         check: "manifest-copies",
@@ -85,7 +87,7 @@ export const hostCases: readonly Case[] = [
             },
         }),
         severity: "warning",
-        says: /^cp2: \/etc\/kubernetes\/manifests\/etcd\.bak defines a static pod.*move the file out of/,
+        expected: /^cp2: \/etc\/kubernetes\/manifests\/etcd\.bak defines a static pod.*move the file out of/,
     },
     {
         check: "etcd-watchdog",
@@ -97,21 +99,21 @@ export const hostCases: readonly Case[] = [
             },
         }),
         severity: "warning",
-        says: /^cp2: quorate-etcd-watchdog is inactive.*`systemctl start quorate-etcd-watchdog`/,
+        expected: /^cp2: quorate-etcd-watchdog is inactive.*`systemctl start quorate-etcd-watchdog`/,
     },
     {
         check: "kubelet-settings",
         when: "some are staged",
         change: () => ({ stagedKubeletFields: { w1: querySucceeded(["maxPods", "systemReserved"]) } }),
         severity: "warning",
-        says: /^w1: kubelet settings are staged: maxPods and systemReserved; .*`quorate upgrade`/,
+        expected: /^w1: kubelet settings are staged: maxPods and systemReserved; .*`quorate upgrade`/,
     },
     {
         check: "deleted-libraries",
         when: "services still map one",
         change: () => ({ packages: { lb1: querySucceeded({ ...CLEAN_PACKAGES, staleServices: ["haproxy", "ssh"] }) } }),
         severity: "warning",
-        says: /^lb1: a deleted library is still mapped by haproxy and ssh; .*`quorate reboot --only-required`/,
+        expected: /^lb1: a deleted library is still mapped by haproxy and ssh; .*`quorate reboot --only-required`/,
     },
     {
         check: "automatic-reboots",
@@ -121,14 +123,14 @@ export const hostCases: readonly Case[] = [
             return { packages: { cp2: querySucceeded({ ...CLEAN_PACKAGES, automaticReboots }) } };
         },
         severity: "warning",
-        says: /^cp2: a reboot is scheduled for 2027-01-05 02:00 UTC; .*`shutdown -c`/,
+        expected: /^cp2: a reboot is scheduled for 2027-01-05 02:00 UTC; .*`shutdown -c`/,
     },
     {
         check: "package-installation",
         when: "one is unfinished",
         change: () => ({ packages: { w1: querySucceeded({ ...CLEAN_PACKAGES, unconfigured: ["editor"] }) } }),
         severity: "warning",
-        says: /^w1: the installation of editor is unfinished; .*dpkg --configure -a/,
+        expected: /^w1: the installation of editor is unfinished; .*dpkg --configure -a/,
     },
     {
         check: "package-installation",
@@ -137,7 +139,7 @@ export const hostCases: readonly Case[] = [
             packages: { w1: querySucceeded({ ...CLEAN_PACKAGES, bootFaults: ["kernel 6 has no initramfs"] }) },
         }),
         severity: "warning",
-        says: /^w1: its next boot may fail: kernel 6 has no initramfs; /,
+        expected: /^w1: its next boot may fail: kernel 6 has no initramfs; /,
     },
     {
         check: "certificates",
@@ -149,7 +151,7 @@ export const hostCases: readonly Case[] = [
             },
         }),
         severity: "warning",
-        says: /^cp1: \/etc\/kubernetes\/admin\.conf expires in 29 days, on 2026-12-21; expected at least 30 days/,
+        expected: /^cp1: \/etc\/kubernetes\/admin\.conf expires in 29 days, on 2026-12-21; expected at least 30 days/,
     },
     {
         check: "certificates",
@@ -163,7 +165,7 @@ export const hostCases: readonly Case[] = [
             },
         }),
         severity: "problem",
-        says: /^w1: .*kubelet-client-current\.pem expired on 2026-11-20; .*certificates: expired on w1/,
+        expected: /^w1: .*kubelet-client-current\.pem expired on 2026-11-20; .*certificates: expired on w1/,
     },
     {
         check: "certificates",
@@ -172,7 +174,7 @@ export const hostCases: readonly Case[] = [
             direct: { ...direct, cp2: querySucceeded({ ...readiness, certificateNotAfter: days(7.1) }) },
         })),
         severity: "warning",
-        says: /^cp2: https:\/\/10\.89\.0\.22:6443 expires in 7 days/,
+        expected: /^cp2: https:\/\/10\.89\.0\.22:6443 expires in 7 days/,
     },
     {
         check: "certificates",
@@ -184,27 +186,28 @@ export const hostCases: readonly Case[] = [
             },
         }),
         severity: "problem",
-        says: /^cp1: \/etc\/kubernetes\/pki\/apiserver\.crt expires in 6 days, .*run `quorate certs renew --within 30d`/,
+        expected:
+            /^cp1: \/etc\/kubernetes\/pki\/apiserver\.crt expires in 6 days, .*run `quorate certs renew --within 30d`/,
     },
     {
         check: "certificates",
         when: "the one of the operator's kubeconfig ends soon, which is no trouble of the cluster",
         change: kubeconfig(2.5),
         severity: "warning",
-        says: /^\(kubeconfig\): client certificate expires in 2 days, on 2026-11-24; .*`pulumi up`/,
+        expected: /^\(kubeconfig\): client certificate expires in 2 days, on 2026-11-24; .*`pulumi up`/,
     },
     {
         check: "certificates",
         when: "the one of the operator's kubeconfig has ended",
         change: kubeconfig(-1),
         severity: "problem",
-        says: /^\(kubeconfig\): client certificate expired on 2026-11-20; /,
+        expected: /^\(kubeconfig\): client certificate expired on 2026-11-20; /,
     },
     {
         check: "certificates",
         when: "they cannot be read",
         change: ({ certificates }) => ({ certificates: { ...certificates, cp1: queryFailed("openssl: not found") } }),
         severity: "warning",
-        says: /^cp1: its certificates could not be read \(openssl: not found\)/,
+        expected: /^cp1: its certificates could not be read \(openssl: not found\)/,
     },
 ];

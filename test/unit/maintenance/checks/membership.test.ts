@@ -24,8 +24,8 @@ const DEAD = { unhealthy: "no route to host" };
 describe("the removal of an etcd member", () => {
     it("is allowed if all others are healthy, whatever the member's own state", () => {
         assert.deepEqual(against(etcd(3), "cp3"), []);
-        const sick = { ...etcd(3, { cp3: DEAD }), alarms: [{ host: "cp3", alarm: "CORRUPT" }] };
-        assert.deepEqual(against(sick, "cp3"), []);
+        const unhealthy = { ...etcd(3, { cp3: DEAD }), alarms: [{ host: "cp3", alarm: "CORRUPT" }] };
+        assert.deepEqual(against(unhealthy, "cp3"), []);
         assert.deepEqual(against(etcd(3, { cp3: { started: false, learner: true } }), "cp3"), []);
     });
 
@@ -63,8 +63,8 @@ describe("the removal of an etcd member", () => {
         ["nobody leads", { ...etcd(3), leader: undefined }, /no leader/],
         ["etcd does not answer", "no quorum", /^etcd: no member returns the member list \(no quorum\)/],
     ];
-    for (const [reason, view, says] of refusals)
-        it(`is refused while ${reason}`, () => assert.match(against(view, "cp3").join("; "), says));
+    for (const [reason, view, expected] of refusals)
+        it(`is refused while ${reason}`, () => assert.match(against(view, "cp3").join("; "), expected));
 
     it("is refused for the last member", () =>
         assert.match(

@@ -320,7 +320,7 @@ describe("status with a cluster lock", () => {
         assert.deepEqual([report.healthy, report.findings.length], [true, 1]);
     });
 
-    for (const [when, change, says] of [
+    for (const [when, change, expected] of [
         ["a live run", {}, /held by ann@bastion pid 4711 .* since 2026-11-21T11:55.*wait for/],
         ["a run that has only just failed", {}, /wait for.*has stopped, run `quorate resume` or `quorate abort`/],
         ["an interrupted run", { renewedAt: days(-1) }, /not renewed.*`quorate resume`.*`quorate unlock --run 2026/],
@@ -338,7 +338,7 @@ describe("status with a cluster lock", () => {
                 Object.keys(report.findings[0]).join(),
                 "check,severity,subject,found,expected,next,causedBy,message",
             );
-            assert.match(text, says);
+            assert.match(text, expected);
         });
     }
 

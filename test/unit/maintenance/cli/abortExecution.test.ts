@@ -9,7 +9,7 @@ import type { RunPlan } from "../../../../maintenance/engine/plan";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { simExecution } from "./simExecution";
 import { assertNothingLeft } from "../engine/simulation/invariants";
-import { quietWorld, type World } from "../engine/simulation/world";
+import { idleWorld, type World } from "../engine/simulation/world";
 
 const PLAN: RunPlan = {
     steps: [
@@ -24,21 +24,21 @@ const tainted = (world: World) =>
     [...world.hosts.values()].filter(({ avoided }) => avoided).map(({ host }) => host.name);
 
 describe("quorate abort", () => {
-    let folder: string;
+    let directory: string;
     let world: World;
-    const open = async () => (await simExecution(world, folder, PLAN)).execution;
+    const open = async () => (await simExecution(world, directory, PLAN)).execution;
     /** w1 does not come back from its reboot. */
     beforeEach(async () => {
-        folder = mkdtempSync(join(tmpdir(), "run-"));
-        world = quietWorld(sampleInventory());
+        directory = mkdtempSync(join(tmpdir(), "run-"));
+        world = idleWorld(sampleInventory());
         world.hosts.get("w1")!.trouble = "never-back";
         await assert.rejects(executePlan(await open()), /w1 failed in phase reboot/);
     });
-    afterEach(() => rmSync(folder, { recursive: true }));
+    afterEach(() => rmSync(directory, { recursive: true }));
 
     it("of a run with a dead host leaves no taint, records the host as drained, and releases the lock", async () => {
         assert.deepEqual(tainted(world), ["cp1", "w1", "w2", "w3"]);
-        const { execution, printed } = await simExecution(world, folder, PLAN);
+        const { execution, printed } = await simExecution(world, directory, PLAN);
         assert.equal(await rollBackRun(execution), EXIT.failed);
         assert.match(printed().err, /its lock is released; w1 failed in phase reboot: .*`quorate undrain w1`/);
         assert.deepEqual(tainted(world), []);
@@ -56,7 +56,7 @@ describe("quorate abort", () => {
     });
 
     it("continues if its prober cannot start", async () => {
-        const { execution, printed } = await simExecution(world, folder, PLAN);
+        const { execution, printed } = await simExecution(world, directory, PLAN);
         const startProber = () => Promise.reject(new Error("the route is down"));
         await rollBackRun({ ...execution, session: { ...execution.session, startProber } });
         assert.match(printed().err, /aborting without the prober: the route is down/);
@@ -67,7 +67,7 @@ describe("quorate abort", () => {
         const { inventory } = world;
         const hosts = inventory.hosts.filter(({ name }) => name !== "w1");
         world = { ...world, inventory: { ...inventory, hosts } };
-        const { execution, printed } = await simExecution(world, folder, PLAN);
+        const { execution, printed } = await simExecution(world, directory, PLAN);
         assert.equal(await rollBackRun(execution), EXIT.ok);
         assert.match(printed().err, /w1: skipped: it is no longer in the configuration\n[^]*run run-1 is aborted/);
         world.hosts.delete("w1");
@@ -76,7 +76,7 @@ describe("quorate abort", () => {
     });
 
     it("exits with 75 if its lock was lost, and sends no notification that it stopped", async () => {
-        const { execution, printed } = await simExecution(world, folder, PLAN);
+        const { execution, printed } = await simExecution(world, directory, PLAN);
         world.now += 200_000;
         const holder = holderText({ user: "bob", machine: "laptop", pid: 12, runId: "run-2" });
         world.lease = { ...world.lease!, holder, resourceVersion: "thief" };

@@ -11,7 +11,7 @@ import { RefusedError } from "../../../../maintenance/base/refusedError";
 import { ConfigError } from "../../../../model/configError";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { testKey } from "../../../fakes/sshServer";
-import { testAuthority } from "../../../fakes/testCertificates";
+import { testCa } from "../../../fakes/testCertificates";
 
 const KUBECONFIG = JSON.stringify({
     clusters: [{ name: "c", cluster: { server: "https://10.89.0.10:6443", "certificate-authority-data": "QQ==" } }],
@@ -56,17 +56,17 @@ describe("exit statuses", () => {
 });
 
 describe("the command line", () => {
-    let folder: string;
+    let directory: string;
     const file = (name: string, text: string) => {
-        writeFileSync(join(folder, name), text);
-        return join(folder, name);
+        writeFileSync(join(directory, name), text);
+        return join(directory, name);
     };
 
     beforeEach(() => {
-        folder = mkdtempSync(join(tmpdir(), "quorate-cli-"));
+        directory = mkdtempSync(join(tmpdir(), "quorate-cli-"));
     });
 
-    afterEach(() => rmSync(folder, { recursive: true }));
+    afterEach(() => rmSync(directory, { recursive: true }));
 
     it("prints help without the commands that only the stack runs", async () => {
         const { code, stdout } = await quorate(["--help"]);
@@ -103,7 +103,7 @@ describe("the command line", () => {
     });
 
     it("names an outputs file that cannot be read", async () => {
-        const { code, stderr } = await quorate(["status", "--outputs", join(folder, "none.json")]);
+        const { code, stderr } = await quorate(["status", "--outputs", join(directory, "none.json")]);
         assert.equal(code, 2);
         assert.match(stderr, /none\.json: cannot be read: ENOENT/);
     });
@@ -116,17 +116,20 @@ describe("the command line", () => {
     });
 
     it("refuses the kubeconfig of another cluster, whose nodes may have the same names", async () => {
-        const [own, other] = [testAuthority().pem, testAuthority().pem];
+        const [own, other] = [testCa().pem, testCa().pem];
         // As steps/controlPlane/pki.sh records it.
         const hash = "openssl x509 -noout -pubkey | openssl pkey -pubin -outform DER | sha256sum | cut -d' ' -f1";
         const caHash = `sha256:${execFileSync("sh", ["-c", hash], { input: own, encoding: "utf8" }).trim()}`;
         const outputs = file("outputs.json", JSON.stringify({ inventory: { ...INVENTORY, caHash } }));
-        const said = async (pem: string) => {
+        const errorFor = async (pem: string) => {
             const kubeconfig = file("admin.conf", KUBECONFIG.replace("QQ==", Buffer.from(pem).toString("base64")));
             return (await quorate(["status", "--outputs", outputs, "--kubeconfig", kubeconfig])).stderr;
         };
-        assert.match(await said(other), /is not the authority of sample, .* write that of sample after --kubeconfig/);
-        assert.match(await said(other + own), /--identity: no SSH key/, "one of several is enough");
+        assert.match(
+            await errorFor(other),
+            /is not the authority of sample, .* write that of sample after --kubeconfig/,
+        );
+        assert.match(await errorFor(other + own), /--identity: no SSH key/, "one of several is enough");
     });
 
     it("explains how to get an SSH key when there is no agent", async () => {

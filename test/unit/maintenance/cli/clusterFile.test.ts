@@ -22,17 +22,17 @@ import { sampleInventory } from "../../../fakes/sampleCluster";
 import { healthyFacts, observation, sampleMember } from "../../../fakes/sampleFacts";
 
 describe("--cluster", () => {
-    let folder: string;
-    before(() => (folder = mkdtempSync(join(tmpdir(), "quorate-cluster-file-"))));
-    after(() => rmSync(folder, { recursive: true, force: true }));
+    let directory: string;
+    before(() => (directory = mkdtempSync(join(tmpdir(), "quorate-cluster-file-"))));
+    after(() => rmSync(directory, { recursive: true, force: true }));
 
     function saved(content: string | Buffer, name = "cluster.yaml"): string {
-        writeFileSync(join(folder, name), content);
-        return join(folder, name);
+        writeFileSync(join(directory, name), content);
+        return join(directory, name);
     }
 
     async function quorate(...args: string[]) {
-        const { io, printed } = fakeIo({ environment: { HOME: folder } });
+        const { io, printed } = fakeIo({ environment: { HOME: directory } });
         return { code: await run(args, io), ...printed() };
     }
 
@@ -116,7 +116,7 @@ describe("--cluster", () => {
     it("explains where to get a kubeconfig", async () => {
         const { code, err } = await quorate(
             "export",
-            join(folder, "out"),
+            join(directory, "out"),
             "--cluster",
             saved(CLUSTER_FILE),
             "--kubeconfig",
@@ -134,21 +134,21 @@ describe("--cluster", () => {
     it("finds the kubeconfig as kubectl does, and prefers the file's context", () => {
         const context = (name: string) =>
             `contexts: [{ name: ${name}, context: { cluster: c } }]\ncurrent-context: ${name}\n`;
-        mkdirSync(join(folder, ".kube"));
+        mkdirSync(join(directory, ".kube"));
         saved(context("home"), ".kube/config");
-        assert.equal(userKubeconfig({}, { HOME: folder }, "prod").context, "home");
+        assert.equal(userKubeconfig({}, { HOME: directory }, "prod").context, "home");
         const cluster = "clusters: [{ name: c, cluster: { certificate-authority: ca.crt } }]\n";
         const paths = [
             saved(context("test"), "first"),
-            join(folder, "missing"),
+            join(directory, "missing"),
             saved(context("prod") + cluster, "second"),
         ];
-        const environment = { HOME: folder, KUBECONFIG: paths.join(delimiter) };
+        const environment = { HOME: directory, KUBECONFIG: paths.join(delimiter) };
         assert.equal(userKubeconfig({}, environment).context, "test");
         assert.equal(userKubeconfig({ context: "other" }, environment, "prod").context, "other");
         const source = userKubeconfig({}, environment, "prod");
         assert.equal(source.context, "prod");
-        assert.equal(JSON.parse(source.text).clusters[0].cluster["certificate-authority"], join(folder, "ca.crt"));
+        assert.equal(JSON.parse(source.text).clusters[0].cluster["certificate-authority"], join(directory, "ca.crt"));
     });
 
     describe("in quorate status", () => {

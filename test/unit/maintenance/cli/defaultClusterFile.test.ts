@@ -10,21 +10,21 @@ import { sampleInput } from "../../model/sampleConfig";
 
 describe("./cluster.yaml", () => {
     const start = process.cwd();
-    let folder;
+    let directory;
     beforeEach(() => {
-        folder = realpathSync(mkdtempSync(join(tmpdir(), "quorate-default-")));
-        process.chdir(folder);
+        directory = realpathSync(mkdtempSync(join(tmpdir(), "quorate-default-")));
+        process.chdir(directory);
         // Commands stop at this key, before they connect to anything.
         writeFileSync("cluster.yaml", `${CLUSTER_FILE}misspelled: true\n`);
     });
     afterEach(() => {
         process.chdir(start);
         delete process.env.QUORATE_OUTPUTS;
-        rmSync(folder, { recursive: true });
+        rmSync(directory, { recursive: true });
     });
 
     async function quorate(line, change = {}) {
-        const { io, printed } = fakeIo({ environment: { HOME: folder }, ...change });
+        const { io, printed } = fakeIo({ environment: { HOME: directory }, ...change });
         return { code: await run(line.split(" "), io), ...printed() };
     }
 
@@ -38,7 +38,7 @@ describe("./cluster.yaml", () => {
             "export",
         ]) {
             const { err } = await quorate(line);
-            assert.ok(err.startsWith(`quorate: using the cluster file ${folder}/cluster.yaml\n`), `${line}: ${err}`);
+            assert.ok(err.startsWith(`quorate: using the cluster file ${directory}/cluster.yaml\n`), `${line}: ${err}`);
             assert.match(err, /misspelled/);
         }
     });
@@ -91,7 +91,11 @@ describe("./cluster.yaml", () => {
             "--cluster=other.yaml",
             "--cluster ~/other.yaml",
         ])
-            assert.match(await hosts(`quorate drain ${option}`, { HOME: folder, QUORATE_STACK: "prod" }), /w2/, option);
+            assert.match(
+                await hosts(`quorate drain ${option}`, { HOME: directory, QUORATE_STACK: "prod" }),
+                /w2/,
+                option,
+            );
         const cluster = { ...sampleInput(), hosts: [{ name: "lb1" }, { name: "$(reboot)" }] };
         writeFileSync("Pulumi.yaml", "name: quorate\nruntime: nodejs\n");
         writeFileSync("Pulumi.prod.yaml", stringify({ config: { "quorate:cluster": cluster } }));

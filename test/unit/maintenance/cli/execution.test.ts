@@ -12,8 +12,8 @@ import { OLD_RELEASE } from "../../../fakes/sampleReleases";
 import { assertNothingLeft } from "../engine/simulation/invariants";
 import { stage } from "../engine/simulation/simReleases";
 import { SETTINGS } from "../engine/simulation/simSession";
-import { quietWorld, type World } from "../engine/simulation/world";
-import { blindLaneSources } from "../probe/observe/simLaneSources";
+import { idleWorld, type World } from "../engine/simulation/world";
+import { failingLaneSources } from "../probe/observe/simLaneSources";
 import { type Change, simExecution } from "./simExecution";
 
 const PLAN: RunPlan = {
@@ -34,14 +34,14 @@ function atLastReboot({ ports: { hosts } }: Execution, happen: () => void): void
 }
 
 describe("executing a run", () => {
-    let folder: string;
-    beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "run-"))));
-    afterEach(() => rmSync(folder, { recursive: true }));
+    let directory: string;
+    beforeEach(() => (directory = mkdtempSync(join(tmpdir(), "run-"))));
+    afterEach(() => rmSync(directory, { recursive: true }));
 
-    const start = (world: World, change: Change = {}) => simExecution(world, folder, PLAN, change);
+    const start = (world: World, change: Change = {}) => simExecution(world, directory, PLAN, change);
 
     it("does not call the cluster a lost host when a step without hosts fails", async () => {
-        const world = quietWorld(sampleInventory());
+        const world = idleWorld(sampleInventory());
         stage(world, OLD_RELEASE, OLD_RELEASE);
         const { execution } = await start(world);
         world.hosts.get("cp1")!.upAt = Infinity;
@@ -53,12 +53,12 @@ describe("executing a run", () => {
     });
 
     it("exits with 0, releases the lock, and writes its events for the prober", async () => {
-        const world = quietWorld(sampleInventory());
+        const world = idleWorld(sampleInventory());
         const { execution, printed } = await start(world);
         assert.equal(await executePlan(execution), 0);
         assert.equal(world.lease?.holder, "");
         assertNothingLeft(world);
-        const { phases, unreadableLines } = parseEvents(readFileSync(join(folder, "events.ndjson"), "utf8"));
+        const { phases, unreadableLines } = parseEvents(readFileSync(join(directory, "events.ndjson"), "utf8"));
         assert.equal(unreadableLines, 0);
         assert.ok(
             phases.some(({ host, phase, state }) => host === "lb1" && phase === "reboot" && state === "finished"),
@@ -68,13 +68,13 @@ describe("executing a run", () => {
     });
 
     it("reports that it measured nothing without a prober", async () => {
-        const { execution, printed } = await start(quietWorld(sampleInventory()));
+        const { execution, printed } = await start(idleWorld(sampleInventory()));
         await executePlan(execution);
         assert.match(printed().err, /availability was not measured \(--no-probe\)\n$/);
     });
 
     it("prints the verdict on standard error when standard output is JSON", async () => {
-        const { execution, printed } = await start(quietWorld(sampleInventory()), { json: true });
+        const { execution, printed } = await start(idleWorld(sampleInventory()), { json: true });
         const startProber = async () => ({ stop: async () => ({ code: 1, summary: "Verdict\n", report: "r.html" }) });
         assert.equal(await executePlan({ ...execution, session: { ...execution.session, startProber } }), 5);
         assert.match(printed().err, /\nVerdict\nquorate: the error budget is exceeded; the report is r.html\n$/);
@@ -82,13 +82,13 @@ describe("executing a run", () => {
     });
 
     it("resumes with a stored window whose zone is ambiguous, and reports which zone applies", async () => {
-        const { execution, printed } = await start(quietWorld(sampleInventory()), { window: "daily 00:00-24:00 BST" });
+        const { execution, printed } = await start(idleWorld(sampleInventory()), { window: "daily 00:00-24:00 BST" });
         assert.equal(await executePlan(execution), 0);
         assert.match(printed().err, /warning: .*BST.*Asia\/Dhaka/);
     });
 
     it("exits with 4 if the cluster is unhealthy after the last host, and reports why", async () => {
-        const world = quietWorld(sampleInventory());
+        const world = idleWorld(sampleInventory());
         const { execution, printed } = await start(world);
         atLastReboot(execution, () => (world.hosts.get("w2")!.readyAt = Infinity));
         assert.equal(await executePlan(execution), 4);
@@ -100,7 +100,7 @@ describe("executing a run", () => {
     });
 
     it("exits with 130 when a signal interrupts the wait after the last host, and waits again when resumed", async () => {
-        const world = quietWorld(sampleInventory());
+        const world = idleWorld(sampleInventory());
         const { execution, printed } = await start(world);
         atLastReboot(execution, () => {
             world.hosts.get("w2")!.readyAt = Infinity;
@@ -121,9 +121,9 @@ describe("executing a run", () => {
     });
 
     it("records the cluster's observed state in its events", async () => {
-        const { execution } = await start(quietWorld(sampleInventory()));
+        const { execution } = await start(idleWorld(sampleInventory()));
         await executePlan(execution);
-        const { lanes, unreadableLines } = parseEvents(readFileSync(join(folder, "events.ndjson"), "utf8"));
+        const { lanes, unreadableLines } = parseEvents(readFileSync(join(directory, "events.ndjson"), "utf8"));
         assert.equal(unreadableLines, 0);
         const seen = lanes.map(({ lane, subject, value }) => `${lane} ${subject}: ${value}`);
         assert.ok(seen.includes("virtual-address 10.89.0.10: lb1"), seen.join("\n"));
@@ -133,21 +133,21 @@ describe("executing a run", () => {
     });
 
     it("continues if the cluster cannot be observed", async () => {
-        const world = quietWorld(sampleInventory());
-        const { execution } = await start(world, { cluster: { laneSources: () => blindLaneSources } });
+        const world = idleWorld(sampleInventory());
+        const { execution } = await start(world, { cluster: { laneSources: () => failingLaneSources } });
         assert.equal(await executePlan(execution), 0);
-        const { lanes } = parseEvents(readFileSync(join(folder, "events.ndjson"), "utf8"));
+        const { lanes } = parseEvents(readFileSync(join(directory, "events.ndjson"), "utf8"));
         assert.ok(lanes.length > 0 && lanes.every(({ value }) => value === "no answer"));
     });
 
     it("prints the same events as data", async () => {
-        const { execution, printed } = await start(quietWorld(sampleInventory()), { json: true });
+        const { execution, printed } = await start(idleWorld(sampleInventory()), { json: true });
         await executePlan(execution);
-        assert.equal(printed().out, readFileSync(join(folder, "events.ndjson"), "utf8"));
+        assert.equal(printed().out, readFileSync(join(directory, "events.ndjson"), "utf8"));
     });
 
     it("keeps the lock and gives advice when a host is stuck (F52)", async () => {
-        const world = quietWorld(sampleInventory());
+        const world = idleWorld(sampleInventory());
         world.hosts.get("w1")!.trouble = "never-back";
         const { execution } = await start(world);
         await assert.rejects(
@@ -159,7 +159,7 @@ describe("executing a run", () => {
     });
 
     it("releases the lock if a hook before a host fails, since nothing was changed", async () => {
-        const world = quietWorld(sampleInventory());
+        const world = idleWorld(sampleInventory());
         const { execution, printed } = await start(world, { hookBefore: "exit 3" });
         assert.equal(await executePlan(execution), 4);
         assert.match(
@@ -171,16 +171,16 @@ describe("executing a run", () => {
     });
 
     it("reruns the hook after a host if Ctrl-C interrupted it, since the host is finished", async () => {
-        const world = quietWorld(sampleInventory());
-        const hookAfter = `echo "$HOST" >>${folder}/hooks; test "$(wc -l <${folder}/hooks)" != 1 || kill -INT $$`;
+        const world = idleWorld(sampleInventory());
+        const hookAfter = `echo "$HOST" >>${directory}/hooks; test "$(wc -l <${directory}/hooks)" != 1 || kill -INT $$`;
         const { execution } = await start(world, { hookAfter });
         assert.equal(await executePlan(execution), 0);
-        assert.equal(readFileSync(join(folder, "hooks"), "utf8"), "w1\nw1\nlb1\n");
+        assert.equal(readFileSync(join(directory, "hooks"), "utf8"), "w1\nw1\nlb1\n");
         assert.equal(world.lease?.holder, "");
     });
 
     it("exits with 130 and no unfinished host when it is interrupted", async () => {
-        const world = quietWorld(sampleInventory());
+        const world = idleWorld(sampleInventory());
         const { execution, printed } = await start(world, { interrupt: true });
         assert.equal(await executePlan(execution), 130);
         assert.match(printed().err, /nothing is left half done; not rebooted: w1, lb1; `quorate resume` continues/);
@@ -188,7 +188,7 @@ describe("executing a run", () => {
     });
 
     it("cleans up after an earlier killed attempt even if its prober does not start", async () => {
-        const world = quietWorld(sampleInventory());
+        const world = idleWorld(sampleInventory());
         world.hosts.get("w1")!.avoided = true;
         world.mirror = "{}";
         const { execution } = await start(world, { probe: true });

@@ -21,33 +21,33 @@ const FIVE = {
 };
 
 describe("quorate init", () => {
-    let folder: string;
+    let directory: string;
     beforeEach(() => {
-        folder = mkdtempSync(join(tmpdir(), "quorate-init-"));
-        writeFileSync(join(folder, "Pulumi.yaml"), "name: shop\nruntime: nodejs\n");
+        directory = mkdtempSync(join(tmpdir(), "quorate-init-"));
+        writeFileSync(join(directory, "Pulumi.yaml"), "name: shop\nruntime: nodejs\n");
     });
-    afterEach(() => rmSync(folder, { recursive: true }));
+    afterEach(() => rmSync(directory, { recursive: true }));
 
-    const options = (given: Partial<InitOptions>): InitOptions => ({
-        cwd: folder,
+    const options = (initOptions: Partial<InitOptions>): InitOptions => ({
+        cwd: directory,
         yes: false,
         replace: false,
-        ...given,
+        ...initOptions,
     });
     const scan = (address: string) => Promise.resolve(hostKeyOf(address));
     const keys = { scan, knownHosts: "" };
     const cluster = (stack = "prod") => {
-        const { config } = parse(readFileSync(join(folder, `Pulumi.${stack}.yaml`), "utf8")) as { config: object };
+        const { config } = parse(readFileSync(join(directory, `Pulumi.${stack}.yaml`), "utf8")) as { config: object };
         return parseClusterConfig((config as Record<string, unknown>)["quorate:cluster"]);
     };
 
     /** A user who gives these answers in order, with a record of the prompts. */
-    const person = (...answers: readonly string[]) => {
-        const asked: string[] = [];
+    const scriptedUser = (...answers: readonly string[]) => {
+        const prompts: string[] = [];
         const { io, printed } = fakeIo({
-            ask: (question) => Promise.resolve(answers[asked.push(question) - 1] ?? ""),
+            ask: (question) => Promise.resolve(answers[prompts.push(question) - 1] ?? ""),
         });
-        return { io, printed, asked };
+        return { io, printed, prompts };
     };
 
     describe("without a terminal", () => {
@@ -87,8 +87,10 @@ describe("quorate init", () => {
 
         it("advises a command for upgrades that works as written", async () => {
             await runInit(options({ ...FIVE, yes: true }), fakeIo().io, keys);
-            const [, advice] = /`quorate (versions.*?)`/.exec(readFileSync(join(folder, "Pulumi.prod.yaml"), "utf8"));
-            const args = [...advice.split(" "), "--cwd", folder, "--from", "catalogue"];
+            const [, advice] = /`quorate (versions.*?)`/.exec(
+                readFileSync(join(directory, "Pulumi.prod.yaml"), "utf8"),
+            );
+            const args = [...advice.split(" "), "--cwd", directory, "--from", "catalogue"];
             const { io, printed } = fakeIo();
             assert.equal(await run(args, io), 0, printed().err);
         });
@@ -135,10 +137,10 @@ describe("quorate init", () => {
             for (const loadBalancers of ["", "none", "control-planes", FIVE.loadBalancers]) {
                 const { io, printed } = fakeIo();
                 await runInit(options({ ...FIVE, loadBalancers, yes: true, replace: true }), io, keys);
-                const told = /No load balancer will be created.* 10\.0\.0\.10:6443 .*\n.*cannot be changed/.test(
+                const expected = /No load balancer will be created.* 10\.0\.0\.10:6443 .*\n.*cannot be changed/.test(
                     printed().out,
                 );
-                assert.equal(told, cluster().endpoint.kind === "external", loadBalancers);
+                assert.equal(expected, cluster().endpoint.kind === "external", loadBalancers);
             }
         });
 
@@ -158,7 +160,7 @@ describe("quorate init", () => {
                 return true;
             });
             assert.match(printed().out, /SHA256:/);
-            assert.deepEqual(readdirSync(folder), ["Pulumi.yaml"]);
+            assert.deepEqual(readdirSync(directory), ["Pulumi.yaml"]);
         });
 
         it("reports all problems together, by option, before it contacts any host", async () => {
@@ -200,7 +202,7 @@ describe("quorate init", () => {
                     return true;
                 },
             );
-            assert.deepEqual(readdirSync(folder), ["Pulumi.yaml"]);
+            assert.deepEqual(readdirSync(directory), ["Pulumi.yaml"]);
         });
 
         it("refuses hosts that share a key, as clones do, with advice", async () => {
@@ -214,7 +216,7 @@ describe("quorate init", () => {
                 );
                 return true;
             });
-            assert.deepEqual(readdirSync(folder), ["Pulumi.yaml"]);
+            assert.deepEqual(readdirSync(directory), ["Pulumi.yaml"]);
         });
 
         it("refuses a host whose key differs from known_hosts", async () => {
@@ -227,15 +229,15 @@ describe("quorate init", () => {
 
         it("advises removing a changed key by the name that it has with another SSH port", async () => {
             const knownHosts = `[10.0.0.21]:2222 ${OTHER_HOST_KEY}\n`;
-            const given = options({ ...FIVE, sshPort: "2222", yes: true });
-            await assert.rejects(runInit(given, fakeIo().io, { ...keys, knownHosts }), /-R '\[ADDRESS\]:2222'/);
+            const initOptions = options({ ...FIVE, sshPort: "2222", yes: true });
+            await assert.rejects(runInit(initOptions, fakeIo().io, { ...keys, knownHosts }), /-R '\[ADDRESS\]:2222'/);
         });
 
         it("refuses a revoked key, also with --yes", async () => {
             const knownHosts = `@revoked * ${hostKeyOf("10.0.0.21")}\n`;
             const run = runInit(options({ ...FIVE, yes: true }), fakeIo().io, { ...keys, knownHosts });
             await assert.rejects(run, /cp1 \(10\.0\.0\.21\) .*@revoked/);
-            assert.deepEqual(readdirSync(folder), ["Pulumi.yaml"]);
+            assert.deepEqual(readdirSync(directory), ["Pulumi.yaml"]);
         });
 
         it("summarizes hundreds of unreachable hosts", async () => {
@@ -277,7 +279,7 @@ describe("quorate init", () => {
 
     describe("at a terminal", () => {
         it("asks for everything, explains the roles, and accepts the defaults in brackets", async () => {
-            const { io, asked } = person(
+            const { io, prompts } = scriptedUser(
                 ...["", "", "10.0.0.11 10.0.0.12", "10.0.0.21 10.0.0.22 10.0.0.23", "box=10.0.0.31", "10.0.0.10"],
                 ...["", "admin", "", "yes"],
             );
@@ -291,23 +293,33 @@ describe("quorate init", () => {
             );
             assert.equal(config.schedulePodsOnControlPlanes, false);
             assert.match(
-                asked.join("\n"),
+                prompts.join("\n"),
                 /Load balancers: two hosts .*\n.*three, five or seven.*\nWorkers: hosts for/,
             );
-            assert.match(asked.join("\n"), /Network .* \[10\.0\.0\.0\/24\]: /);
+            assert.match(prompts.join("\n"), /Network .* \[10\.0\.0\.0\/24\]: /);
         });
 
         it("asks for an external load balancer if no others are named", async () => {
-            const { io, asked } = person("10.0.0.5", "yes");
-            const given = { stack: "prod", name: "shop", loadBalancers: "", controlPlanes: "10.0.0.21", workers: "" };
-            await runInit(options({ ...given, network: "10.0.0.0/24", sshUser: "root", sshPort: "22" }), io, keys);
-            assert.equal(asked.length, 2);
-            assert.match(asked[0] ?? "", /your external load balancer/);
+            const { io, prompts } = scriptedUser("10.0.0.5", "yes");
+            const initOptions = {
+                stack: "prod",
+                name: "shop",
+                loadBalancers: "",
+                controlPlanes: "10.0.0.21",
+                workers: "",
+            };
+            await runInit(
+                options({ ...initOptions, network: "10.0.0.0/24", sshUser: "root", sshPort: "22" }),
+                io,
+                keys,
+            );
+            assert.equal(prompts.length, 2);
+            assert.match(prompts[0] ?? "", /your external load balancer/);
             assert.equal(cluster().endpoint.kind, "external");
         });
 
         it("reports the error and prompts again, keeping the other answers", async () => {
-            const { io, printed } = person(
+            const { io, printed } = scriptedUser(
                 ...["prod", "shop", "10.0.0.11", "10.0.0.21", "", "10.0.0.10", "", "", ""],
                 ...["10.0.0.11 10.0.0.12", "yes"],
             );
@@ -329,18 +341,22 @@ describe("quorate init", () => {
             [8, "2w"],
         ] as const) {
             it(`asks only one question again after the typo "${typo}"`, async () => {
-                const right = ["prod", "", FIVE.loadBalancers, FIVE.controlPlanes, "10.0.0.31", FIVE.endpoint];
-                right.push("10.0.0.0/24", "root", "22");
-                const { io, asked } = person(...right.with(index, typo), right[index] || "prod", "yes");
+                const validAnswers = ["prod", "", FIVE.loadBalancers, FIVE.controlPlanes, "10.0.0.31", FIVE.endpoint];
+                validAnswers.push("10.0.0.0/24", "root", "22");
+                const { io, prompts } = scriptedUser(
+                    ...validAnswers.with(index, typo),
+                    validAnswers[index] || "prod",
+                    "yes",
+                );
                 await runInit(options({}), io, keys);
-                assert.equal(asked.length, 11);
-                assert.equal(asked[9]?.slice(0, 13), asked[index]?.slice(0, 13));
+                assert.equal(prompts.length, 11);
+                assert.equal(prompts[9]?.slice(0, 13), prompts[index]?.slice(0, 13));
                 assert.equal(cluster().name, "prod");
             });
         }
 
         it("recomputes defaults when other answers change", async () => {
-            const { io } = person(
+            const { io } = scriptedUser(
                 // The last control plane has a wrong address, in another network.
                 ...[
                     "",
@@ -361,7 +377,7 @@ describe("quorate init", () => {
 
         it("names hosts that were given two roles, and lets the user remove them", async () => {
             const three = "10.0.0.21 10.0.0.22 10.0.0.23";
-            const { io, printed } = person(
+            const { io, printed } = scriptedUser(
                 ...["", "", "control-planes", three, three, "10.0.0.10", "", "", ""],
                 ...["", "none", "yes"],
             );
@@ -373,50 +389,57 @@ describe("quorate init", () => {
 
         describe("when a host presents no key", () => {
             const first = ["", "shop", "", "10.0.0.99", "", "10.0.0.10", "", "", ""];
-            const silent = () => Promise.reject(new Error("no answer within 10s"));
+            const unreachable = () => Promise.reject(new Error("no answer within 10s"));
 
             it("reports that and prompts again, keeping the other answers", async () => {
-                const { io, printed } = person(...first, "10.0.0.21", "", "yes");
-                const mistyped = (address: string) => (address === "10.0.0.99" ? silent() : scan(address));
+                const { io, printed } = scriptedUser(...first, "10.0.0.21", "", "yes");
+                const mistyped = (address: string) => (address === "10.0.0.99" ? unreachable() : scan(address));
                 await runInit(options({}), io, { ...keys, scan: mistyped });
                 assert.match(printed().out, /cp1 \(10\.0\.0\.99\) shows no SSH key.*\n\nCorrect/);
                 assert.deepEqual([cluster().name, cluster().hosts[0]?.address], ["shop", "10.0.0.21"]);
             });
 
             it("continues with the same answers once the host is started", async () => {
-                const { io, asked } = person(...first, "", "", "yes");
-                const late = (address: string) => (asked.length > first.length ? scan(address) : silent());
+                const { io, prompts } = scriptedUser(...first, "", "", "yes");
+                const late = (address: string) => (prompts.length > first.length ? scan(address) : unreachable());
                 await runInit(options({}), io, { ...keys, scan: late });
                 assert.equal(cluster().name, "shop");
             });
 
             it("exits when the same answers fail again", async () => {
-                const { io, asked } = person(...first);
-                await assert.rejects(runInit(options({}), io, { ...keys, scan: silent }), RefusedError);
-                assert.equal(asked.length, first.length + 2);
+                const { io, prompts } = scriptedUser(...first);
+                await assert.rejects(runInit(options({}), io, { ...keys, scan: unreachable }), RefusedError);
+                assert.equal(prompts.length, first.length + 2);
             });
         });
 
         it("mentions `control-planes` in the prompt, and when hosts are named for both roles", async () => {
-            const { io, asked } = person("", "", "10.0.0.21 10.0.0.22", FIVE.controlPlanes, "10.0.0.23", "10.0.0.10");
+            const { io, prompts } = scriptedUser(
+                "",
+                "",
+                "10.0.0.21 10.0.0.22",
+                FIVE.controlPlanes,
+                "10.0.0.23",
+                "10.0.0.10",
+            );
             await assert.rejects(runInit(options({}), io, keys), (error: Error) => {
                 assert.match(error.message, /is already lb1; .*enter `control-planes`/);
                 assert.match(error.message, /is already cp3; each host needs its own$/m);
                 return true;
             });
-            assert.match(asked[2] ?? "", /If you have few hosts, enter `control-planes`/);
+            assert.match(prompts[2] ?? "", /If you have few hosts, enter `control-planes`/);
         });
 
         it("exits if an invalid answer is repeated", async () => {
-            await assert.rejects(runInit(options({}), person().io, keys), ConfigError);
+            await assert.rejects(runInit(options({}), scriptedUser().io, keys), ConfigError);
         });
 
         it("writes nothing if the user rejects the keys", async () => {
-            const given = { stack: "prod", name: "shop", workers: "", network: "10.0.0.0/24" };
-            const { io } = person("no");
-            const run = runInit(options({ ...FIVE, ...given, sshUser: "root", sshPort: "22" }), io, keys);
+            const initOptions = { stack: "prod", name: "shop", workers: "", network: "10.0.0.0/24" };
+            const { io } = scriptedUser("no");
+            const run = runInit(options({ ...FIVE, ...initOptions, sshUser: "root", sshPort: "22" }), io, keys);
             await assert.rejects(run, InterruptedError);
-            assert.deepEqual(readdirSync(folder), ["Pulumi.yaml"]);
+            assert.deepEqual(readdirSync(directory), ["Pulumi.yaml"]);
         });
     });
 
@@ -427,8 +450,8 @@ describe("quorate init", () => {
             return printed();
         };
         const project = (name: string, text: string) => {
-            rmSync(join(folder, "Pulumi.yaml"));
-            writeFileSync(join(folder, name), text);
+            rmSync(join(directory, "Pulumi.yaml"));
+            writeFileSync(join(directory, name), text);
         };
 
         for (const [name, text, file, read] of [
@@ -442,7 +465,7 @@ describe("quorate init", () => {
                 assert.ok(out.includes(`Wrote ${file}\n`), out);
                 assert.doesNotMatch(err, /warning/);
                 parseClusterConfig(
-                    (read as typeof JSON.parse)(readFileSync(join(folder, file), "utf8")).config["quorate:cluster"],
+                    (read as typeof JSON.parse)(readFileSync(join(directory, file), "utf8")).config["quorate:cluster"],
                 );
             });
         }
@@ -454,7 +477,7 @@ describe("quorate init", () => {
 
         for (const encoding of ["utf8", "utf16le"] as const) {
             it(`keeps a stack file's ${encoding}, byte order mark, CRLF and mode`, async () => {
-                const path = join(folder, "Pulumi.prod.yaml");
+                const path = join(directory, "Pulumi.prod.yaml");
                 const before = "\uFEFF# é\r\nconfig:\r\n  a:b: 0644\r\n";
                 writeFileSync(path, before, { encoding, mode: 0o640 });
                 await init();
@@ -466,24 +489,24 @@ describe("quorate init", () => {
         }
 
         it("leaves a Latin-1 stack file unchanged", async () => {
-            writeFileSync(join(folder, "Pulumi.prod.yaml"), "config:\n  a:b: é\n", "latin1");
+            writeFileSync(join(directory, "Pulumi.prod.yaml"), "config:\n  a:b: é\n", "latin1");
             await assert.rejects(init(), /line 2 is not valid UTF-8/);
-            assert.equal(readFileSync(join(folder, "Pulumi.prod.yaml"), "latin1"), "config:\n  a:b: é\n");
+            assert.equal(readFileSync(join(directory, "Pulumi.prod.yaml"), "latin1"), "config:\n  a:b: é\n");
         });
     });
 
     describe("where there is no Pulumi project", () => {
-        beforeEach(() => rmSync(join(folder, "Pulumi.yaml")));
+        beforeEach(() => rmSync(join(directory, "Pulumi.yaml")));
 
         it("creates one from the installed package", async () => {
-            mkdirSync(join(folder, "node_modules/quorate"), { recursive: true });
+            mkdirSync(join(directory, "node_modules/quorate"), { recursive: true });
             await runInit(options({ ...FIVE, yes: true }), fakeIo().io, keys);
             assert.equal(
-                readFileSync(join(folder, "Pulumi.yaml"), "utf8"),
+                readFileSync(join(directory, "Pulumi.yaml"), "utf8"),
                 readFileSync(resolve(__dirname, "../../../../Pulumi.yaml"), "utf8"),
             );
             assert.equal(
-                readFileSync(join(folder, "index.js"), "utf8"),
+                readFileSync(join(directory, "index.js"), "utf8"),
                 'module.exports = require("quorate/stacks");\n',
             );
         });
@@ -491,8 +514,8 @@ describe("quorate init", () => {
         it("refuses a directory without the package, or with another program", async () => {
             const run = () => runInit(options({ ...FIVE, yes: true }), fakeIo().io, keys);
             await assert.rejects(run(), /lacks the npm package .* checkout .* `npm install /);
-            mkdirSync(join(folder, "node_modules/quorate"), { recursive: true });
-            writeFileSync(join(folder, "index.ts"), "");
+            mkdirSync(join(directory, "node_modules/quorate"), { recursive: true });
+            writeFileSync(join(directory, "index.ts"), "");
             await assert.rejects(run(), /has a program but no Pulumi\.yaml/);
         });
     });

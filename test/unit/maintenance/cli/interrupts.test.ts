@@ -6,69 +6,69 @@ import type { JournalEntry } from "../../../../maintenance/engine/journal/journa
 
 describe("signals to a command", () => {
     function setUp() {
-        const told: string[] = [];
+        const reported: string[] = [];
         const time = { now: 0 };
         const interrupts = new Interrupts(
-            () => told.push("end"),
+            () => reported.push("end"),
             () => time.now,
         );
         const handle = () =>
             interrupts.handle(
-                () => told.push("stop"),
-                () => told.push("warn"),
+                () => reported.push("stop"),
+                () => reported.push("warn"),
             );
         const ask = (now: number) => {
             time.now = now;
             interrupts.ask();
         };
-        return { told, interrupts, handle, ask };
+        return { reported, interrupts, handle, ask };
     }
 
     it("exit immediately while nothing needs a graceful stop", () => {
-        const { told, interrupts, ask } = setUp();
+        const { reported, interrupts, ask } = setUp();
         ask(0);
         interrupts.hangUp();
-        assert.deepEqual(told, ["end", "end"]);
+        assert.deepEqual(reported, ["end", "end"]);
     });
 
     it("first stop it gracefully, then report what an exit would leave behind, then exit", () => {
-        const { told, handle, ask } = setUp();
+        const { reported, handle, ask } = setUp();
         handle();
         for (const now of [0, 5000, 10_000]) ask(now);
-        assert.deepEqual(told, ["stop", "warn", "end"]);
+        assert.deepEqual(reported, ["stop", "warn", "end"]);
     });
 
     it("exit at the second signal if nothing would be left behind", () => {
-        const { told, interrupts, ask } = setUp();
-        interrupts.handle(() => told.push("stop"));
+        const { reported, interrupts, ask } = setUp();
+        interrupts.handle(() => reported.push("stop"));
         for (const now of [0, 5000]) ask(now);
-        assert.deepEqual(told, ["stop", "end"]);
+        assert.deepEqual(reported, ["stop", "end"]);
     });
 
     it("count once if npx forwards what the terminal sent to both", () => {
-        const { told, handle, ask } = setUp();
+        const { reported, handle, ask } = setUp();
         handle();
         for (const now of [0, 3, 5000, 5010]) ask(now);
-        assert.deepEqual(told, ["stop", "warn"]);
+        assert.deepEqual(reported, ["stop", "warn"]);
     });
 
     it("keep their count when a later step of the command takes over", () => {
-        const { told, handle, ask } = setUp();
+        const { reported, handle, ask } = setUp();
         handle();
         ask(0);
         handle();
         ask(5000);
-        assert.deepEqual(told, ["stop", "warn"]);
+        assert.deepEqual(reported, ["stop", "warn"]);
     });
 
     it("never escalate for a lost terminal, which both the shell and the kernel signal", () => {
-        const { told, interrupts, handle, ask } = setUp();
+        const { reported, interrupts, handle, ask } = setUp();
         handle();
         for (let times = 0; times < 5; times++) interrupts.hangUp();
-        assert.deepEqual(told, ["stop"]);
+        assert.deepEqual(reported, ["stop"]);
         ask(5000);
         interrupts.hangUp();
-        assert.deepEqual(told, ["stop", "warn"]);
+        assert.deepEqual(reported, ["stop", "warn"]);
     });
 });
 

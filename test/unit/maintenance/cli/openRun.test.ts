@@ -21,21 +21,21 @@ import { simCluster } from "./simExecution";
 import { random } from "../engine/simulation/random";
 import { simPorts } from "../engine/simulation/simPorts";
 import { SETTINGS } from "../engine/simulation/simSession";
-import { quietWorld } from "../engine/simulation/world";
+import { idleWorld } from "../engine/simulation/world";
 
 const STOPPED: NewEntry = { kind: "end", outcome: "stopped", detail: "refused" };
 const FINISHED: NewEntry = { kind: "end", outcome: "finished" };
 const OPTIONS = { cwd: "/", json: false, timeout: Duration.seconds(1), probe: false };
 
 describe("the run that resume and abort open", () => {
-    const { inventory } = quietWorld(sampleInventory());
-    let folder: string;
+    const { inventory } = idleWorld(sampleInventory());
+    let directory: string;
     let runs: string;
     beforeEach(() => {
-        folder = mkdtempSync(join(tmpdir(), "state-"));
-        runs = runsFolder(inventory.clusterName, { XDG_STATE_HOME: folder });
+        directory = mkdtempSync(join(tmpdir(), "state-"));
+        runs = runsFolder(inventory.clusterName, { XDG_STATE_HOME: directory });
     });
-    afterEach(() => rmSync(folder, { recursive: true }));
+    afterEach(() => rmSync(directory, { recursive: true }));
 
     async function write(runId: string, ...entries: NewEntry[]): Promise<void> {
         makeRunFolder(runs, runId);
@@ -80,10 +80,10 @@ describe("the run that resume and abort open", () => {
 
     it("is refused on a machine without the load balancer hook, and keeps its lock", async () => {
         await write("20261121-220000-aaaa", STOPPED);
-        const world = quietWorld(sampleInventory());
+        const world = idleWorld(sampleInventory());
         const ports = simPorts(world, random(1), () => undefined);
-        const cluster = { ...simCluster(world, ports), inventory: inventoryWithHook(join(folder, "none")) };
-        const { io } = fakeIo({ environment: { XDG_STATE_HOME: folder } });
+        const cluster = { ...simCluster(world, ports), inventory: inventoryWithHook(join(directory, "none")) };
+        const { io } = fakeIo({ environment: { XDG_STATE_HOME: directory } });
         const resumed = workOnRun(cluster, OPTIONS, io, () => assert.fail("it has gone on"));
         await assert.rejects(resumed, RefusedError);
         assert.equal(world.lease, undefined);
@@ -93,9 +93,9 @@ describe("the run that resume and abort open", () => {
         const runId = "20261121-220000-aaaa";
         await write(runId);
         appendFileSync(journalPath(runs, runId), '{"kind":"host","ti');
-        const world = quietWorld(sampleInventory());
+        const world = idleWorld(sampleInventory());
         world.lease = leaseHeldBy({ pid: holderPid, runId });
-        const { io } = fakeIo({ environment: { XDG_STATE_HOME: folder } });
+        const { io } = fakeIo({ environment: { XDG_STATE_HOME: directory } });
         const cluster = simCluster(
             world,
             simPorts(world, random(1), () => undefined),

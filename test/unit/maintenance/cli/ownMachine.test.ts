@@ -11,7 +11,7 @@ import { REBOOT_W1 } from "../actions/reboot/sampleRebootOptions";
 import { random } from "../engine/simulation/random";
 import { simPorts } from "../engine/simulation/simPorts";
 import { stage } from "../engine/simulation/simReleases";
-import { quietWorld } from "../engine/simulation/world";
+import { idleWorld } from "../engine/simulation/world";
 import { simCluster } from "./simExecution";
 
 describe("quorate running on a host of the cluster", () => {
@@ -19,7 +19,7 @@ describe("quorate running on a host of the cluster", () => {
     beforeEach(() => {
         state = mkdtempSync(join(tmpdir(), "quorate-own-"));
         const release = { ...OLD_RELEASE, cniPlugins: "1.9.9" };
-        world = quietWorld({ ...sampleInventory(), release });
+        world = idleWorld({ ...sampleInventory(), release });
         stage(world, OLD_RELEASE, release);
         ports = simPorts(world, random(1), () => undefined);
     });

@@ -9,7 +9,7 @@ import { fakeIo } from "../../../fakes/fakeIo";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { random } from "../engine/simulation/random";
 import { simPorts } from "../engine/simulation/simPorts";
-import { quietWorld } from "../engine/simulation/world";
+import { idleWorld } from "../engine/simulation/world";
 import { simCluster } from "./simExecution";
 
 describe("the plan of a rolling run", function () {
@@ -19,7 +19,7 @@ describe("the plan of a rolling run", function () {
     afterEach(() => rmSync(home, { recursive: true }));
 
     async function reboot(...flags: string[]) {
-        const world = quietWorld(sampleInventory());
+        const world = idleWorld(sampleInventory());
         const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: home } });
         const command = program(io).commands.find((each) => each.name() === "reboot")!;
         command.parseOptions(["--host", "w1", "--no-probe", ...flags]);

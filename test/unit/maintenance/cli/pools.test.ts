@@ -8,13 +8,13 @@ import { sampleInventory } from "../../../fakes/sampleCluster";
 import { REBOOT_W1 } from "../actions/reboot/sampleRebootOptions";
 import { random } from "../engine/simulation/random";
 import { simPorts } from "../engine/simulation/simPorts";
-import { quietWorld } from "../engine/simulation/world";
+import { idleWorld } from "../engine/simulation/world";
 import { simCluster } from "./simExecution";
 
 describe("--pool", () => {
-    let folder: string;
-    beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "state-"))));
-    afterEach(() => rmSync(folder, { recursive: true }));
+    let directory: string;
+    beforeEach(() => (directory = mkdtempSync(join(tmpdir(), "state-"))));
+    afterEach(() => rmSync(directory, { recursive: true }));
 
     /** The hosts in the plan, for a cluster whose workers, except w1, are in the pool `gpu`. */
     async function planned(options, command = rebootCluster): Promise<string[]> {
@@ -22,9 +22,9 @@ describe("--pool", () => {
         const hosts = sample.hosts.map((host) =>
             host.role === "worker" ? { ...host, pool: host.name === "w1" ? "default" : "gpu" } : host,
         );
-        const world = quietWorld({ ...sample, hosts });
+        const world = idleWorld({ ...sample, hosts });
         const ports = simPorts(world, random(1), () => undefined);
-        const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: folder } });
+        const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: directory } });
         await command(simCluster(world, ports), { ...REBOOT_W1, host: [], dryRun: true, json: true, ...options }, io);
         return JSON.parse(printed().out)
             .steps.flatMap((step) => step.hosts)

@@ -13,7 +13,7 @@ import { Duration } from "../../../../model/duration";
 import { fakeIo } from "../../../fakes/fakeIo";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { testKey } from "../../../fakes/sshServer";
-import { testAuthority } from "../../../fakes/testCertificates";
+import { testCa } from "../../../fakes/testCertificates";
 
 const inventory = { ...sampleInventory(), caHash: "" };
 const OPTIONS = { cwd: "/", json: false, timeout: Duration.seconds(1) };
@@ -22,11 +22,11 @@ const asPowerShellSaves = (text: string) => Buffer.from(`\uFEFF${text.replaceAll
 
 describe("the files that a user supplies", () => {
     let directory: string;
-    let authority: ReturnType<typeof testAuthority>;
+    let authority: ReturnType<typeof testCa>;
     let client: { cert: string; key: string };
     before(() => {
         directory = mkdtempSync(join(tmpdir(), "quorate-files-"));
-        authority = testAuthority();
+        authority = testCa();
         client = authority.issue("127.0.0.1", new Date(Date.now() + 1e9));
     });
     after(() => rmSync(directory, { recursive: true }));
@@ -78,7 +78,7 @@ describe("the files that a user supplies", () => {
         assert.throws(() => sshIdentity({ ...OPTIONS, identity: huge }, {}), /larger than the limit of 1 MiB/);
     });
 
-    for (const [what, content, says] of [
+    for (const [what, content, expected] of [
         ["empty", "\n", /is empty/],
         ["a table", "Current stack outputs (2):\n hunter2", /add --json/],
         ["truncated", '{"kubeconfig": "hunter2', /is truncated or damaged/],
@@ -87,7 +87,10 @@ describe("the files that a user supplies", () => {
     ] as const) {
         it(`--outputs that is ${what} is refused with the cause`, async () => {
             const read = readStackOutputs({ kind: "file", path: file("outputs.json", content) });
-            await assert.rejects(read, (error: Error) => says.test(error.message) && !/hunter2/.test(error.message));
+            await assert.rejects(
+                read,
+                (error: Error) => expected.test(error.message) && !/hunter2/.test(error.message),
+            );
         });
     }
 
@@ -115,13 +118,13 @@ describe("the files that a user supplies", () => {
             /client-certificate .*none\.crt: cannot be read/,
         ],
     ];
-    for (const [what, content, says] of wrongKubeconfigs) {
+    for (const [what, content, expected] of wrongKubeconfigs) {
         it(`a kubeconfig that ${what} is refused with the cause, and without its secrets`, () => {
             assert.throws(
                 () => access({ kubeconfig: file("config", content()) }),
                 (error: Error) => {
                     assert.equal(error.name, "ConfigError");
-                    assert.match(error.message, says);
+                    assert.match(error.message, expected);
                     assert.doesNotMatch(error.message, /LS0t|BEGIN|Cannot read/);
                     return true;
                 },
@@ -146,7 +149,7 @@ describe("the files that a user supplies", () => {
 
     const ec = generateKeyPairSync("ec", { namedCurve: "P-256" });
     const pkcs8 = { type: "pkcs8", format: "pem" } as const;
-    for (const [what, content, says] of [
+    for (const [what, content, expected] of [
         ["empty", "", /is empty/],
         ["PKCS#8", ec.privateKey.export(pkcs8), /PKCS#8.*ssh-keygen -p/],
         ["encrypted PKCS#8", ec.privateKey.export({ ...pkcs8, cipher: "aes-128-cbc", passphrase: "p" }), /passphrase;/],
@@ -161,7 +164,7 @@ describe("the files that a user supplies", () => {
         ["an age key", "AGE-SECRET-KEY-1ABC\n", /is an age key/],
     ] as const) {
         it(`an SSH key that is ${what} is refused with the cause`, () => {
-            assert.throws(() => sshIdentity({ ...OPTIONS, identity: file("id", content) }, {}), says);
+            assert.throws(() => sshIdentity({ ...OPTIONS, identity: file("id", content) }, {}), expected);
         });
     }
 });

@@ -11,35 +11,35 @@ import { discover } from "../../../../maintenance/discover/discover";
 import { identifyingRemote } from "../../../../maintenance/discover/identifyingRemote";
 import { describeEndpoint } from "../../../../maintenance/endpoints/design";
 import { Duration } from "../../../../model/duration";
-import { type Answers, startApiServer, type TestApiServer } from "../../../fakes/apiServer";
+import { type Responses, startApiServer, type TestApiServer } from "../../../fakes/apiServer";
 import { readAsCommands, withClusterFile } from "../../../fakes/discoveredFile";
 import { BALANCER_SCRIPTS, ExistingCluster, KUBEADM_API, KUBEADM_ETCD, machine } from "../../../fakes/existingCluster";
 import { fakeIo } from "../../../fakes/fakeIo";
 import { shownKubeVip } from "../../../fakes/kubeVip";
-import { testAuthority, type TestAuthority } from "../../../fakes/testCertificates";
+import { testCa, type TestCa } from "../../../fakes/testCertificates";
 import { fenced } from "../../docs/manualText";
 
 const timeout = Duration.seconds(60);
 const CONFIG_MAPS = "/api/v1/namespaces/kube-system/configmaps";
 
 describe("a cluster of another installer", () => {
-    const answers: Record<string, Answers[string]> = {};
-    let authority: TestAuthority;
+    const answers: Record<string, Responses[string]> = {};
+    let ca: TestCa;
     let server: TestApiServer;
     let cluster: ExistingCluster;
 
     before(async () => {
-        authority = testAuthority();
-        server = await startApiServer(authority, answers);
+        ca = testCa();
+        server = await startApiServer(ca, answers);
     });
     after(() => server.close());
     beforeEach(() => {
-        cluster = new ExistingCluster(authority.pem);
+        cluster = new ExistingCluster(ca.pem);
     });
 
-    function open(other: Answers = {}) {
+    function open(other: Responses = {}) {
         Object.assign(answers, cluster.answers(), other);
-        const settings = { server: server.url, "certificate-authority-data": btoa(authority.pem) };
+        const settings = { server: server.url, "certificate-authority-data": btoa(ca.pem) };
         const text = JSON.stringify({
             clusters: [{ name: "c", cluster: settings }],
             contexts: [{ name: "c", context: { cluster: "c" } }],
@@ -293,7 +293,7 @@ describe("a cluster of another installer", () => {
     });
 
     describe("when it is compared with its file", () => {
-        async function compared(change: () => unknown, other: Answers = {}) {
+        async function compared(change: () => unknown, other: Responses = {}) {
             const { saved } = await discovered();
             change();
             const { api } = open(other);
@@ -381,7 +381,7 @@ describe("a cluster of another installer", () => {
 
         it("lets a recovery skip a host of another cluster, and sends nothing to that host", async () => {
             const { saved: inventory } = await discovered();
-            cluster.machine("cp2").prints["root-ca"] = btoa(testAuthority().pem);
+            cluster.machine("cp2").prints["root-ca"] = btoa(testCa().pem);
             const options = { timeout, kubeconfig: "/dev/null", commandName: "recover" };
             const remote = await matchedRemote({ inventory }, cluster, options, fakeIo().io, REFUSES.data);
             await remote.exec(inventory.hosts[0], "change");
@@ -403,7 +403,7 @@ describe("a cluster of another installer", () => {
 
         it("refuses a restore if SSH reaches another host, even while its API server is down", async () => {
             const foundOn = async (change: object) => {
-                cluster = new ExistingCluster(authority.pem);
+                cluster = new ExistingCluster(ca.pem);
                 const { differences } = await compared(() => Object.assign(cluster.machine("cp1"), change));
                 return differences.flatMap(({ found, affectsData }) => (affectsData ? [found] : [])).join();
             };
@@ -415,8 +415,8 @@ describe("a cluster of another installer", () => {
 
         it("refuses a snapshot and a restore on hosts that have become another cluster", async () => {
             const withCa = (pem: string) => compared(() => (cluster.machine("cp1").prints["root-ca"] = btoa(pem)));
-            const other = testAuthority().pem;
-            assert.deepEqual((await withCa(other + authority.pem)).differences, []);
+            const other = testCa().pem;
+            assert.deepEqual((await withCa(other + ca.pem)).differences, []);
             const comparison = await withCa(other);
             assert.throws(
                 () => requireMatch("reboot", comparison, REFUSES.data, fakeIo().io),

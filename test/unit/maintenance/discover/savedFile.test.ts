@@ -16,7 +16,7 @@ import { Duration } from "../../../../model/duration";
 import { startApiServer } from "../../../fakes/apiServer";
 import { BALANCER_SCRIPTS, CLUSTER_FILE, CLUSTER_ID, ExistingCluster, machine } from "../../../fakes/existingCluster";
 import { fakeIo } from "../../../fakes/fakeIo";
-import { testAuthority } from "../../../fakes/testCertificates";
+import { testCa } from "../../../fakes/testCertificates";
 import { bashHost } from "../../steps/bashHost";
 
 const timeout = Duration.seconds(60);
@@ -31,20 +31,20 @@ describe("quorate discover --save", function () {
     this.timeout(180_000);
     const host = bashHost();
     const answers = {};
-    let authority, server, cluster: ExistingCluster;
+    let ca, server, cluster: ExistingCluster;
     const path = () => host().at("/cluster.yaml");
     const text = () => host().read("/cluster.yaml");
     const change = (from, to) => writeFileSync(path(), text().replace(from, to));
     const kubeconfig = (url) =>
         JSON.stringify({
-            clusters: [{ name: "c", cluster: { server: url, "certificate-authority-data": btoa(authority.pem) } }],
+            clusters: [{ name: "c", cluster: { server: url, "certificate-authority-data": btoa(ca.pem) } }],
             contexts: [{ name: "c", context: { cluster: "c" } }],
             "current-context": "c",
         });
 
-    before(async () => (server = await startApiServer((authority = testAuthority()), answers)));
+    before(async () => (server = await startApiServer((ca = testCa()), answers)));
     after(() => server.close());
-    beforeEach(() => (cluster = new ExistingCluster(authority.pem)));
+    beforeEach(() => (cluster = new ExistingCluster(ca.pem)));
 
     async function save(file = path(), balancers = []) {
         Object.assign(answers, cluster.answers());
@@ -231,7 +231,7 @@ describe("quorate discover --save", function () {
             const request = "req -x509 -newkey ed25519 -nodes -subj /CN=system:node:cp1.example.org -keyout - -out -";
             const pem = execFileSync("openssl", request.split(" "), { encoding: "utf8", stdio: "pipe" });
             host().write("/var/lib/kubelet/pki/kubelet-client-current.pem", pem);
-            host().write("/etc/kubernetes/pki/ca.crt", authority.pem);
+            host().write("/etc/kubernetes/pki/ca.crt", ca.pem);
             host().write("/etc/kubernetes/admin.conf", "    server: https://192.0.2.10:8443\n");
             host().fake("pgrep", "exit 1");
             host().fake("ip", "echo 2: eth0 inet 192.0.2.21/24");
@@ -239,7 +239,7 @@ describe("quorate discover --save", function () {
         }
 
         it("leaves the file alone, and advises the renewal over SSH", async () => {
-            const expired = await startApiServer(authority, {}, new Date(Date.now() - 60_000));
+            const expired = await startApiServer(ca, {}, new Date(Date.now() - 60_000));
             host().write("/.kube/config", kubeconfig(expired.url));
             writeFileSync(path(), CLUSTER_FILE);
             const results = [await quorate("discover"), await quorate("discover", "--save", path())];
@@ -276,7 +276,7 @@ describe("quorate discover --save", function () {
         });
 
         it("adds the members that etcd lists, also on hosts that are lost or reinstalled", async () => {
-            const cluster = new ExistingCluster(authority.pem);
+            const cluster = new ExistingCluster(ca.pem);
             const certificate = (name: string) => {
                 const request = `req -x509 -newkey ed25519 -nodes -subj /CN=system:node:${name} -keyout - -out -`;
                 return btoa(execFileSync("openssl", request.split(" "), { encoding: "utf8", stdio: "pipe" }));
@@ -288,7 +288,7 @@ describe("quorate discover --save", function () {
             const unstarted = { peerURLs: ["https://192.0.2.99:2380"] };
             for (const { name, address, prints } of cluster.machines.slice(0, 2))
                 Object.assign(prints, {
-                    ...{ "api.advertise-address": address, "root-ca": btoa(authority.pem) },
+                    ...{ "api.advertise-address": address, "root-ca": btoa(ca.pem) },
                     ...{ "kubelet-certificate": certificate(name), "etcd.unit": "etcd" },
                 });
             cluster.machine("cp1").scripts = { "list-members": JSON.stringify([...members, unstarted]) };

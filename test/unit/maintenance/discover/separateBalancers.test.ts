@@ -14,7 +14,7 @@ import { assertNothingBroken, assertNothingLeft } from "../engine/simulation/inv
 import { random } from "../engine/simulation/random";
 import { simPorts } from "../engine/simulation/simPorts";
 import { stage } from "../engine/simulation/simReleases";
-import { quietWorld } from "../engine/simulation/world";
+import { idleWorld } from "../engine/simulation/world";
 
 /** The hosts of the sample cluster. */
 const HOSTS = `endpoint: { address: 10.89.0.10 }
@@ -37,7 +37,7 @@ for (const [proxy, units] of [
         let world, host;
         beforeEach(async () => {
             const inventory = readAsCommands(CLUSTER_FILE.replace(/^endpoint:[^]*/m, HOSTS + balancers));
-            world = { ...quietWorld(inventory), handWritten: { hasSocket: false, stoppedAt: new Map() } };
+            world = { ...idleWorld(inventory), handWritten: { hasSocket: false, stoppedAt: new Map() } };
             stage(world, OLD_RELEASE, OLD_RELEASE);
             const ports = simPorts(world, random(1), () => undefined);
             host = await new ManagementHost().start(world, ports);

@@ -20,15 +20,15 @@ const inventory = kubeadmInventory();
 
 describe("users' text on an existing cluster", () => {
     const TEXT = "pulumi up failed for stack dns";
-    let folder: string;
-    before(() => (folder = mkdtempSync(join(tmpdir(), "quorate-remedies-"))));
-    after(() => rmSync(folder, { recursive: true, force: true }));
+    let directory: string;
+    before(() => (directory = mkdtempSync(join(tmpdir(), "quorate-remedies-"))));
+    after(() => rmSync(directory, { recursive: true, force: true }));
 
     it("is printed unchanged", async () => {
-        const file = join(folder, "cluster.yaml");
+        const file = join(directory, "cluster.yaml");
         writeFileSync(file, CLUSTER_FILE);
-        const { io, printed } = fakeIo({ environment: { HOME: folder } });
-        await run(["export", join(folder, "out"), "--cluster", file, "--kubeconfig", join(folder, TEXT)], io);
+        const { io, printed } = fakeIo({ environment: { HOME: directory } });
+        await run(["export", join(directory, "out"), "--cluster", file, "--kubeconfig", join(directory, TEXT)], io);
         assert.ok(printed().err.includes(TEXT), printed().err);
     });
 

@@ -293,7 +293,7 @@ describe("quorate doctor, with a worker that has lost power", () => {
     it("does not connect to such a worker, and names it", async () => {
         const remote = new FakeRemote({ "": {} });
         await examine(powerLoss([], ["w1"]).inventory, remote, { call: async () => Buffer.from("{}") });
-        const workers = remote.asked.map(({ host }) => host).filter((host) => host.startsWith("w"));
+        const workers = remote.requests.map(({ host }) => host).filter((host) => host.startsWith("w"));
         assert.deepEqual(new Set(workers), new Set(["w2", "w3"]));
         assert.equal(doctorText([], noColours, ["w1"]), "Skipped, out of service: w1\n\nNo problem found.");
     });

@@ -4,14 +4,14 @@ import { queryFromPods } from "../../../../maintenance/doctor/podNetwork";
 import { cluster, pod, probes } from "./sampleExamination";
 
 function web(nodeName, labels = {}) {
-    const made = pod(
+    const probePod = pod(
         "shop",
         `web-${nodeName}`,
         labels,
         { podIP: "10.244.1.7" },
         { ownerReferences: [{ uid: "web", controller: true }] },
     );
-    return { ...made, spec: { ...made.spec, nodeName } };
+    return { ...probePod, spec: { ...probePod.spec, nodeName } };
 }
 
 /** The findings when the pods of the `broken` nodes resolve no name. */

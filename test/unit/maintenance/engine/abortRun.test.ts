@@ -8,8 +8,8 @@ import { LockLostError } from "../../../../maintenance/base/lockErrors";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { assertAllBooted, assertNothingLeft } from "./simulation/invariants";
 import { random } from "./simulation/random";
-import { openSession, type Fate } from "./simulation/simSession";
-import { quietWorld, type World } from "./simulation/world";
+import { openSession, type FaultPlan } from "./simulation/simSession";
+import { idleWorld, type World } from "./simulation/world";
 
 const PLAN: RunPlan = {
     steps: [
@@ -30,29 +30,29 @@ describe("a run with a permanently lost host", () => {
     let world: World;
     let entries: JournalEntry[];
     let pid = 100;
-    const open = (fate: Fate = {}) => openSession(world, random(1), entries, { pid: pid++, fate });
+    const open = (faultPlan: FaultPlan = {}) => openSession(world, random(1), entries, { pid: pid++, faultPlan });
     const failsAt = (host: string) => (error: unknown) => error instanceof HostRunFailed && error.host === host;
 
     /** A fault: both hosts have received the reboot command, and the run stops before w2 is back in service. */
-    const apiFailsAtTheEnd = (entry: JournalEntry) => {
+    const apiFailsBeforeReturn = (entry: JournalEntry) => {
         if (entry.kind === "phase" && entry.host === "w2" && entry.phase === "uncordon") world.apiErrors = 1;
     };
 
     /** A run that has stopped, after its background work, such as the mirror, has finished. */
-    const gaveUp = async () => {
-        await assert.rejects((await open({ onEntry: apiFailsAtTheEnd })).run(PLAN));
+    const stoppedRun = async () => {
+        await assert.rejects((await open({ onEntry: apiFailsBeforeReturn })).run(PLAN));
         world.apiErrors = 0;
         await setImmediate();
     };
 
     beforeEach(() => {
-        world = quietWorld(sampleInventory());
+        world = idleWorld(sampleInventory());
         entries = [];
         world.hosts.get("w1")!.trouble = "never-back";
     });
 
     it("is rolled back as far as possible: other hosts lose their taints, and those in progress are finished", async () => {
-        await gaveUp();
+        await stoppedRun();
         await assert.rejects((await open()).abort(PLAN), failsAt("w1"));
         const others = [...world.hosts.values()].filter(({ host }) => host.name !== "w1");
         assert.deepEqual(others.filter(({ avoided, cordonedBy }) => avoided || cordonedBy).length, 0);
@@ -62,7 +62,7 @@ describe("a run with a permanently lost host", () => {
 
     it("can be aborted or resumed once the host has left the configuration", async () => {
         for (const way of ["abort", "run"] as const) {
-            world = quietWorld(sampleInventory());
+            world = idleWorld(sampleInventory());
             entries = [];
             world.hosts.get("w1")!.trouble = "never-back";
             await assert.rejects((await open()).run(PLAN), failsAt("w1"));
@@ -78,7 +78,7 @@ describe("a run with a permanently lost host", () => {
 
     it("touches no other host once the lock is lost, and reports that", async () => {
         world.hosts.get("w1")!.trouble = "none";
-        await gaveUp();
+        await stoppedRun();
         const before = entries.length;
         const onEntry = (entry: JournalEntry) => {
             if (entry.kind !== "phase" || entry.state !== "started") return;

@@ -9,10 +9,10 @@ import { restoreJob } from "../../../../maintenance/actions/restore/restore";
 import { Notifier } from "../../../../maintenance/engine/notifier";
 import { type Notice, notify } from "../../../../maintenance/engine/notify";
 import { fakeIo } from "../../../fakes/fakeIo";
-import { type EtcdFate, EtcdWorld, failing, SNAPSHOT } from "./simulation/etcdWorld";
+import { type EtcdFaultPlan, EtcdWorld, failing, SNAPSHOT } from "./simulation/etcdWorld";
 
 /** What a webhook receives after the notice of a restore's start. */
-async function noticesOf(fate: EtcdFate): Promise<string> {
+async function noticesOf(faultPlan: EtcdFaultPlan): Promise<string> {
     const notices: Notice[] = [];
     const server = createServer((request, response) => {
         void json(request).then((notice) => {
@@ -27,7 +27,7 @@ async function noticesOf(fate: EtcdFate): Promise<string> {
         const { io } = fakeIo({ environment: { XDG_STATE_HOME: state } });
         const notifier = new Notifier({ url, command: "restore", source: "test", unattended: false }, io);
         const restore = (cluster) => restoreJob(cluster, SNAPSHOT, { identities: "key" });
-        const { code, error } = await new EtcdWorld().run(restore, { ...fate, options: { notifier } });
+        const { code, error } = await new EtcdWorld().run(restore, { ...faultPlan, options: { notifier } });
         notifier.add(error);
         await notifier.finish(code);
     } finally {

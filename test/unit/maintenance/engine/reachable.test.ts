@@ -9,7 +9,7 @@ import { simCluster } from "../cli/simExecution";
 import { random } from "./simulation/random";
 import { simPorts } from "./simulation/simPorts";
 import { stage } from "./simulation/simReleases";
-import { quietWorld } from "./simulation/world";
+import { idleWorld } from "./simulation/world";
 
 const RELEASE = { ...OLD_RELEASE, kubernetes: "1.35.5" };
 const reached = (host) => ({ pods: [`shop/peer-of-${host}`], dns: host !== "w2" });
@@ -17,13 +17,13 @@ const reached = (host) => ({ pods: [`shop/peer-of-${host}`], dns: host !== "w2" 
 /** Plans a run, and returns its settings as a resumed run reads them. */
 async function plan(job, mode, request, reachable = async (host) => reached(host)) {
     const sample = sampleInventory();
-    const world = quietWorld({ ...sample, release: RELEASE, network: { ...sample.network, mode } });
+    const world = idleWorld({ ...sample, release: RELEASE, network: { ...sample.network, mode } });
     stage(world, OLD_RELEASE, RELEASE);
     const ports = simPorts(world, random(1), () => undefined);
     ports.hosts.reachable = reachable;
     const { io, printed } = fakeIo();
-    const asked = { ...REBOOT_W1, reboot: "required", snapshot: true, ...request };
-    const { action, context } = await job(simCluster(world, ports), asked, io).plan(undefined, "run-1");
+    const upgradeOptions = { ...REBOOT_W1, reboot: "required", snapshot: true, ...request };
+    const { action, context } = await job(simCluster(world, ports), upgradeOptions, io).plan(undefined, "run-1");
     const stored = JSON.parse(JSON.stringify(action.journal.write(context.settings)));
     return { settings: action.journal.read(stored), err: printed().err };
 }

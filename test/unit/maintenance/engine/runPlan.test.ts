@@ -20,9 +20,9 @@ import { assertNothingLeft } from "./simulation/invariants";
 import { random } from "./simulation/random";
 import { simPorts } from "./simulation/simPorts";
 import { RUN_ID, SETTINGS } from "./simulation/simSession";
-import { quietWorld, type World } from "./simulation/world";
+import { idleWorld, type World } from "./simulation/world";
 
-const smallWorld = (): World => quietWorld(sampleInventory());
+const smallWorld = (): World => idleWorld(sampleInventory());
 
 const plan = (...hosts: string[]): RunPlan => ({
     steps: hosts.map((host) => ({ role: "worker", hosts: [host] })),
@@ -108,8 +108,8 @@ describe("a run of a reboot plan", () => {
             const world = smallWorld();
             const { run } = runOf(world, { plan: plan("w1") });
             const taken = run.ports.nodes[change];
-            let asked = 0;
-            run.ports.nodes[change] = (...args) => (++asked < 4 ? denied() : taken(...args));
+            let calls = 0;
+            run.ports.nodes[change] = (...args) => (++calls < 4 ? denied() : taken(...args));
             assert.equal((await runPlan(run)).kind, "finished");
             assertNothingLeft(world);
         });
@@ -132,9 +132,9 @@ describe("a run of a reboot plan", () => {
         const world = block(smallWorld(), "w1");
         const { run } = runOf(world, { plan: plan("w1", "w2") });
         const { setAvoided } = run.ports.nodes;
-        let asked = 0;
+        let calls = 0;
         run.ports.nodes.setAvoided = (names, avoided) =>
-            avoided || ++asked > 3 ? setAvoided(names, avoided) : denied();
+            avoided || ++calls > 3 ? setAvoided(names, avoided) : denied();
         assert.equal((await runPlan(run)).kind, "refused");
         assertNothingLeft(world);
     });
@@ -230,9 +230,9 @@ describe("a run of a reboot plan", () => {
             events.map(({ state }) => state).filter((state) => state === "failed"),
             [],
         );
-        const told = (wanted: string) => events.filter(({ state }) => state === wanted).map(({ phase }) => phase);
-        const phases = told("started");
-        assert.deepEqual([...phases].sort(), told("finished").sort());
+        const eventsWith = (wanted: string) => events.filter(({ state }) => state === wanted).map(({ phase }) => phase);
+        const phases = eventsWith("started");
+        assert.deepEqual([...phases].sort(), eventsWith("finished").sort());
         assert.ok(
             phases.indexOf("cordon") < phases.indexOf("reboot") &&
                 phases.indexOf("reboot") < phases.indexOf("uncordon"),
@@ -263,14 +263,14 @@ describe("fenced ports", () => {
     it("verify the lock before every change, and before no read", async () => {
         const world = smallWorld();
         const ports = simPorts(world, random(1), () => undefined);
-        let asked = 0;
+        let calls = 0;
         const fenced = fencedPorts(ports, (change) => {
-            asked++;
+            calls++;
             return change();
         });
         await fenced.nodes.list();
         await fenced.etcd.view();
-        assert.equal(asked, 0);
+        assert.equal(calls, 0);
         const changes: ((ports: ClusterPorts) => Promise<unknown>)[] = [
             ({ nodes }) => nodes.cordon("w1", "r"),
             ({ nodes }) => nodes.uncordon("w1", "r"),
@@ -289,7 +289,7 @@ describe("fenced ports", () => {
             ({ mirror }) => mirror.remove(),
         ];
         for (const change of changes) await change(fenced);
-        assert.equal(asked, changes.length);
+        assert.equal(calls, changes.length);
     });
 
     it("also fence the changes of ports that are opened for a survey", async () => {

@@ -11,7 +11,7 @@ import { z } from "zod";
 import { run } from "../../../../maintenance/cli/main";
 import { notify } from "../../../../maintenance/engine/notify";
 import { fakeIo } from "../../../fakes/fakeIo";
-import { testAuthority } from "../../../fakes/testCertificates";
+import { testCa } from "../../../fakes/testCertificates";
 import { temporaryLab } from "../../lab/support";
 
 const QUOTED = 'pod "<!channel> @everyone [a](http://b) ``` *x* &lt;" failed';
@@ -70,7 +70,7 @@ const SERVICES = {
 };
 
 describe("notifications", () => {
-    const [authority, directory] = [testAuthority(), temporaryLab()];
+    const [ca, directory] = [testCa(), temporaryLab()];
     let received, proxied;
     /** `/STATUS/LOCATION` responds with that status. */
     function respond(request, response) {
@@ -81,7 +81,7 @@ describe("notifications", () => {
         });
     }
     const [webhook, other] = [createServer(respond), createServer(respond)];
-    const secure = createTlsServer(authority.issue("127.0.0.2", new Date(Date.now() + 3_600_000)), respond);
+    const secure = createTlsServer(ca.issue("127.0.0.2", new Date(Date.now() + 3_600_000)), respond);
     const proxy = createServer(({ url, headers }, response) => {
         proxied.push([url, headers["proxy-authorization"]]);
         response.writeHead(url.endsWith("/forbidden") ? 403 : 200).end();
@@ -164,7 +164,7 @@ describe("notifications", () => {
     });
 
     it("arrive through a proxy only if the certificate is for the webhook's address @slow", async () => {
-        writeFileSync(directory.path("ca"), authority.pem);
+        writeFileSync(directory.path("ca"), ca.pem);
         const env = { https_proxy: `ann:s3cret@${hostOf(proxy)}`, NODE_EXTRA_CA_CERTS: directory.path("ca") };
         const cli = ["--require", "./test/runner/loader.cjs", "maintenance/cli/main.ts", "notify", "--url"];
         const test = (host) => promisify(execFile)(process.execPath, [...cli, `https://${host}/`], { env });

@@ -3,21 +3,21 @@ import type { MemberHash } from "../../../../maintenance/cluster/etcdMaintenance
 import { compareData } from "../../../../maintenance/facts/compareData";
 import { fakeClock } from "../../../fakes/fakeClock";
 
-const THREE = ["cp1", "cp2", "cp3"];
-type Answer = MemberHash | undefined | "silent";
-const said = (hash: number, compactedTo = 5): Answer => ({ hash, compactedTo, revision: 9 });
+const THREE_MEMBERS = ["cp1", "cp2", "cp3"];
+type HashResponse = MemberHash | undefined | "silent";
+const hashed = (hash: number, compactedTo = 5): HashResponse => ({ hash, compactedTo, revision: 9 });
 
 /** Compares three members. Each argument lists their responses in one round. */
-function compare(...rounds: readonly (readonly Answer[])[]) {
-    return compareOn(THREE, rounds);
+function compare(...rounds: readonly (readonly HashResponse[])[]) {
+    return compareOn(THREE_MEMBERS, rounds);
 }
 
-function compareOn(hosts: readonly string[], rounds: readonly (readonly Answer[])[]) {
-    let asked = 0;
+function compareOn(hosts: readonly string[], rounds: readonly (readonly HashResponse[])[]) {
+    let calls = 0;
     const database = () => Promise.resolve({ revision: 9, bytes: 0, bytesInUse: 0, quotaBytes: 0 });
     const hash = (host: string) => {
-        const answer = rounds[Math.floor(asked++ / hosts.length)]?.[hosts.indexOf(host)];
-        return answer === "silent" ? Promise.reject(new Error("no SSH")) : Promise.resolve(answer);
+        const response = rounds[Math.floor(calls++ / hosts.length)]?.[hosts.indexOf(host)];
+        return response === "silent" ? Promise.reject(new Error("no SSH")) : Promise.resolve(response);
     };
     const etcdMaintenance = { database, hash } as unknown as Parameters<typeof compareData>[1]["etcdMaintenance"];
     return compareData(hosts, { etcdMaintenance, clock: fakeClock(), report: () => undefined });
@@ -25,32 +25,32 @@ function compareOn(hosts: readonly string[], rounds: readonly (readonly Answer[]
 
 describe("comparing the database hashes of etcd members", () => {
     it("retries if a compaction intervened, or a member is behind", async () => {
-        const found = await compare(
-            [said(1), said(2, 7), said(1)],
-            [said(2), said(2), undefined],
-            [said(3), said(3), said(3)],
+        const result = await compare(
+            [hashed(1), hashed(2, 7), hashed(1)],
+            [hashed(2), hashed(2), undefined],
+            [hashed(3), hashed(3), hashed(3)],
         );
-        assert.deepEqual(found, { revision: 9, different: [], silent: {} });
+        assert.deepEqual(result, { revision: 9, different: [], silent: {} });
     });
 
     it("blames the host that differs from the majority", async () => {
-        assert.deepEqual((await compare([said(1), said(1), said(2)])).different, ["cp3"]);
+        assert.deepEqual((await compare([hashed(1), hashed(1), hashed(2)])).different, ["cp3"]);
     });
 
     it("blames no host without a majority", async () => {
-        assert.deepEqual((await compare([said(1), said(2), "silent"])).different, ["cp1", "cp2"]);
-        assert.deepEqual((await compare([said(1), said(2), said(3)])).different, THREE);
+        assert.deepEqual((await compare([hashed(1), hashed(2), "silent"])).different, ["cp1", "cp2"]);
+        assert.deepEqual((await compare([hashed(1), hashed(2), hashed(3)])).different, THREE_MEMBERS);
     });
 
     it("blames no host if the unreachable members could side with the minority", async () => {
-        const five = [...THREE, "cp4", "cp5"];
-        const found = await compareOn(five, [[said(1), said(1), said(2), "silent", "silent"]]);
-        assert.deepEqual(found.different, THREE);
-        assert.deepEqual((await compareOn(five, [[said(1), said(1), "silent", "silent", "silent"]])).different, []);
+        const five = [...THREE_MEMBERS, "cp4", "cp5"];
+        const result = await compareOn(five, [[hashed(1), hashed(1), hashed(2), "silent", "silent"]]);
+        assert.deepEqual(result.different, THREE_MEMBERS);
+        assert.deepEqual((await compareOn(five, [[hashed(1), hashed(1), "silent", "silent", "silent"]])).different, []);
     });
 
     it("continues without an unreachable member, and reports it", async () => {
-        assert.deepEqual(await compare([said(1), "silent", said(1)]), {
+        assert.deepEqual(await compare([hashed(1), "silent", hashed(1)]), {
             revision: 9,
             different: [],
             silent: { cp2: "no SSH" },

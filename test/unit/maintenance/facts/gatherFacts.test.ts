@@ -86,12 +86,12 @@ describe("gathering facts", () => {
 
     it("waits only once for a host that responds to nothing, and mentions --timeout", async () => {
         const ports = observationPorts(inventory, healthyFacts(inventory));
-        const asked = [];
+        const queried = [];
         for (const port of [ports.hosts, ports.certificates])
             for (const [name, query] of Object.entries(port))
-                port[name] = (host) => (host === "w2" && asked.push(name) ? never() : query(host));
+                port[name] = (host) => (host === "w2" && queried.push(name) ? never() : query(host));
         const facts = await gather(ports);
-        assert.equal(asked.filter((name) => name === "services").length, 1);
+        assert.equal(queried.filter((name) => name === "services").length, 1);
         assert.match(hostsReachable.findings(sharedFacts({ inventory, facts }))[0].next, /raise --timeout/);
     });
 

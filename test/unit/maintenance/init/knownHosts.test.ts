@@ -9,7 +9,7 @@ const HASHED = `|1|DrPwQRBHZRgXPrlRi9IF/qDOJwI=|CoIsQ4rmGLu2s8Cdo4MMJdem7ak= ${H
 `;
 
 describe("the key of a host", () => {
-    for (const [judged, when, text, address, port, key] of [
+    for (const [verdict, when, text, address, port, key] of [
         ["known", "it stands beside the address", `# mine\nlb1,10.0.0.11 ${HOST_KEY} me\n`, "10.0.0.11", 22, HOST_KEY],
         ["known", "the address is hashed", HASHED, "10.0.0.11", 22, HASHED_KEY],
         ["known", "address and port are hashed", HASHED, "10.0.0.12", 2222, HASHED_KEY],
@@ -21,6 +21,6 @@ describe("the key of a host", () => {
         ["new", "another key is revoked", `@revoked 10.0.0.11 ${OTHER_HOST_KEY}\n`, "10.0.0.11", 22, HOST_KEY],
         ["changed", "another key is known", `10.0.0.11 ${OTHER_HOST_KEY}\n`, "10.0.0.11", 22, HOST_KEY],
     ] as const) {
-        it(`is ${judged} when ${when}`, () => assert.equal(knownHostStatus(text, address, port, key), judged));
+        it(`is ${verdict} when ${when}`, () => assert.equal(knownHostStatus(text, address, port, key), verdict));
     }
 });

@@ -12,8 +12,8 @@ describe("the default pod and Service networks of a new cluster", () => {
         ["10.128.0.0/9", { pods: "172.16.0.0/16" }],
         ["10.0.0.0/8", { services: "172.16.0.0/12", pods: "192.168.0.0/16" }],
     ] as const) {
-        const said = Object.entries(beside).map(([name, network]) => `${network} for ${name}`);
-        it(`with hosts in ${hosts} are ${said.join(" and ") || "the default ones"}`, () => {
+        const descriptions = Object.entries(beside).map(([name, network]) => `${network} for ${name}`);
+        it(`with hosts in ${hosts} are ${descriptions.join(" and ") || "the default ones"}`, () => {
             assert.deepEqual(networksFor(hosts, 6), { hosts, ...beside });
         });
     }

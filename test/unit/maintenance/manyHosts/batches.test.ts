@@ -3,7 +3,7 @@ import { inventoryWithWorkers } from "../../../fakes/largeCluster";
 import { OLD_RELEASE } from "../../../fakes/sampleReleases";
 import { stage } from "../engine/simulation/simReleases";
 import { assertConsistent, upgradeOf } from "../engine/simulation/simUpgrade";
-import { quietWorld } from "../engine/simulation/world";
+import { idleWorld } from "../engine/simulation/world";
 
 describe("an upgrade of workers that need no drain", () => {
     /** The batches that a patch upgrade runs, with one pod of `web` on each of these workers. */
@@ -13,7 +13,7 @@ describe("an upgrade of workers that need no drain", () => {
         more = {},
         inventory = inventoryWithWorkers(4),
     ) {
-        const world = { ...quietWorld(inventory), ...more };
+        const world = { ...idleWorld(inventory), ...more };
         for (const node of web) world.pods.set(node, { uid: node, owner: "web", storage: false, node, readyAt: 0 });
         stage(world, OLD_RELEASE, { ...OLD_RELEASE, kubernetes: "1.35.5" });
         const { drive, run } = await upgradeOf(world, { maxParallelWorkers });

@@ -5,7 +5,7 @@ import { declared } from "../../../../maintenance/objects/declared";
 type Members = Readonly<Record<string, unknown>>;
 
 /** The declared part of an object with these fields and a name. */
-function left(apiVersion: string, kind: string, { metadata = {}, ...members }: Members): Members {
+function declaredPart(apiVersion: string, kind: string, { metadata = {}, ...members }: Members): Members {
     const named = { name: "web", ...(metadata as object) };
     const object = declared({ apiVersion, kind, metadata: named, ...members } as ApiObject);
     const { name, ...others } = object.metadata;
@@ -25,12 +25,14 @@ describe("the declared part of an object", () => {
             ownerReferences: [{ uid: "4" }],
             annotations: { "kubectl.kubernetes.io/last-applied-configuration": "{}" },
         };
-        assert.deepEqual(left("v1", "ConfigMap", { metadata, data: { a: "b" }, status: {} }), { data: { a: "b" } });
+        assert.deepEqual(declaredPart("v1", "ConfigMap", { metadata, data: { a: "b" }, status: {} }), {
+            data: { a: "b" },
+        });
     });
 
     it("keeps values that were already empty, and the order of fields", () => {
         const spec = { volumes: [{ name: "tmp", emptyDir: {} }], nodeName: "w1", containers: [] };
-        const kept = left("v1", "Pod", { spec });
+        const kept = declaredPart("v1", "Pod", { spec });
         assert.equal(JSON.stringify(kept), JSON.stringify({ spec: { volumes: spec.volumes, containers: [] } }));
     });
 
@@ -44,18 +46,18 @@ describe("the declared part of an object", () => {
             "resources-finalizer.argocd.argoproj.io",
             "cluster.cluster.x-k8s.io",
         ];
-        assert.deepEqual(left("v1", "ConfigMap", { metadata: { finalizers } }), {
+        assert.deepEqual(declaredPart("v1", "ConfigMap", { metadata: { finalizers } }), {
             metadata: { finalizers: finalizers.slice(4) },
         });
     });
 
     it("omits a Service's cluster IP, unless it is headless", () => {
         const given = { clusterIP: "10.96.0.7", clusterIPs: ["10.96.0.7"], ports: [] };
-        assert.deepEqual(left("v1", "Service", { spec: given }), { spec: { ports: [] } });
+        assert.deepEqual(declaredPart("v1", "Service", { spec: given }), { spec: { ports: [] } });
         const headless = { clusterIP: "None", clusterIPs: ["None"] };
-        assert.deepEqual(left("v1", "Service", { spec: headless }), { spec: headless });
+        assert.deepEqual(declaredPart("v1", "Service", { spec: headless }), { spec: headless });
         const namesake = { clusterIP: "10.96.0.7" };
-        assert.deepEqual(left("serving.knative.dev/v1", "Service", { spec: namesake }), { spec: namesake });
+        assert.deepEqual(declaredPart("serving.knative.dev/v1", "Service", { spec: namesake }), { spec: namesake });
     });
 
     it("has a cluster IP and a node name that a user has set", () => {
@@ -63,20 +65,20 @@ describe("the declared part of an object", () => {
             managedFields: [{ manager, fieldsV1: { "f:spec": { [`f:${field}`]: {} } } }],
         });
         const spec = { clusterIP: "10.96.0.7", clusterIPs: ["10.96.0.7"] };
-        assert.deepEqual(left("v1", "Service", { metadata: setBy("helm", "clusterIP"), spec }), { spec });
-        assert.deepEqual(left("v1", "Service", { metadata: setBy("quorate", "clusterIP"), spec }), {});
+        assert.deepEqual(declaredPart("v1", "Service", { metadata: setBy("helm", "clusterIP"), spec }), { spec });
+        assert.deepEqual(declaredPart("v1", "Service", { metadata: setBy("quorate", "clusterIP"), spec }), {});
         const pinned = { spec: { nodeName: "w1" } };
-        assert.deepEqual(left("v1", "Pod", { metadata: setBy("helm", "nodeName"), ...pinned }), pinned);
+        assert.deepEqual(declaredPart("v1", "Pod", { metadata: setBy("helm", "nodeName"), ...pinned }), pinned);
     });
 
     it("has no debug containers, with which a Pod cannot be created", () => {
         const spec = { containers: [], ephemeralContainers: [{ name: "debugger" }] };
-        assert.deepEqual(left("v1", "Pod", { spec }), { spec: { containers: [] } });
+        assert.deepEqual(declaredPart("v1", "Pod", { spec }), { spec: { containers: [] } });
     });
 
     it("has a custom resource's list where a rule expects a mapping", () => {
         const spec = { template: { metadata: ["a"] } };
-        assert.deepEqual(left("example.org/v1", "Widget", { spec }), { spec });
+        assert.deepEqual(declaredPart("example.org/v1", "Widget", { spec }), { spec });
     });
 
     it("reports the removed fields that a user may have written, and no others", () => {
@@ -91,7 +93,7 @@ describe("the declared part of an object", () => {
     it("has no token volume of a pod", () => {
         const volumes = [{ name: "kube-api-access-x7k2p" }, { name: "data" }];
         const containers = [{ name: "web", volumeMounts: volumes }, { name: "other" }];
-        assert.deepEqual(left("v1", "Pod", { spec: { volumes, containers } }), {
+        assert.deepEqual(declaredPart("v1", "Pod", { spec: { volumes, containers } }), {
             spec: {
                 volumes: [{ name: "data" }],
                 containers: [{ name: "web", volumeMounts: [{ name: "data" }] }, { name: "other" }],
@@ -104,25 +106,25 @@ describe("the declared part of an object", () => {
             selector: { matchLabels: { "batch.kubernetes.io/controller-uid": "1" } },
             template: { metadata: { labels: { "batch.kubernetes.io/controller-uid": "1", app: "copy" } } },
         };
-        assert.deepEqual(left("batch/v1", "Job", { spec }), {
+        assert.deepEqual(declaredPart("batch/v1", "Job", { spec }), {
             spec: { template: { metadata: { labels: { app: "copy" } } } },
         });
         const manual = { ...spec, manualSelector: true };
-        assert.deepEqual(left("batch/v1", "Job", { spec: manual }), { spec: manual });
+        assert.deepEqual(declaredPart("batch/v1", "Job", { spec: manual }), { spec: manual });
     });
 
     it("keeps a PVC's volume name only if a user chose it", () => {
         const spec = { volumeName: "disk-1", storageClassName: "fast" };
         const annotations = { "pv.kubernetes.io/bound-by-controller": "yes" };
-        assert.deepEqual(left("v1", "PersistentVolumeClaim", { metadata: { annotations }, spec }), {
+        assert.deepEqual(declaredPart("v1", "PersistentVolumeClaim", { metadata: { annotations }, spec }), {
             spec: { storageClassName: "fast" },
         });
-        assert.deepEqual(left("v1", "PersistentVolumeClaim", { spec }), { spec });
+        assert.deepEqual(declaredPart("v1", "PersistentVolumeClaim", { spec }), { spec });
     });
 
     it("keeps a volume reserved for its PVC", () => {
         const claimRef = { namespace: "shop", name: "data", uid: "1", resourceVersion: "2" };
-        assert.deepEqual(left("v1", "PersistentVolume", { spec: { claimRef } }), {
+        assert.deepEqual(declaredPart("v1", "PersistentVolume", { spec: { claimRef } }), {
             spec: { claimRef: { namespace: "shop", name: "data" } },
         });
     });
@@ -130,8 +132,8 @@ describe("the declared part of an object", () => {
     it("has replicas unless an autoscaler sets them", () => {
         const by = (manager: string) => ({ managedFields: [{ manager, subresource: "scale" }] });
         const spec = { replicas: 7, paused: false };
-        assert.deepEqual(left("apps/v1", "Deployment", { metadata: by("kubectl"), spec }), { spec });
-        assert.deepEqual(left("apps/v1", "Deployment", { metadata: by("kube-controller-manager"), spec }), {
+        assert.deepEqual(declaredPart("apps/v1", "Deployment", { metadata: by("kubectl"), spec }), { spec });
+        assert.deepEqual(declaredPart("apps/v1", "Deployment", { metadata: by("kube-controller-manager"), spec }), {
             spec: { paused: false },
         });
     });
@@ -140,8 +142,8 @@ describe("the declared part of an object", () => {
         const webhooks = [{ name: "a", clientConfig: { caBundle: "QQ==", service: {} } }];
         const kind = ["admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration"] as const;
         const annotations = { "cert-manager.io/inject-ca-from": "shop/web" };
-        assert.deepEqual(left(...kind, { webhooks }), { webhooks });
-        assert.deepEqual(left(...kind, { metadata: { annotations }, webhooks }), {
+        assert.deepEqual(declaredPart(...kind, { webhooks }), { webhooks });
+        assert.deepEqual(declaredPart(...kind, { metadata: { annotations }, webhooks }), {
             metadata: { annotations },
             webhooks: [{ name: "a", clientConfig: { service: {} } }],
         });
@@ -149,11 +151,11 @@ describe("the declared part of an object", () => {
 
     it("omits service account tokens and aggregated rules", () => {
         const type = "kubernetes.io/service-account-token";
-        assert.deepEqual(left("v1", "Secret", { type, data: { token: "QQ==" } }), { type });
-        assert.deepEqual(left("v1", "Secret", { type: "Opaque", data: {} }), { type: "Opaque", data: {} });
+        assert.deepEqual(declaredPart("v1", "Secret", { type, data: { token: "QQ==" } }), { type });
+        assert.deepEqual(declaredPart("v1", "Secret", { type: "Opaque", data: {} }), { type: "Opaque", data: {} });
         const rules = [{ verbs: ["get"] }];
         const role = ["rbac.authorization.k8s.io/v1", "ClusterRole"] as const;
-        assert.deepEqual(left(...role, { rules, aggregationRule: {} }), { aggregationRule: {} });
-        assert.deepEqual(left(...role, { rules }), { rules });
+        assert.deepEqual(declaredPart(...role, { rules, aggregationRule: {} }), { aggregationRule: {} });
+        assert.deepEqual(declaredPart(...role, { rules }), { rules });
     });
 });

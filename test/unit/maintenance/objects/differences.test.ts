@@ -5,9 +5,9 @@ const pod = (spec: object) => ({ apiVersion: "v1", kind: "Pod", metadata: { name
 
 describe("differences between a manifest and the stored object", () => {
     it("name each changed or dropped field", () => {
-        const wanted = { containers: [{ image: "web:1" }], gone: true, big: 2n ** 53n + 1n, version: "1.10" };
+        const manifest = { containers: [{ image: "web:1" }], gone: true, big: 2n ** 53n + 1n, version: "1.10" };
         const stored = { containers: [{ image: "mirror/web:1" }], big: 2n ** 53n, version: "1.1" };
-        assert.deepEqual(differences(pod(wanted), pod(stored)), [
+        assert.deepEqual(differences(pod(manifest), pod(stored)), [
             ".spec.containers[0].image",
             ".spec.gone",
             ".spec.big",
@@ -16,8 +16,8 @@ describe("differences between a manifest and the stored object", () => {
     });
 
     it("ignore defaults, injected elements, omitted zero values and the spelling of quantities", () => {
-        const wanted = { containers: [{ name: "web", limits: { cpu: 0.5, memory: "1024Mi" } }], a: false, b: null };
+        const manifest = { containers: [{ name: "web", limits: { cpu: 0.5, memory: "1024Mi" } }], a: false, b: null };
         const containers = [{ name: "proxy" }, { name: "web", limits: { cpu: "500m", memory: "1Gi" } }];
-        assert.deepEqual(differences(pod(wanted), pod({ containers, dnsPolicy: "ClusterFirst" })), []);
+        assert.deepEqual(differences(pod(manifest), pod({ containers, dnsPolicy: "ClusterFirst" })), []);
     });
 });

@@ -17,28 +17,28 @@ import { RefusedError } from "../../../../maintenance/base/refusedError";
 
 describe("an export's directory", () => {
     let parent: string;
-    const folder = () => path.join(parent, "objects");
+    const directory = () => path.join(parent, "objects");
     beforeEach(() => (parent = mkdtempSync(path.join(tmpdir(), "quorate-export-"))));
     afterEach(() => rmSync(parent, { recursive: true }));
 
     const write = (files: Readonly<Record<string, string>>, marker = "all") =>
-        writeDirectoryAtomically({ folder: folder(), marker }, async (one) => {
+        writeDirectoryAtomically({ folder: directory(), marker }, async (one) => {
             for (const [name, text] of Object.entries(files)) await one({ path: name, text }, name.includes("secrets"));
         });
     const files = () =>
-        readdirSync(folder(), { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".yaml"));
+        readdirSync(directory(), { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".yaml"));
 
     it("holds only the new export when it is written again", async () => {
         await write({ "shop/pods/a.yaml": "1", "shop/pods/b.yaml": "2" });
         await write({ "shop/pods/b.yaml": "3" });
         assert.deepEqual(files().sort(), ["quorate-export.yaml", "shop/pods/b.yaml"]);
-        assert.equal(readFileSync(path.join(folder(), "shop/pods/b.yaml"), "utf8"), "3");
+        assert.equal(readFileSync(path.join(directory(), "shop/pods/b.yaml"), "utf8"), "3");
         assert.deepEqual(readdirSync(parent), ["objects"]);
     });
 
     it("keeps the earlier export if the new one is interrupted", async () => {
         await write({ "shop/pods/a.yaml": "1" });
-        const broken = writeDirectoryAtomically({ folder: folder(), marker: "all" }, async (one) => {
+        const broken = writeDirectoryAtomically({ folder: directory(), marker: "all" }, async (one) => {
             await one({ path: "shop/pods/b.yaml", text: "2" }, false);
             throw new Error("the API is gone");
         });
@@ -49,24 +49,24 @@ describe("an export's directory", () => {
 
     it("makes Secrets readable only by their owner", async () => {
         await write({ "shop/secrets/a.yaml": "1", "shop/pods/a.yaml": "1" });
-        const mode = (name: string) => statSync(path.join(folder(), name)).mode & 0o777;
+        const mode = (name: string) => statSync(path.join(directory(), name)).mode & 0o777;
         assert.equal(mode("shop/secrets/a.yaml"), 0o600);
         assert.equal(mode("shop/pods/a.yaml"), 0o666 & ~process.umask());
     });
 
     it("may be a symbolic link, which is kept, even if its target does not exist yet", async () => {
         const target = path.join(parent, "elsewhere");
-        symlinkSync("elsewhere", folder());
+        symlinkSync("elsewhere", directory());
         for (const text of ["1", "2"]) {
             await write({ "shop/pods/a.yaml": text });
-            assert.ok(lstatSync(folder()).isSymbolicLink());
+            assert.ok(lstatSync(directory()).isSymbolicLink());
             assert.equal(readFileSync(path.join(target, "shop/pods/a.yaml"), "utf8"), text);
         }
         assert.deepEqual(readdirSync(parent).sort(), ["elsewhere", "objects"]);
     });
 
     it("may exist if it is empty", async () => {
-        mkdirSync(folder());
+        mkdirSync(directory());
         await write({});
         assert.deepEqual(files(), ["quorate-export.yaml"]);
     });
@@ -76,18 +76,18 @@ describe("an export's directory", () => {
         ["a git repository's root", ".git/config", /no quorate-export\.yaml/],
     ] as const) {
         it(`is not ${what}`, async () => {
-            mkdirSync(path.dirname(path.join(folder(), name)), { recursive: true });
-            writeFileSync(path.join(folder(), name), "mine");
+            mkdirSync(path.dirname(path.join(directory(), name)), { recursive: true });
+            writeFileSync(path.join(directory(), name), "mine");
             await assert.rejects(write({}), (error) => error instanceof RefusedError && reason.test(error.message));
-            assert.equal(readFileSync(path.join(folder(), name), "utf8"), "mine");
+            assert.equal(readFileSync(path.join(directory(), name), "utf8"), "mine");
         });
     }
 
     it("is not replaced if it has foreign files, or an export with other options", async () => {
         await write({ "shop/pods/a.yaml": "1" });
         await assert.rejects(write({}, "one namespace"), /an export with other options/);
-        writeFileSync(path.join(folder(), "shop/README.md"), "mine");
+        writeFileSync(path.join(directory(), "shop/README.md"), "mine");
         await assert.rejects(write({}), /shop\/README\.md is not part of an export/);
-        assert.equal(readFileSync(path.join(folder(), "shop/README.md"), "utf8"), "mine");
+        assert.equal(readFileSync(path.join(directory(), "shop/README.md"), "utf8"), "mine");
     });
 });

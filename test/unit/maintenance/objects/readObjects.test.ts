@@ -6,12 +6,12 @@ import { readObjects } from "../../../../maintenance/objects/readObjects";
 import { ConfigError } from "../../../../model/configError";
 
 describe("objects in a directory", () => {
-    let folder: string;
-    beforeEach(() => (folder = mkdtempSync(path.join(tmpdir(), "quorate-import-"))));
-    afterEach(() => rmSync(folder, { recursive: true }));
+    let directory: string;
+    beforeEach(() => (directory = mkdtempSync(path.join(tmpdir(), "quorate-import-"))));
+    afterEach(() => rmSync(directory, { recursive: true }));
     const write = (name: string, text: string | Buffer) => {
-        mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
-        writeFileSync(path.join(folder, name), text);
+        mkdirSync(path.dirname(path.join(directory, name)), { recursive: true });
+        writeFileSync(path.join(directory, name), text);
     };
     const map = (name: string) => `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: ${name} }\n`;
 
@@ -20,7 +20,7 @@ describe("objects in a directory", () => {
         write("a.yml", `${map("a")}---\n${map("c")}`);
         write("quorate-export.yaml", "formatVersion: 1\n");
         write("README.md", "about it");
-        const names = (await readObjects(folder)).map(({ metadata }) => metadata.name);
+        const names = (await readObjects(directory)).map(({ metadata }) => metadata.name);
         assert.deepEqual(names, ["a", "c", "b"]);
     });
 
@@ -30,10 +30,10 @@ describe("objects in a directory", () => {
         write("dashboard.json", '{"kind":"Dashboard","spec":{}}');
         write("names.json", Buffer.from('{"name":"Zo\u00eb"}', "latin1"));
         const warnings = [];
-        assert.equal((await readObjects(folder, (warning) => warnings.push(warning))).length, 1);
+        assert.equal((await readObjects(directory, (warning) => warnings.push(warning))).length, 1);
         assert.equal(warnings.filter((warning) => warning.startsWith("skipped")).length, 3);
         write("broken.json", Buffer.from('{"apiVersion":"v1","kind":"ConfigMap",', "utf16le"));
-        await assert.rejects(readObjects(folder), /broken\.json/);
+        await assert.rejects(readObjects(directory), /broken\.json/);
     });
 
     for (const [text, value] of [
@@ -57,13 +57,13 @@ describe("objects in a directory", () => {
     ] as const)
         it(`have ${text} as kubectl reads it`, async () => {
             write("a.yaml", `${map("a")}value: ${text}\n`);
-            const [object] = await readObjects(folder);
+            const [object] = await readObjects(directory);
             assert.strictEqual(object?.value, value);
         });
 
     const json = (name: string) =>
         JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name } }, null, "\t");
-    const names = async (source = folder, warn?: (message: string) => void) =>
+    const names = async (source = directory, warn?: (message: string) => void) =>
         (await readObjects(source, warn)).map(({ metadata }) => metadata.name).join();
 
     for (const [what, file, content] of [
@@ -87,7 +87,7 @@ describe("objects in a directory", () => {
     ] as const)
         it(`are read from ${what}, in a directory or as a single file`, async () => {
             write(file, content);
-            assert.deepEqual([await names(), await names(path.join(folder, file))], ["a,b", "a,b"]);
+            assert.deepEqual([await names(), await names(path.join(directory, file))], ["a,b", "a,b"]);
         });
 
     it("may have a kind that ends in List", async () => {
@@ -97,10 +97,10 @@ describe("objects in a directory", () => {
 
     it("are read through links, and other tools' files are skipped with a warning", async () => {
         write("a.txt", map("a"));
-        symlinkSync("a.txt", path.join(folder, "a.yaml"));
+        symlinkSync("a.txt", path.join(directory, "a.yaml"));
         for (const file of [".github/workflows/ci.yml", ".gitlab-ci.yml", "package.json"]) write(file, '{"name":"x"}');
         const warnings: string[] = [];
-        assert.equal(await names(folder, (message) => warnings.push(message)), "a");
+        assert.equal(await names(directory, (message) => warnings.push(message)), "a");
         assert.match(
             warnings.join("\n"),
             /^skipped .*\.github: .*\nskipped .*-ci\.yml: .*\nskipped .*package\.json: .*$/,
@@ -110,7 +110,7 @@ describe("objects in a directory", () => {
     it("take the last of duplicate keys, with a warning", async () => {
         write("a.yaml", `${map("a")}data:\n  x: first\n  x: last\n`);
         const warnings: string[] = [];
-        const [object] = await readObjects(folder, (message) => warnings.push(message));
+        const [object] = await readObjects(directory, (message) => warnings.push(message));
         assert.deepEqual(object?.["data"], { x: "last" });
         assert.match(warnings.join(), /a\.yaml: line 6: duplicate key/);
     });
@@ -118,7 +118,7 @@ describe("objects in a directory", () => {
     it("may have 30,000 keys, each with an alias", async () => {
         const keys = Array.from({ length: 30_000 }, (_, index) => `  key-${index}: *value\n`);
         write("a.yaml", `${map("a")}value: &value x\ndata:\n${keys.join("")}`);
-        const [object] = await readObjects(folder);
+        const [object] = await readObjects(directory);
         assert.equal(Object.keys(object?.["data"] ?? {}).length, 30_000);
     });
 
@@ -136,7 +136,7 @@ describe("objects in a directory", () => {
     ] as const)
         it(`are refused with the file and the cause for ${what}`, async () => {
             write("a.yaml", content);
-            await assert.rejects(readObjects(folder), (error: unknown) => {
+            await assert.rejects(readObjects(directory), (error: unknown) => {
                 assert.ok(error instanceof ConfigError);
                 assert.equal(error.problems[0]?.path, "a.yaml");
                 assert.match(error.message, cause);
@@ -153,7 +153,7 @@ describe("objects in a directory", () => {
         write("objects/quorate-export.yaml", "formatVersion: 2\n");
         for (const part of ["", "objects", "objects/shop", "objects/shop/configmaps/a.yaml"])
             await assert.rejects(
-                names(path.join(folder, part)),
+                names(path.join(directory, part)),
                 /quorate-export\.yaml: .*\n +formatVersion: is 2; this quorate reads 1/,
             );
         write("objects/quorate-export.yaml", "formatVersion: next\n");
@@ -164,12 +164,12 @@ describe("objects in a directory", () => {
         write("a.yaml", "apiVersion: v1\nkind: ConfigMap\n");
         write("b.yaml", "a: [\n");
         write("c.yaml", map("c"));
-        const error = await readObjects(folder).catch((caught: unknown) => caught);
+        const error = await readObjects(directory).catch((caught: unknown) => caught);
         assert.ok(error instanceof ConfigError);
         assert.match(error.message, /2 problems\n {2}a\.yaml: .*metadata.*\n {2}b\.yaml: /);
     });
 
     it("are refused if the directory does not exist", async () => {
-        await assert.rejects(readObjects(path.join(folder, "none")), ConfigError);
+        await assert.rejects(readObjects(path.join(directory, "none")), ConfigError);
     });
 });

@@ -60,7 +60,7 @@ export class RebootingHost {
     absent: string[][] = [[]];
     nodeLocalPods: NodeLocalPods = { daemonSets: [], staticPods: [], containers: [] };
     /** The expected pods that were passed to the last query for unready pods. */
-    askedFor: NodeLocalPods | undefined;
+    expectedPods: NodeLocalPods | undefined;
     unready: string[][] = [[]];
     /** Errors for the next queries of etcd's leader. */
     readonly etcdFailures: Error[] = [];
@@ -133,7 +133,7 @@ export class RebootingHost {
     }
 
     /** Records an action, and also reports it as progress. */
-    private tell(report: Report | undefined, what: string): Promise<void> {
+    private record(report: Report | undefined, what: string): Promise<void> {
         report?.(what);
         return this.act(what);
     }
@@ -182,7 +182,7 @@ export class RebootingHost {
                     }),
                 missingLocalPods: () => Promise.resolve(next(this.absent)),
                 unreadyLocalPods: (_: string, before: NodeLocalPods | undefined) => {
-                    this.askedFor = before;
+                    this.expectedPods = before;
                     return Promise.resolve(next(this.unready));
                 },
             },
@@ -246,8 +246,9 @@ export class RebootingHost {
                     const answer = next(this.orders);
                     return answer instanceof Error ? Promise.reject(answer) : Promise.resolve(answer);
                 },
-                stopApiServer: (host: string, { report }: StopOptions) => this.tell(report, `stop API server ${host}`),
-                startApiServer: (host: string, report?: Report) => this.tell(report, `start API server ${host}`),
+                stopApiServer: (host: string, { report }: StopOptions) =>
+                    this.record(report, `stop API server ${host}`),
+                startApiServer: (host: string, report?: Report) => this.record(report, `start API server ${host}`),
                 podNetworkCheck: proof,
                 ingressCheck: proof,
             },
@@ -255,10 +256,10 @@ export class RebootingHost {
                 owners: () => Promise.resolve([next(this.owners) ?? []].flat()),
                 handOver: (from: string, report?: Report) => {
                     this.owners = ["lb2"];
-                    return this.tell(report, `hand over from ${from}`);
+                    return this.record(report, `hand over from ${from}`);
                 },
                 release: (host: string, { now, report }: { now: boolean; report?: Report }) =>
-                    this.tell(report, `release ${host} ${now ? "now" : "later"}`),
+                    this.record(report, `release ${host} ${now ? "now" : "later"}`),
             },
         };
         return ports as unknown as ClusterPorts;

@@ -87,7 +87,7 @@ describe("maintenance with a dead host @slow", function () {
     }
 
     /** Runs a command on all hosts, or else on those that its refusal advises. */
-    async function asFarAsSafe(line: string, why?: RegExp): Promise<void> {
+    async function runOnSafeHosts(line: string, why?: RegExp): Promise<void> {
         if (why === undefined) return void (await exits(0, line));
         const refusal = await exits(4, line);
         assert.match(refusal, why);
@@ -100,8 +100,8 @@ describe("maintenance with a dead host @slow", function () {
         it(`patches and reboots ${safe} without ${dead} of ${shape}${behind ? `, behind ${behind}` : ""}`, async () => {
             kill(dead, shape, inventory);
             await fence(dead);
-            await asFarAsSafe(PATCH, why);
-            await asFarAsSafe("reboot", why);
+            await runOnSafeHosts(PATCH, why);
+            await runOnSafeHosts("reboot", why);
             const { world } = operator;
             assert.equal(hostsWhere((_, name) => world.releases.hosts[name].updates.length === 0).join(" "), safe);
             assert.equal(hostsWhere(({ boots }) => boots > 0).join(" "), safe);
@@ -157,7 +157,7 @@ describe("maintenance with a dead host @slow", function () {
         kill("cp1");
         await fence("cp1");
         const { now } = operator.world;
-        await asFarAsSafe("certs renew", /no second control plane/);
+        await runOnSafeHosts("certs renew", /no second control plane/);
         assert.equal(hostsWhere(({ certificatesEnd }) => certificatesEnd > now).join(" "), "w1 w2 w3");
     });
 

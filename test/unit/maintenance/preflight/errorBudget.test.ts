@@ -184,8 +184,8 @@ describe("a run that measures @slow", () => {
                 const text = await exits(code, line);
                 const verdict = /Application: 0 of 20 .*\n.*Kubernetes API: .*\n.*Measured both .*: within budget\n/;
                 assert.match(text, verdict);
-                const [, folder] = /the report is (.*)\/availability.*\/report.html/.exec(text)!;
-                assert.match(readFileSync(`${folder}/run.log`, "utf8"), verdict);
+                const [, directory] = /the report is (.*)\/availability.*\/report.html/.exec(text)!;
+                assert.match(readFileSync(`${directory}/run.log`, "utf8"), verdict);
             });
     });
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { TICK } from "../../../../maintenance/probe/stallTracker";
-import { INTERVAL, PATIENCE, type Span, starvedProber } from "./starvedProber";
+import { INTERVAL, TIMEOUT, type Span, starvedProber } from "./starvedProber";
 
 /** Stalls of up to `longest` milliseconds, at least `apart` milliseconds apart. */
 function stallsUpTo(longest: number, apart = 100): fc.Arbitrary<readonly Span[]> {
@@ -23,7 +23,7 @@ const failures = ({ samples }: ReturnType<typeof starvedProber>) =>
 describe("a prober that is starved of CPU", () => {
     it("never blames the cluster for its own stalls, however slow the responses within the limit", () => {
         fc.assert(
-            fc.property(stallsUpTo(3000), fc.integer({ min: 1, max: PATIENCE - 200 }), (stalls, latency) => {
+            fc.property(stallsUpTo(3000), fc.integer({ min: 1, max: TIMEOUT - 200 }), (stalls, latency) => {
                 assert.equal(failures(starvedProber({ stalls, latency, outage: NEVER })), 0);
             }),
         );
@@ -32,7 +32,7 @@ describe("a prober that is starved of CPU", () => {
     it("counts every request that got no response, despite its own stalls", () => {
         const outages = fc.tuple(fc.nat(15_000), fc.nat(5000)).map(([from, length]): Span => [from, from + length]);
         fc.assert(
-            fc.property(stallsUpTo(PATIENCE / 10), outages, (stalls, outage) => {
+            fc.property(stallsUpTo(TIMEOUT / 10), outages, (stalls, outage) => {
                 const found = starvedProber({ stalls, outage, latency: 20 });
                 assert.equal(failures(found), found.unanswered);
             }),
@@ -40,7 +40,7 @@ describe("a prober that is starved of CPU", () => {
     });
 
     it("always detects an outage longer than its stalls, if no request spans two of them", () => {
-        const apart = stallsUpTo(900, PATIENCE + 2 * TICK);
+        const apart = stallsUpTo(900, TIMEOUT + 2 * TICK);
         fc.assert(
             fc.property(apart, fc.nat(12_000), fc.nat(2000), (stalls, from, more) => {
                 const longest = Math.max(0, ...stalls.map(([start, end]) => end - start));

@@ -16,14 +16,14 @@ export interface World {
 }
 
 /** What the prober has measured in 20 s, and the true figures. */
-export interface Found {
+export interface Measured {
     readonly samples: readonly Sample[];
     /** Requests that got no response. */
     readonly unanswered: number;
     readonly missed: number;
 }
 
-export const PATIENCE = 1000;
+export const TIMEOUT = 1000;
 export const LATEST = 500;
 export const INTERVAL = 50;
 const RUN = 20_000;
@@ -40,7 +40,7 @@ const within = (time: number, [from, to]: Span) => time >= from && time < to;
 /**
  * An event loop that runs late after a stall, in the worst order: timeouts first, then its clock tick, then responses.
  */
-export function starvedProber({ stalls, outage, latency }: World): Found {
+export function starvedProber({ stalls, outage, latency }: World): Measured {
     const watch = stallTracker(0);
     const samples: Sample[] = [];
     let underWay: UnderWay[] = [];
@@ -49,13 +49,13 @@ export function starvedProber({ stalls, outage, latency }: World): Found {
         const end = watch.moment(now);
         const [start, stalled] = [request.start.at, stalledBetween(request.start, end)];
         const outcome = { start, end: now, stalled, ok, error: ok ? null : ("timeout" as const) };
-        samples.push(sample({ planned: request.planned, ...outcome, judged: isConclusive(outcome, PATIENCE) }));
+        samples.push(sample({ planned: request.planned, ...outcome, judged: isConclusive(outcome, TIMEOUT) }));
         underWay = underWay.filter((other) => other !== request);
     };
     for (let now = 0; now < RUN || underWay.length > 0; now += STEP) {
         if (stalls.some((stall) => within(now, stall))) continue;
         for (const request of underWay) {
-            if (watch.moment(now).awake - request.start.awake >= PATIENCE) settle(request, now, false);
+            if (watch.moment(now).awake - request.start.awake >= TIMEOUT) settle(request, now, false);
         }
         if (now - lastTick >= TICK) watch.tick((lastTick = now));
         for (const request of underWay) if (request.answered <= now) settle(request, now, true);

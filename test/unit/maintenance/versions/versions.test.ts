@@ -13,7 +13,7 @@ import { artifactsOf, repositoryAndTag } from "../../../../steps/artifacts/catal
 import { COMPONENTS, newestInCatalogue } from "../../../../steps/artifacts/newestVersions";
 import { versionWarnings } from "../../../../steps/artifacts/versionWarnings";
 import { fakeIo } from "../../../fakes/fakeIo";
-import { testAuthority } from "../../../fakes/testCertificates";
+import { testCa } from "../../../fakes/testCertificates";
 
 const sha256 = (text) => createHash("sha256").update(text).digest("hex");
 const manifestOf = (reference) => JSON.stringify({ reference, layers: [] });
@@ -60,9 +60,9 @@ describe("quorate versions, with a mirror and a registry that has a private CA @
     }
 
     before(async () => {
-        const authority = testAuthority();
+        const ca = testCa();
         files = createServer(respond);
-        registry = createTlsServer(authority.issue("127.0.0.1", new Date(Date.now() + 3_600_000)), respond);
+        registry = createTlsServer(ca.issue("127.0.0.1", new Date(Date.now() + 3_600_000)), respond);
         for (const server of [files, registry]) await once(server.listen(0, "127.0.0.1"), "listening");
         mirror = `http://127.0.0.1:${files.address().port}`;
         const host = `127.0.0.1:${registry.address().port}`;
@@ -79,7 +79,7 @@ config:
       imageRegistry: ${host}/k8s # ours
 
     # Registries
-    registries: ${JSON.stringify([{ host, ca: authority.pem }])}
+    registries: ${JSON.stringify([{ host, ca: ca.pem }])}
 `;
     });
     after(() => [files, registry].forEach((server) => server.close().closeAllConnections()));
@@ -146,7 +146,7 @@ config:
         assert.equal(accepted().versions.kubernetes.toString(), "v1.36.90");
     });
 
-    for (const [name, attempts, says] of [
+    for (const [name, attempts, expected] of [
         ["0", 4, /HTTP 503\n.*Try again later/],
         ["3600", 1, /HTTP 503, and asks to wait 3600s\n.*Try again later/],
         ["a date", 1, /asks to wait [67]\d{3}s/],
@@ -155,7 +155,7 @@ config:
             const wait = name === "a date" ? new Date(Date.now() + 7_200_000).toUTCString() : name;
             const times = busy(KUBELET, Array(9).fill(503), { "retry-after": wait });
             const { code, err } = await versions("--pin", "kubernetes=1.36.90");
-            assert.match(err, says);
+            assert.match(err, expected);
             assert.deepEqual([code, times.length, text()], [1, attempts, original]);
         });
 
@@ -243,7 +243,7 @@ config:
     });
 
     const withHeaders = (status, headers) => (response) => response.writeHead(status, headers).end(manifestOf("other"));
-    for (const [what, at, response, says] of [
+    for (const [what, at, response, expected] of [
         ["a missing file", KUBELET, undefined, /kubelet\.sha256: HTTP 404/],
         ["a login page", KUBELET, "<html>", /has 0 checksums/],
         ["a dropped connection", KUBELET, (response) => response.destroy(), /kubelet\.sha256: curl/],
@@ -260,7 +260,7 @@ config:
         it(`changes nothing after ${what}`, async () => {
             served.set(at, response);
             const { code, err } = await versions("--pin", "runc=1.5.2", "kubernetes=1.36.90");
-            assert.match(err, says);
+            assert.match(err, expected);
             assert.notEqual(code, 0);
             assert.equal(text(), original);
         });

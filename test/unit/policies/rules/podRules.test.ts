@@ -42,7 +42,7 @@ describe("image-tag", () => {
 });
 
 describe("readiness-probe", () => {
-    it("finds a container that listens without one", () => {
+    it("finds a container with a port and no readiness probe", () => {
         assertFindings(readinessProbe, web({ readinessProbe: undefined }), [/container app: listens but has no readi/]);
     });
 
@@ -76,7 +76,7 @@ describe("liveness-patience", () => {
 describe("pre-stop", () => {
     const waits = (...command: string[]) => web({ lifecycle: { preStop: { exec: { command } } } });
 
-    it("finds a container that listens without one", () => {
+    it("finds a container with a port and no preStop hook", () => {
         assertFindings(preStop, web({ lifecycle: undefined }), [/has no preStop; write lifecycle: .*seconds: 5/]);
     });
 

@@ -9,7 +9,7 @@ import { spreadOverNodes } from "../../../../policies/rules/spreadOverNodes";
 import { assertFindings, container, deployment, podSpec } from "../sample";
 
 /** A Deployment whose pods have a sidecar proxy. */
-function beside(sidecar: Fields, application: Fields = {}, pod: Fields = {}) {
+function withProxySidecar(sidecar: Fields, application: Fields = {}, pod: Fields = {}) {
     const proxy = { ...container, name: "proxy", restartPolicy: "Always", ...sidecar };
     return [deployment("web", {}, podSpec(application, { initContainers: [proxy], ...pod }))];
 }
@@ -19,36 +19,45 @@ const silent = { ports: undefined, lifecycle: undefined };
 describe("rules on sidecars", () => {
     it("report the same faults as in other containers", () => {
         const probe = { tcpSocket: { port: 8080 } };
-        assertFindings(readinessProbe, beside({ readinessProbe: undefined }), [/container proxy: listens but has no/]);
-        assertFindings(livenessPatience, beside({ readinessProbe: probe, livenessProbe: probe }), [
+        assertFindings(readinessProbe, withProxySidecar({ readinessProbe: undefined }), [
+            /container proxy: listens but has no/,
+        ]);
+        assertFindings(livenessPatience, withProxySidecar({ readinessProbe: probe, livenessProbe: probe }), [
             /container proxy: /,
         ]);
-        assertFindings(requestsAndLimits, beside({ resources: undefined }), [/container proxy: has no resources\./]);
-        assertFindings(imageTag, beside({ image: "proxy" }), [/container proxy: image proxy has no tag/]);
-        assertFindings(preStopFitsGrace, beside(sleeps(60)), [/container proxy: preStop waits 60 s, .* after 30 s/]);
+        assertFindings(requestsAndLimits, withProxySidecar({ resources: undefined }), [
+            /container proxy: has no resources\./,
+        ]);
+        assertFindings(imageTag, withProxySidecar({ image: "proxy" }), [/container proxy: image proxy has no tag/]);
+        assertFindings(preStopFitsGrace, withProxySidecar(sleeps(60)), [
+            /container proxy: preStop waits 60 s, .* after 30 s/,
+        ]);
     });
 
     it("find pods that share a node where only the sidecar listens", () => {
-        assertFindings(spreadOverNodes, beside({}, silent), []);
+        assertFindings(spreadOverNodes, withProxySidecar({}, silent), []);
         const anywhere = { topologySpreadConstraints: undefined };
-        assertFindings(spreadOverNodes, beside({}, silent, anywhere), [/may all be on one node/]);
+        assertFindings(spreadOverNodes, withProxySidecar({}, silent, anywhere), [/may all be on one node/]);
     });
 
     it("find a sidecar that stops as early as the application, but not if the application has a preStop delay", () => {
-        assertFindings(preStop, beside({ lifecycle: undefined }, silent), [
+        assertFindings(preStop, withProxySidecar({ lifecycle: undefined }, silent), [
             /container proxy: listens but has no preStop/,
         ]);
-        assertFindings(preStop, beside({ lifecycle: undefined }, sleeps(5)), []);
-        assertFindings(preStop, beside({ lifecycle: undefined }, { ...silent, ...sleeps(5) }), []);
-        assertFindings(preStop, beside(sleeps(2), { ...silent, ...sleeps(3) }), [/container proxy: preStop waits 2 s/]);
+        assertFindings(preStop, withProxySidecar({ lifecycle: undefined }, sleeps(5)), []);
+        assertFindings(preStop, withProxySidecar({ lifecycle: undefined }, { ...silent, ...sleeps(5) }), []);
+        assertFindings(preStop, withProxySidecar(sleeps(2), { ...silent, ...sleeps(3) }), [
+            /container proxy: preStop waits 2 s/,
+        ]);
         const drains = { lifecycle: { preStop: { exec: { command: ["/drain"] } } } };
-        assertFindings(preStop, beside({ lifecycle: undefined }, { ...silent, ...drains }), []);
+        assertFindings(preStop, withProxySidecar({ lifecycle: undefined }, { ...silent, ...drains }), []);
     });
 
     it("find nothing in init containers, or in containers that may be such", () => {
         for (const restartPolicy of [undefined, UNKNOWN]) {
             const once = { restartPolicy, readinessProbe: undefined, lifecycle: undefined, resources: undefined };
-            for (const rule of [readinessProbe, preStop, requestsAndLimits]) assertFindings(rule, beside(once), []);
+            for (const rule of [readinessProbe, preStop, requestsAndLimits])
+                assertFindings(rule, withProxySidecar(once), []);
         }
     });
 });

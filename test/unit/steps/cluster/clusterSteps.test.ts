@@ -4,7 +4,7 @@ import { renderNodes } from "../../../../steps/cluster/nodesScript";
 import { renderAddons } from "../../../../steps/network/addonsScript";
 import { configWith } from "../../model/sampleConfig";
 import { type BashHost, bashHost } from "../bashHost";
-import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameStateAfterKills } from "../killedAtEachLine";
 
 /**
  * A fake kubectl with its state in /api: NAME.taints has a node's taints, and NAME.before those that quorate last set.
@@ -65,7 +65,7 @@ describe("the step of labels and taints", () => {
 
     it("reaches the same end state when it is killed at any line @simulation", () => {
         fakeApi(host(), given);
-        assertSameEndWhenKilled(host(), renderNodes(configWith(spot)));
+        assertSameStateAfterKills(host(), renderNodes(configWith(spot)));
     }).timeout(KILL_TIMEOUT_MS);
 });
 
@@ -74,7 +74,7 @@ describe("the step of the add-ons", () => {
 
     it("reaches the same end state when it is killed at any line @simulation", () => {
         fakeApi(host());
-        assertSameEndWhenKilled(host(), renderAddons(configWith()));
+        assertSameStateAfterKills(host(), renderAddons(configWith()));
         assert.match(host().read("/api/applied"), /name: coredns/);
     }).timeout(KILL_TIMEOUT_MS);
 });

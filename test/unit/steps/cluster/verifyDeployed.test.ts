@@ -6,10 +6,10 @@ import { renderVerify } from "../../../../steps/cluster/verifyScript";
 import { configWith, OTHER_HOST_KEY } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 
-const whole = renderVerify(configWith((input) => (input.hosts.at(-1).instanceId = "pve/vm-2")));
+const verification = renderVerify(configWith((input) => (input.hosts.at(-1).instanceId = "pve/vm-2")));
 /** The step's functions, and its check of the add-ons' rollout. */
-const [functions] = whole.body.split("\nwait_for 120 ");
-const step = { ...whole, body: `${functions ?? ""}\ndeployed`, bringsLibrary: true };
+const [functions] = verification.body.split("\nwait_for 120 ");
+const step = { ...verification, body: `${functions ?? ""}\ndeployed`, bringsLibrary: true };
 
 const NODES = ["cp1", "cp2", "cp3", "w1", "w2", "w3"];
 
@@ -86,7 +86,7 @@ describe("the verification of the add-ons' rollout @slow", () => {
                 voters_in_sync() { :; }; balanced() { :; }; dns_answers() { :; }; serves_metrics() { :; }
                 unready_nodes() { [ ! -e ${failed} ] || echo cp9; }
                 ${check}() { touch ${failed}; grep -q 'delete pod.*nodeName=cp9' ${calls}; }`;
-            const body = whole.body.replace("\nwait_for 120 ", (rest) => stubs + rest);
+            const body = verification.body.replace("\nwait_for 120 ", (rest) => stubs + rest);
             assert.equal(host().step({ ...step, body }).code, 0);
         });
 

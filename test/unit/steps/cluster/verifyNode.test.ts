@@ -3,8 +3,8 @@ import { renderVerifyNode } from "../../../../steps/cluster/verifyScript";
 import { configWith } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 
-const whole = renderVerifyNode(configWith());
-const step = { ...whole, body: `${whole.body.split('\n[ "$pod_network"')[0]}\npods_reach_services` };
+const verification = renderVerifyNode(configWith());
+const step = { ...verification, body: `${verification.body.split('\n[ "$pod_network"')[0]}\npods_reach_services` };
 
 describe("the verification from a pod", () => {
     const host = bashHost();

@@ -63,10 +63,10 @@ describe("the verification", () => {
 
 describe("the hosts that the verification step reports as verified", () => {
     const host = bashHost();
-    const names = (said: string) => verifiedConfig(configWith(), said).hosts.map(({ name }) => name);
+    const names = (output: string) => verifiedConfig(configWith(), output).hosts.map(({ name }) => name);
 
     /** The output of the step's last line for a configuration. */
-    const saidOf = (config: ReturnType<typeof configWith>) => {
+    const outputFor = (config: ReturnType<typeof configWith>) => {
         const { settings, body } = renderVerify(config);
         const machines = settings?.["machines"] as readonly string[];
         const list = machines.map((machine) => `'${machine}'`).join(" ");
@@ -74,7 +74,7 @@ describe("the hosts that the verification step reports as verified", () => {
     };
 
     it("are all hosts that it was given", () => {
-        assert.deepEqual(names(saidOf(configWith())), ["lb1", "lb2", "cp1", "cp2", "cp3", "w1", "w2", "w3"]);
+        assert.deepEqual(names(outputFor(configWith())), ["lb1", "lb2", "cp1", "cp2", "cp3", "w1", "w2", "w3"]);
     });
 
     it("exclude one that pulumi up --target left out, or that was reinstalled since", () => {
@@ -82,7 +82,7 @@ describe("the hosts that the verification step reports as verified", () => {
             input.hosts = input.hosts.filter(({ name }) => name !== "w3");
             for (const known of input.hosts) if (known.name === "w1") known.hostKey = OTHER_HOST_KEY;
         });
-        assert.deepEqual(names(saidOf(before)), ["lb1", "lb2", "cp1", "cp2", "cp3", "w2"]);
+        assert.deepEqual(names(outputFor(before)), ["lb1", "lb2", "cp1", "cp2", "cp3", "w2"]);
     });
 
     it("are all configured hosts if an earlier version ran it", () => {

@@ -30,9 +30,9 @@ describe("containerd's configuration", () => {
 describe("the runtime step", () => {
     it("installs the images of the node's role", () => {
         const names = (role: "control-plane" | "worker", config = configWith()) => {
-            const wanted = renderImages(role, config).settings?.["images"];
-            assert.ok(Array.isArray(wanted));
-            return wanted.map((item) => String(item).split(" ")[0]);
+            const images = renderImages(role, config).settings?.["images"];
+            assert.ok(Array.isArray(images));
+            return images.map((item) => String(item).split(" ")[0]);
         };
         const everywhere = ["pause", "kube-proxy", "flannel", "coredns", "metrics-server", "kube-network-policies"];
         assert.deepEqual(names("worker"), everywhere);
@@ -43,8 +43,11 @@ describe("the runtime step", () => {
             "etcd",
             ...everywhere,
         ]);
-        const beside = names("control-plane", configWith(withExternalEtcd));
-        assert.ok(beside.includes("kube-apiserver") && !beside.includes("etcd"), "etcd has hosts of its own");
+        const withExternal = names("control-plane", configWith(withExternalEtcd));
+        assert.ok(
+            withExternal.includes("kube-apiserver") && !withExternal.includes("etcd"),
+            "etcd has hosts of its own",
+        );
     });
 
     it("writes the units that kubeadm expects", () => {
@@ -94,8 +97,8 @@ describe("the runtime step", () => {
         };
         const config = configWith((input) => (input.artifacts = artifacts));
         for (const role of ["control-plane", "worker"] as const) {
-            const wanted = renderImages(role, config).settings?.["images"];
-            assert.ok(Array.isArray(wanted) && wanted.includes("shop registry.example/shop:1.4.2"), String(wanted));
+            const images = renderImages(role, config).settings?.["images"];
+            assert.ok(Array.isArray(images) && images.includes("shop registry.example/shop:1.4.2"), String(images));
         }
     });
 

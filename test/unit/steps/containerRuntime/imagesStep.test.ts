@@ -20,7 +20,7 @@ function step(settings: HostScript["settings"]): Partial<HostScript> {
 describe("the images of a node", () => {
     const host = bashHost();
     const changes = (settings: HostScript["settings"]) => host().changes(step(settings));
-    const asked = (verb: string) =>
+    const callsWith = (verb: string) =>
         host()
             .calls()
             .filter((call) => call.includes(` images ${verb} `));
@@ -44,17 +44,17 @@ describe("the images of a node", () => {
     it("are pulled by digest and get the name that manifests use", () => {
         assert.deepEqual(changes({ images: [`kube-proxy ${PROXY} ${DIGEST}`] }), [`image ${PROXY}`]);
         const source = `registry.k8s.io/kube-proxy@${DIGEST}`;
-        assert.deepEqual(asked("pull"), [
+        assert.deepEqual(callsWith("pull"), [
             `ctr -n k8s.io images pull --hosts-dir /certs.d --snapshotter overlayfs ${source}`,
         ]);
-        assert.deepEqual(asked("tag"), [`ctr -n k8s.io images tag --force ${source} ${PROXY}`]);
+        assert.deepEqual(callsWith("tag"), [`ctr -n k8s.io images tag --force ${source} ${PROXY}`]);
         assert.deepEqual(changes({ images: [`kube-proxy ${PROXY} ${DIGEST}`] }), []);
     });
 
     it("are pulled from a mirror by the same digest", () => {
         changes({ registry: "mirror.example/k8s", images: [`kube-proxy ${PROXY} ${DIGEST}`] });
-        assert.match(asked("pull")[0] ?? "", new RegExp(` mirror\\.example/k8s/kube-proxy@${DIGEST}$`));
-        assert.match(asked("tag")[0] ?? "", new RegExp(` ${PROXY}$`));
+        assert.match(callsWith("pull")[0] ?? "", new RegExp(` mirror\\.example/k8s/kube-proxy@${DIGEST}$`));
+        assert.match(callsWith("tag")[0] ?? "", new RegExp(` ${PROXY}$`));
     });
 
     it("are pulled again when another one has their name", () => {
@@ -71,9 +71,9 @@ describe("the images of a node", () => {
         const bundle = host().at("/opt/bundle");
         assert.deepEqual(changes({ bundle, images: [`kube-proxy ${PROXY}`] }), [`image ${PROXY}`]);
         assert.deepEqual(changes({ bundle, images: [`kube-proxy ${PROXY}`] }), []);
-        assert.deepEqual(asked("pull"), []);
+        assert.deepEqual(callsWith("pull"), []);
         assert.match(host().read("/images"), / io\.cri-containerd\.pinned=pinned$/m, "kubelet would delete it");
-        assert.equal(asked("label").length, 1);
+        assert.equal(callsWith("label").length, 1);
         host().write("/opt/bundle/images/kube-proxy.tar", "other");
         host().write("/images", "");
         assert.match(host().step(step({ bundle, images: [`kube-proxy ${PROXY}`] })).stderr, /does not have the sha256/);
@@ -116,6 +116,6 @@ describe("the images of a node", () => {
         const { code, stderr } = host().step(step({ images: [`kube-proxy ${PROXY} ${DIGEST}`] }));
         assert.equal(code, 1);
         assert.match(stderr, /unexpected commit digest/);
-        assert.equal(asked("pull").length, 1);
+        assert.equal(callsWith("pull").length, 1);
     });
 });

@@ -4,7 +4,7 @@ import { renderRuntime } from "../../../../steps/containerRuntime/runtimeScript"
 import { configWith } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 import { fakeSystemd, loaded } from "../fakeServices";
-import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameStateAfterKills } from "../killedAtEachLine";
 import { withoutPacketFilter } from "../packetFilter/withoutPacketFilter";
 
 const UNIT = "containerd.service";
@@ -67,9 +67,9 @@ describe("a change of containerd on a running node @slow", () => {
         it(`is rolled back, and a revert restarts nothing: ${word}`, () => {
             host().changes(dropIn("# right"));
             const before = loaded(host(), UNIT);
-            const said = refusal(dropIn(`# ${word}`));
-            assert.match(said, /so it was rolled back/);
-            assert.match(said, cause);
+            const message = refusal(dropIn(`# ${word}`));
+            assert.match(message, /so it was rolled back/);
+            assert.match(message, cause);
             assert.equal(loaded(host(), UNIT), before);
             assert.equal(host().read(`/var/lib/quorate/baseline/files${host().at(OWN)}`), host().read(OWN));
             assert.deepEqual(host().changes(dropIn("# right")), []);
@@ -144,7 +144,7 @@ describe("a change of containerd on a running node @slow", () => {
 
     it("reaches the same end state when it is killed at any line @simulation", () => {
         host().changes(dropIn("# own"));
-        assertSameEndWhenKilled(host(), step({ runtimes: { second: {} } }));
+        assertSameStateAfterKills(host(), step({ runtimes: { second: {} } }));
     }).timeout(KILL_TIMEOUT_MS);
 });
 

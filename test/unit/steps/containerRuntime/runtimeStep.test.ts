@@ -4,7 +4,7 @@ import type { HostScript } from "../../../../steps/hostScript";
 import { configWith } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 import { fakeSystemd, loaded } from "../fakeServices";
-import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameStateAfterKills } from "../killedAtEachLine";
 import { withoutPacketFilter } from "../packetFilter/withoutPacketFilter";
 
 const CNI = "/usr/local/lib/quorate/cni";
@@ -71,10 +71,10 @@ describe("the step of the container runtime @slow", () => {
     });
 
     it("reaches the same end state when it is killed at any line of its first run @simulation", () =>
-        assertSameEndWhenKilled(host(), step)).timeout(KILL_TIMEOUT_MS);
+        assertSameStateAfterKills(host(), step)).timeout(KILL_TIMEOUT_MS);
 
     it("reaches the same end state when it is killed at any line of a later change @simulation", () => {
         host().changes(step);
-        assertSameEndWhenKilled(host(), later);
+        assertSameStateAfterKills(host(), later);
     }).timeout(KILL_TIMEOUT_MS);
 });

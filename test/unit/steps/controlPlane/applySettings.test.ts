@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { renderBootstrap, renderMember } from "../../../../steps/controlPlane/controlPlaneScripts";
 import { type BashHost, bashHost } from "../bashHost";
 import { fakeCluster } from "../fakeCluster";
-import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameStateAfterKills } from "../killedAtEachLine";
 import { COMPONENTS, fakeKubelet, MANIFESTS, running } from "../manifests/fakeControlPlane";
 import { fakeElection } from "../manifests/fakeElection";
 import { config, cp1 } from "./fakePki";
@@ -222,6 +222,6 @@ describe("changed settings of a member @slow", () => {
         this.timeout(KILL_TIMEOUT_MS);
         prepare(host(), { "kube-apiserver": "new", "kube-scheduler": "new" });
         const ignore = /^\/(running\/.*\/(stat|looked)|var\/lib\/quorate\/edits)/;
-        assertSameEndWhenKilled(host(), renderMember(config, cp1), { ignore });
+        assertSameStateAfterKills(host(), renderMember(config, cp1), { ignore });
     });
 });

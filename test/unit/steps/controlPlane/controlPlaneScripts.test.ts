@@ -53,12 +53,12 @@ describe("the steps of a control plane", () => {
 
     it("print the identity again if a control plane is a different machine now", () => {
         const config = configWith();
-        const anew = configWith((input) => {
+        const reinstalled = configWith((input) => {
             const cp2 = input.hosts.find(({ name }) => name === "cp2");
             assert.ok(cp2);
             cp2.hostKey = OTHER_HOST_KEY;
         });
-        assert.notDeepEqual(renderPki(config, first(config)), renderPki(anew, first(anew)));
+        assert.notDeepEqual(renderPki(config, first(config)), renderPki(reinstalled, first(reinstalled)));
     });
 
     it("do not change with the workers, except the steps that concern them", () => {

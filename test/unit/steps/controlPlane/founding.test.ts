@@ -8,7 +8,7 @@ import {
 import type { HostScript } from "../../../../steps/hostScript";
 import { type BashHost, bashHost } from "../bashHost";
 import { configWith } from "../../model/sampleConfig";
-import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameStateAfterKills } from "../killedAtEachLine";
 import { config, cp1, fakePki, runPki } from "./fakePki";
 
 const FOUNDING = "cp1=https://10.89.0.21:2380,cp2=https://10.89.0.22:2380";
@@ -17,7 +17,7 @@ const run = (host: BashHost, script: HostScript, stdin?: string) =>
     host.step({ ...script, bringsLibrary: true }, stdin);
 
 /** Another control plane's PKI output, for a host that has nothing yet. */
-function handedOut(host: BashHost, founding = FOUNDING): string {
+function pkiOutput(host: BashHost, founding = FOUNDING): string {
     fakePki(host);
     const { stdout } = runPki(host);
     host.run("rm -r /etc/kubernetes /var/lib/quorate");
@@ -31,7 +31,7 @@ describe("installing the cluster's identity on a control plane @slow", () => {
     const give = (secret: string) => run(host(), renderIdentity(), secret);
 
     it("unpacks keys that only root can read, and the initial members", () => {
-        assert.equal(give(handedOut(host())).code, 0);
+        assert.equal(give(pkiOutput(host())).code, 0);
         assert.equal(host().read("/etc/kubernetes/pki/etcd/ca.key"), "etcd/ca.key\n");
         assert.equal(host().read("/etc/kubernetes/quorate/founding"), FOUNDING);
         for (const name of ["pki/ca.key", "pki/sa.key", "quorate/encryption.yaml", "quorate/etcd-token"]) {
@@ -40,7 +40,7 @@ describe("installing the cluster's identity on a control plane @slow", () => {
     });
 
     it("leaves no key elsewhere, not even in memory", () => {
-        give(handedOut(host()));
+        give(pkiOutput(host()));
         assert.equal(host().run("grep -rlx ca.key /run/ /var/ || true").stdout, "");
         assert.equal(host().exists("/run/quorate-private"), false);
     });
@@ -52,7 +52,7 @@ describe("installing the cluster's identity on a control plane @slow", () => {
     });
 
     it("changes nothing on a member, whose keys may be newer", () => {
-        const secret = handedOut(host());
+        const secret = pkiOutput(host());
         host().write("/etc/kubernetes/quorate/member", "");
         host().write("/etc/kubernetes/pki/ca.crt", "newer\n");
         assert.equal(give(secret).stdout, '{"changed":[]}\n');
@@ -60,7 +60,7 @@ describe("installing the cluster's identity on a control plane @slow", () => {
     });
 
     it("refuses a host that has the CA of another cluster", () => {
-        const secret = handedOut(host());
+        const secret = pkiOutput(host());
         host().write("/etc/kubernetes/pki/ca.crt", "another\n");
         const { code, stderr } = give(secret);
         assert.equal(code, 1);
@@ -69,7 +69,7 @@ describe("installing the cluster's identity on a control plane @slow", () => {
     });
 
     it("refuses a host whose clock is earlier than the CA", () => {
-        const secret = handedOut(host());
+        const secret = pkiOutput(host());
         host().fake("openssl", 'echo "notBefore=Jan  1 00:00:00 2099 GMT"');
         const { code, stderr } = give(secret);
         assert.equal(code, 1);
@@ -82,15 +82,15 @@ describe("installing the cluster's identity on a control plane @slow", () => {
 
     it("reaches the same end state when it is killed @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
-        const stdin = handedOut(host());
-        assertSameEndWhenKilled(host(), renderIdentity(), { stdin });
+        const stdin = pkiOutput(host());
+        assertSameStateAfterKills(host(), renderIdentity(), { stdin });
     });
 });
 
 describe("bootstrapping a member @slow", () => {
     const host = bashHost();
     const found = () => run(host(), renderBootstrap(config, cp1));
-    const given = (founding?: string) => run(host(), renderIdentity(), handedOut(host(), founding));
+    const given = (founding?: string) => run(host(), renderIdentity(), pkiOutput(host(), founding));
 
     it("starts it once, with the recorded members and this bootstrap's token", () => {
         given();
@@ -142,7 +142,7 @@ describe("bootstrapping a member @slow", () => {
     it("reaches the same end state when it is killed @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
         given();
-        assertSameEndWhenKilled(host(), renderBootstrap(config, cp1));
+        assertSameStateAfterKills(host(), renderBootstrap(config, cp1));
     });
 });
 
@@ -191,7 +191,7 @@ describe("initialising a cluster", () => {
 
     it("reaches the same end state when it is killed @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
-        assertSameEndWhenKilled(host(), renderInitialise(config, cp1));
+        assertSameStateAfterKills(host(), renderInitialise(config, cp1));
     });
 });
 
@@ -220,9 +220,9 @@ describe("finalizing a control plane", () => {
         this.timeout(120_000);
         host().fake("kubectl", "echo no; exit 1");
         const [script] = [renderFinalize(configWith())];
-        const hasty = { ...script, body: script.body.replace("wait_for 60", "wait_for 1") };
+        const quickStep = { ...script, body: script.body.replace("wait_for 60", "wait_for 1") };
         assert.match(
-            run(host(), hasty).stderr,
+            run(host(), quickStep).stderr,
             /timed out waiting for admin\.conf to have its RBAC permissions; last seen: no/,
         );
         assert.equal(host().exists("/etc/kubernetes/super-admin.conf"), true);
@@ -230,6 +230,6 @@ describe("finalizing a control plane", () => {
 
     it("reaches the same end state when it is killed @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
-        assertSameEndWhenKilled(host(), renderFinalize(configWith()));
+        assertSameStateAfterKills(host(), renderFinalize(configWith()));
     });
 });

@@ -6,10 +6,10 @@ import { type HostScript, loadScript } from "../../../../steps/hostScript";
 import { configWith, hostInput } from "../../model/sampleConfig";
 import { type BashHost, bashHost } from "../bashHost";
 import { type FakeCluster, type FakeMember, fakeCluster, membersOf, nodesOf, tokensOf } from "../fakeCluster";
-import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameStateAfterKills } from "../killedAtEachLine";
 
-const FOLDER = path.join(__dirname, "../../../../steps/controlPlane");
-const MEMBERSHIP = ["secrets.sh", "membership.sh"].map((name) => `${loadScript(FOLDER, name)}\n`).join("");
+const DIRECTORY = path.join(__dirname, "../../../../steps/controlPlane");
+const MEMBERSHIP = ["secrets.sh", "membership.sh"].map((name) => `${loadScript(DIRECTORY, name)}\n`).join("");
 
 const cp = (index: number, more: Partial<FakeMember> = {}): FakeMember => ({
     name: `cp${index}`,
@@ -26,15 +26,15 @@ const configured =
     };
 
 /** Settings without long waits. */
-const impatient = { patience: 1, settling: 3 };
+const withShortWaits = { patience: 1, settling: 3 };
 
 /** The member step of a control plane. */
-function turn(name: string, ...indices: readonly number[]) {
+function memberStep(name: string, ...indices: readonly number[]) {
     const config = configWith(configured(...indices));
     const own = hostsWithRole(config, "control-plane").find((host) => host.name === name);
     assert.ok(own);
     const script = renderMember(config, own);
-    return { ...script, settings: { ...script.settings, ...impatient } };
+    return { ...script, settings: { ...script.settings, ...withShortWaits } };
 }
 
 function prepare(host: BashHost, cluster: FakeCluster): void {
@@ -47,37 +47,37 @@ function prepare(host: BashHost, cluster: FakeCluster): void {
     host.fake("ps", "echo 0");
 }
 
-const joinTurn = (host: BashHost, name: string, ...indices: readonly number[]) =>
-    host.step({ ...turn(name, ...indices), bringsLibrary: true });
+const runJoinStep = (host: BashHost, name: string, ...indices: readonly number[]) =>
+    host.step({ ...memberStep(name, ...indices), bringsLibrary: true });
 
 describe("the member step of a joining control plane @slow", () => {
     const host = bashHost();
 
     it("queries only members that etcd lists: from 3 to 5 in one up", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3)] });
-        const { code, stderr } = joinTurn(host(), "cp4", 1, 2, 3, 4, 5);
+        const { code, stderr } = runJoinStep(host(), "cp4", 1, 2, 3, 4, 5);
         assert.equal(code, 0, stderr);
         assert.deepEqual(membersOf(host()), { cp1: "voter", cp2: "voter", cp3: "voter", cp4: "voter" });
     });
 
     it("joins a cluster of one member, and a cluster of two that is growing to three", () => {
         prepare(host(), { members: [cp(1)] });
-        assert.equal(joinTurn(host(), "cp2", 1, 2, 3).code, 0);
+        assert.equal(runJoinStep(host(), "cp2", 1, 2, 3).code, 0);
         host().run("rm -r /etc/kubernetes/quorate/member /etc/kubernetes/kubelet.conf /var/lib/etcd/member");
-        assert.equal(joinTurn(host(), "cp3", 1, 2, 3).code, 0);
+        assert.equal(runJoinStep(host(), "cp3", 1, 2, 3).code, 0);
         assert.deepEqual(membersOf(host()), { cp1: "voter", cp2: "voter", cp3: "voter" });
     });
 
     it("joins while members that are about to leave are still there: two replacements in one up", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3), cp(4)] });
-        const { code, stderr } = joinTurn(host(), "cp5", 3, 4, 5);
+        const { code, stderr } = runJoinStep(host(), "cp5", 3, 4, 5);
         assert.equal(code, 0, stderr);
         assert.deepEqual(Object.keys(membersOf(host())), ["cp1", "cp2", "cp3", "cp4", "cp5"]);
     });
 
     it("first removes a dead member that is no longer configured, and reports that", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3, { dead: true })] });
-        const { code, stdout, stderr } = joinTurn(host(), "cp4", 1, 2, 4);
+        const { code, stdout, stderr } = runJoinStep(host(), "cp4", 1, 2, 4);
         assert.equal(code, 0, stderr);
         assert.deepEqual(membersOf(host()), { cp1: "voter", cp2: "voter", cp4: "voter" });
         assert.match(stdout, /"etcd member cp3 \(10\.89\.0\.23\), gone and not in hosts any more, removed"/);
@@ -85,14 +85,14 @@ describe("the member step of a joining control plane @slow", () => {
 
     it("removes two dead ones of five", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3), cp(4, { dead: true }), cp(5, { dead: true })] });
-        const { code, stderr } = joinTurn(host(), "cp6", 1, 2, 3, 6, 7);
+        const { code, stderr } = runJoinStep(host(), "cp6", 1, 2, 3, 6, 7);
         assert.equal(code, 0, stderr);
         assert.deepEqual(Object.keys(membersOf(host())), ["cp1", "cp2", "cp3", "cp6"]);
     });
 
     it("refuses while a dead member is still configured, and names both fixes", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3, { dead: true })] });
-        const { code, stderr } = joinTurn(host(), "cp4", 1, 2, 3, 4, 5);
+        const { code, stderr } = runJoinStep(host(), "cp4", 1, 2, 3, 4, 5);
         assert.equal(code, 1);
         assert.match(stderr, /cp3 \(10\.89\.0\.23\) is unreachable: bring it back, or remove it from hosts/);
         assert.deepEqual(Object.keys(membersOf(host())), ["cp1", "cp2", "cp3"]);
@@ -100,28 +100,28 @@ describe("the member step of a joining control plane @slow", () => {
 
     it("removes what its own interrupted join left", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3), cp(4, { learner: true, unstarted: true })] });
-        const { code, stderr } = joinTurn(host(), "cp4", 1, 2, 3, 4, 5);
+        const { code, stderr } = runJoinStep(host(), "cp4", 1, 2, 3, 4, 5);
         assert.equal(code, 0, stderr);
         assert.equal(membersOf(host())["cp4"], "voter");
     });
 
     it("names what another host's interrupted join left", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3), cp(5, { learner: true, unstarted: true })] });
-        const { code, stderr } = joinTurn(host(), "cp4", 1, 2, 3, 4, 5);
+        const { code, stderr } = runJoinStep(host(), "cp4", 1, 2, 3, 4, 5);
         assert.equal(code, 1);
         assert.match(stderr, /cp5 \(10\.89\.0\.25\) was added and has never started.*put cp5 before cp4 in hosts/);
     });
 
     it("removes what an interrupted join left of a host that is no longer configured", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3), cp(5, { learner: true, unstarted: true })] });
-        const { code, stderr } = joinTurn(host(), "cp4", 1, 2, 3, 4, 6);
+        const { code, stderr } = runJoinStep(host(), "cp4", 1, 2, 3, 4, 6);
         assert.equal(code, 0, stderr);
         assert.deepEqual(Object.keys(membersOf(host())), ["cp1", "cp2", "cp3", "cp4"]);
     });
 
     it("removes no member from a cluster that has lost its quorum", () => {
         prepare(host(), { members: [cp(1), cp(2, { dead: true }), cp(3, { dead: true })] });
-        const { code, stderr } = joinTurn(host(), "cp4", 1, 4, 5);
+        const { code, stderr } = runJoinStep(host(), "cp4", 1, 4, 5);
         assert.equal(code, 1);
         assert.match(stderr, /no etcd member returned/);
         assert.deepEqual(Object.keys(membersOf(host())), ["cp1", "cp2", "cp3"]);
@@ -138,7 +138,7 @@ describe("the removal of a member", () => {
             const vote = states[index] === "learner" ? "none" : "voter";
             return `1d${20 + index + 1}|configured|${states[index]}|${vote}|${name} (${address})|https://${address}:2379`;
         });
-        const look = `open_private\nkeep members <<'SEEN'\n${seen.join("\n")}\nSEEN\n`;
+        const seedMembers = `open_private\nkeep members <<'SEEN'\n${seen.join("\n")}\nSEEN\n`;
         const own = cp(9);
         const all = [...members, own];
         const settings = {
@@ -146,7 +146,7 @@ describe("the removal of a member", () => {
             control_planes: all.map(({ name }) => name),
             addresses: all.map(({ address }) => address),
         };
-        const body = `${MEMBERSHIP}${look}remove_member 1d21 ", gone,"`;
+        const body = `${MEMBERSHIP}${seedMembers}remove_member 1d21 ", gone,"`;
         return host().step({ settings, body });
     }
 
@@ -198,9 +198,9 @@ describe("the temporary admin kubeconfig of a member step", () => {
             `grep -q "client-key-data: short" "\${!#}" || { echo "\${!#} is cut short: $(<"\${!#}")" >&2; exit 1; }
             exec "${kubectl}" "$@"`,
         );
-        const hasty = turn("cp2", 1, 2, 3);
-        const body = hasty.body.replace('wait_for 60 "the API to report on', 'wait_for 3 "the API to report on');
-        const { code, stderr } = host().step({ ...hasty, body, bringsLibrary: true });
+        const quickStep = memberStep("cp2", 1, 2, 3);
+        const body = quickStep.body.replace('wait_for 60 "the API to report on', 'wait_for 3 "the API to report on');
+        const { code, stderr } = host().step({ ...quickStep, body, bringsLibrary: true });
         assert.equal(code, 0, stderr);
         assert.ok(host().exists("/cluster/broke-off"));
     });
@@ -215,7 +215,7 @@ describe("the member step of a control plane that was reinstalled under its old 
 
     it("removes its old member and its old node, and joins", () => {
         prepare(host(), reinstalled);
-        const { code, stdout, stderr } = joinTurn(host(), "cp2", 1, 2, 3);
+        const { code, stdout, stderr } = runJoinStep(host(), "cp2", 1, 2, 3);
         assert.equal(code, 0, stderr);
         assert.deepEqual(membersOf(host()), { cp1: "voter", cp3: "voter", cp2: "voter" });
         assert.match(stdout, /etcd member cp2 \(10\.89\.0\.22\) of this host's earlier installation removed/);
@@ -225,7 +225,7 @@ describe("the member step of a control plane that was reinstalled under its old 
 
     it("does not delete the node of another machine with that name", () => {
         prepare(host(), { ...reinstalled, nodes: [{ name: "cp2", address: "10.89.0.99" }] });
-        const { code, stderr } = joinTurn(host(), "cp2", 1, 2, 3);
+        const { code, stderr } = runJoinStep(host(), "cp2", 1, 2, 3);
         assert.equal(code, 1);
         assert.match(stderr, /node cp2 is at 10\.89\.0\.99, this host at 10\.89\.0\.22/);
         assert.deepEqual(nodesOf(host()), ["cp2"]);
@@ -233,7 +233,7 @@ describe("the member step of a control plane that was reinstalled under its old 
 
     it("does not remove its old member from a cluster that has lost its quorum", () => {
         prepare(host(), { members: [cp(1), cp(2, { dead: true }), cp(3), cp(4, { dead: true })] });
-        const { code, stderr } = joinTurn(host(), "cp2", 1, 2, 3);
+        const { code, stderr } = runJoinStep(host(), "cp2", 1, 2, 3);
         assert.equal(code, 1);
         assert.match(stderr, /no etcd member returned/);
     });
@@ -246,7 +246,7 @@ describe("the member step of an existing member", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3), cp(4, { dead: true }), cp(5, { dead: true })] });
         host().write("/etc/kubernetes/quorate/member", "");
         host().write("/etc/kubernetes/quorate/formed", "");
-        const { code, stderr } = joinTurn(host(), "cp1", 1, 2, 3);
+        const { code, stderr } = runJoinStep(host(), "cp1", 1, 2, 3);
         assert.equal(code, 0, stderr);
         assert.deepEqual(membersOf(host()), { cp1: "voter", cp2: "voter", cp3: "voter" });
     });
@@ -255,7 +255,7 @@ describe("the member step of an existing member", () => {
         prepare(host(), { members: [cp(1), cp(2, { dead: true }), cp(3), cp(4), cp(5)] });
         host().write("/etc/kubernetes/quorate/member", "");
         host().write("/etc/kubernetes/quorate/formed", "");
-        assert.equal(joinTurn(host(), "cp1", 1, 2, 3).code, 0);
+        assert.equal(runJoinStep(host(), "cp1", 1, 2, 3).code, 0);
         assert.equal(Object.keys(membersOf(host())).length, 5);
     });
 });
@@ -265,7 +265,7 @@ describe("the credentials of a join", () => {
 
     it("are a token that is created for it and deleted afterwards", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3)] });
-        assert.equal(joinTurn(host(), "cp4", 1, 2, 3, 4, 5).code, 0);
+        assert.equal(runJoinStep(host(), "cp4", 1, 2, 3, 4, 5).code, 0);
         assert.ok(
             host()
                 .calls()
@@ -279,14 +279,14 @@ describe("the credentials of a join", () => {
     it("are gone when kubeadm fails, too", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3)] });
         host().run(`sed -i 's/^    "join "\\*.*/    "join "*) exit 1 ;;/' ${host().at("/fakes/kubeadm")}`);
-        assert.notEqual(joinTurn(host(), "cp4", 1, 2, 3, 4, 5).code, 0);
+        assert.notEqual(runJoinStep(host(), "cp4", 1, 2, 3, 4, 5).code, 0);
         assert.deepEqual(tokensOf(host()), []);
         assert.equal(host().run("grep -rl 0123456789abcdef /etc/ /var/ /run/ || true").stdout, "");
     });
 
     it("are seen by no other process", () => {
         prepare(host(), { members: [cp(1), cp(2), cp(3)] });
-        assert.equal(joinTurn(host(), "cp4", 1, 2, 3, 4, 5).code, 0);
+        assert.equal(runJoinStep(host(), "cp4", 1, 2, 3, 4, 5).code, 0);
         for (const call of host().calls()) assert.doesNotMatch(call, /\.0123456789abcdef/);
     });
 });
@@ -302,6 +302,6 @@ describe("a member step that is killed", function () {
         const members = [cp(1), cp(2, { dead: true }), cp(3), cp(4), cp(5, { dead: true })];
         const nodes = members.map(({ name, address }) => ({ name, address }));
         prepare(host(), { members, nodes });
-        assertSameEndWhenKilled(host(), slowly(turn("cp2", 1, 2, 3)), { ignore });
+        assertSameStateAfterKills(host(), slowly(memberStep("cp2", 1, 2, 3)), { ignore });
     });
 });

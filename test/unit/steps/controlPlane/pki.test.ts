@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { renderPki } from "../../../../steps/controlPlane/controlPlaneScripts";
 import { type BashHost, bashHost } from "../bashHost";
-import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameStateAfterKills } from "../killedAtEachLine";
 import { config, cp1, fakePki, fields, runPki } from "./fakePki";
 
 /** The PKI step's output on the first control plane. */
@@ -75,7 +75,7 @@ describe("the identity of a cluster @slow", () => {
 
     it("contacts no other host if it exists", () => {
         identity(host());
-        const asked = host()
+        const call = host()
             .calls()
             .filter((call) => call.startsWith("curl ")).length;
         identity(host());
@@ -83,7 +83,7 @@ describe("the identity of a cluster @slow", () => {
             host()
                 .calls()
                 .filter((call) => call.startsWith("curl ")).length,
-            asked,
+            call,
         );
     });
 
@@ -142,7 +142,7 @@ describe("the identity of a cluster @slow", () => {
 
     it("is the same if its creation is killed @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
-        assertSameEndWhenKilled(host(), renderPki(config, cp1), {
+        assertSameStateAfterKills(host(), renderPki(config, cp1), {
             normalise: (text) => text.replace(/secret: .*/, "secret: (random)").replace(/^identity .*$/m, "identity"),
         });
     });

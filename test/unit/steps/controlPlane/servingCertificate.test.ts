@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { loadScript } from "../../../../steps/hostScript";
 import { type BashHost, bashHost } from "../bashHost";
-import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameStateAfterKills } from "../killedAtEachLine";
 
-const FOLDER = `${__dirname}/../../../../steps/controlPlane`;
+const DIRECTORY = `${__dirname}/../../../../steps/controlPlane`;
 const step = {
     step: "member",
     bringsLibrary: true,
     settings: { address: "10.89.0.21" },
-    body: `${["secrets.sh", "servingCertificate.sh"].map((name) => loadScript(FOLDER, name)).join("\n")}
+    body: `${["secrets.sh", "servingCertificate.sh"].map((name) => loadScript(DIRECTORY, name)).join("\n")}
 open_private
 renew_serving_certificate`,
 };
@@ -18,11 +18,11 @@ const CERTIFICATE = "/etc/kubernetes/pki/apiserver.crt";
 /** Writes a certificate with these names, as kubeadm would. The key pair is generated once. */
 function certificate(host: BashHost, names: string, target = CERTIFICATE): void {
     const key = host.at("/tmp/any.key");
-    const words = ["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "1"];
+    const args = ["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "1"];
     const subject = ["-subj", "/CN=kube-apiserver", "-addext", `subjectAltName=${names}`];
     host.write(target, "");
     host.write("/tmp/any.key", "");
-    execFileSync("openssl", [...words, ...subject, "-keyout", key, "-out", host.at(target)], { stdio: "pipe" });
+    execFileSync("openssl", [...args, ...subject, "-keyout", key, "-out", host.at(target)], { stdio: "pipe" });
 }
 
 describe("the certificate of an API server", () => {
@@ -34,11 +34,11 @@ describe("the certificate of an API server", () => {
             "kind: ClusterConfiguration\ncontrolPlaneEndpoint: 10.89.0.10:6443\n",
         );
         certificate(host(), "DNS:lb1,DNS:lb3,IP:10.89.0.10,IP:10.89.0.11", "/made/apiserver.crt");
-        const made = host().at("/made/apiserver.crt");
+        const template = host().at("/made/apiserver.crt");
         host().fake(
             "kubeadm",
             `folder=$(sed -n 's/^certificatesDir: //p' "\${!#}"); [ -e "$folder/ca.key" ] || exit 1
-            cp "${made}" "$folder/apiserver.crt"; echo new >"$folder/apiserver.key"`,
+            cp "${template}" "$folder/apiserver.crt"; echo new >"$folder/apiserver.key"`,
         );
         const openssl = execFileSync("bash", ["-c", "type -P openssl"], { encoding: "utf8" }).trim();
         host().fake("openssl", `[ "$1" = s_client ] && exec cat "${host().at(CERTIFICATE)}"; exec ${openssl} "$@"`);
@@ -73,6 +73,6 @@ describe("the certificate of an API server", () => {
 
     it("reaches the same end state when the step is killed at any line @simulation", () => {
         certificate(host(), "DNS:lb1,IP:10.89.0.10");
-        assertSameEndWhenKilled(host(), step, { ignore: /^\/(made|tmp)/ });
+        assertSameStateAfterKills(host(), step, { ignore: /^\/(made|tmp)/ });
     }).timeout(KILL_TIMEOUT_MS);
 });

@@ -27,7 +27,7 @@ describe("following a detached step", () => {
         followCommand(run(change), { mayBegin, wait: Duration.seconds(seconds) });
     const follow = (...args: Parameters<typeof command>): RunState | undefined =>
         parseFollowed(host().run(command(...args)).stdout);
-    const timesBegun = () => (host().exists("/var/steps") ? host().read("/var/steps").trim().split("\n").length : 0);
+    const startCount = () => (host().exists("/var/steps") ? host().read("/var/steps").trim().split("\n").length : 0);
 
     beforeEach(() => {
         host().write("/var/empty", "");
@@ -46,7 +46,7 @@ shift 3
         assert.deepEqual(parseFollowed(first.stdout), { kind: "ended", status: 3, stdout: "it's done\n" });
         assert.equal(first.stderr, "careful\n");
         assert.deepEqual(follow({}, { mayBegin: false }), { kind: "ended", status: 3, stdout: "it's done\n" });
-        assert.equal(timesBegun(), 1);
+        assert.equal(startCount(), 1);
         assert.match(host().calls()[0] ?? "", /^systemd-run --quiet --collect --unit=quorate-test env -i /);
     });
 
@@ -60,7 +60,7 @@ shift 3
     it("runs it once if two sessions start it at the same time", () => {
         const { stdout } = host().run(`( ${command()}\n) & ( ${command()}\n) & wait`);
         assert.equal(stdout.match(/^ended 3$/gm)?.length, 2, stdout);
-        assert.equal(timesBegun(), 1);
+        assert.equal(startCount(), 1);
     });
 
     for (const delay of ["0", "0.01", "0.02", "0.04", "0.08", "0.12"]) {
@@ -71,7 +71,7 @@ sleep ${delay}
 kill -KILL $!
 ${command()}`);
             assert.deepEqual(parseFollowed(stdout), { kind: "ended", status: 3, stdout: "it's done\n" });
-            assert.equal(timesBegun(), 1);
+            assert.equal(startCount(), 1);
         });
     }
 
@@ -80,19 +80,19 @@ ${command()}`);
         assert.deepEqual(follow({ attempt: "b2" }, { seconds: 0 }), { kind: "running" });
         host().write("/var/go", "");
         assert.deepEqual(follow({ attempt: "b2" }), { kind: "ended", status: 0, stdout: "" });
-        assert.equal(timesBegun(), 1);
+        assert.equal(startCount(), 1);
     });
 
     it("runs again for a new attempt once the previous one has finished", () => {
         follow();
         assert.deepEqual(follow({ attempt: "b2" }), { kind: "ended", status: 3, stdout: "it's done\n" });
-        assert.equal(timesBegun(), 2);
+        assert.equal(startCount(), 2);
     });
 
     it("reports a run that does not exist and may not be started, or belongs to another boot", () => {
         assert.deepEqual(follow({}, { mayBegin: false }), { kind: "not begun" });
         assert.deepEqual(follow({ bootId: "another" }), { kind: "rebooted" });
-        assert.equal(timesBegun(), 0);
+        assert.equal(startCount(), 0);
     });
 
     it("distinguishes a killed run from one that a reboot stopped", () => {

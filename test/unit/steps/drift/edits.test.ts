@@ -7,7 +7,7 @@ import { renderAddons } from "../../../../steps/network/addonsScript";
 import { shellQuote } from "../../../../steps/shellQuote";
 import { configWith } from "../../model/sampleConfig";
 import { type BashHost, bashHost } from "../bashHost";
-import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameStateAfterKills } from "../killedAtEachLine";
 import { fakeKubelet } from "../manifests/fakeControlPlane";
 
 /** Runs a step as sshd does, so that it records its text. */
@@ -110,7 +110,7 @@ describe("a file that was edited by hand", () => {
     it("is saved, wherever the step that replaces it is killed @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
         const check = () => assert.ok([...host().tree().values()].includes(`0644 ${EDITED}`));
-        assertSameEndWhenKilled(host(), step("new\n"), { ignore: /^\/var\/lib\/quorate\/edits/, check });
+        assertSameStateAfterKills(host(), step("new\n"), { ignore: /^\/var\/lib\/quorate\/edits/, check });
     });
 });
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { bashHost } from "../bashHost";
-import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
-import { FOUNDING, MARK, accept, acceptText, acceptable, assertRefused } from "./acceptableHost";
+import { KILL_TIMEOUT_MS, assertSameStateAfterKills } from "../killedAtEachLine";
+import { FOUNDING, MARK, accept, acceptText, makeAcceptable, assertRefused } from "./acceptableHost";
 
 const OURS = `cluster=sample\nhost=w1\nfounding=${FOUNDING}\n`;
 const OLD_BALANCER = "backend k8s-api\n    default-server check\n    server cp1 10.89.0.21:6443\n";
@@ -16,7 +16,7 @@ describe("a host that passes the preflight checks", () => {
 
     for (const name of ["w1", "cp2", "lb1"]) {
         it(`is accepted: ${name} gets the ownership marker, and nothing else`, () => {
-            acceptable(host());
+            makeAcceptable(host());
             const before = new Set(host().tree().keys());
             const { code, stdout, stderr } = accept(host(), { name });
             assert.equal(code, 0, stderr);
@@ -29,13 +29,13 @@ describe("a host that passes the preflight checks", () => {
     }
 
     it("may already have the operator's secret files for the API server", () => {
-        acceptable(host());
+        makeAcceptable(host());
         host().write("/etc/kubernetes/pki/extra/webhook.key", "x");
         assert.equal(accept(host()).stdout, OURS);
     });
 
     it("is not checked again once it has the marker, whatever has changed", () => {
-        acceptable(host(), { uname: "echo 4.18.0", ss: "echo 'LISTEN 0 128 *:10250 *:*'" });
+        makeAcceptable(host(), { uname: "echo 4.18.0", ss: "echo 'LISTEN 0 128 *:10250 *:*'" });
         host().write(MARK, OURS);
         host().write("/etc/kubernetes/kubelet.conf", "");
         const { code, stdout, stderr } = accept(host());
@@ -45,8 +45,8 @@ describe("a host that passes the preflight checks", () => {
 
     it("is accepted by a rerun, wherever the step was killed @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
-        acceptable(host());
-        assertSameEndWhenKilled(host(), acceptText(), { ignore: /^\/run/ });
+        makeAcceptable(host());
+        assertSameStateAfterKills(host(), acceptText(), { ignore: /^\/run/ });
     });
 });
 
@@ -54,7 +54,7 @@ describe("a host that is already in use @slow", () => {
     const host = bashHost();
 
     it("is refused with all findings together, and stays byte for byte as it was", () => {
-        acceptable(host(), {
+        makeAcceptable(host(), {
             ps: "echo containerd-shim; echo containerd-shim; echo dockerd",
             ss: `echo 'LISTEN 0 128 127.0.0.1:10248 0.0.0.0:* users:(("kubelet",pid=7,fd=3))'
                  echo 'LISTEN 0 128 *:10250 *:* users:(("kubelet",pid=7,fd=4))'
@@ -90,19 +90,19 @@ describe("a host that is already in use @slow", () => {
     for (const [index, [what, path, finding]] of single.entries()) {
         const name = ["cp1", "lb1", "w1"][index % 3] ?? "";
         it(`is refused for ${what} alone, offered as ${name}`, () => {
-            acceptable(host()).write(path, "theirs");
+            makeAcceptable(host()).write(path, "theirs");
             assertRefused(host(), [finding], { name });
         });
     }
 
     it("is refused with the data of etcd behind a link", () => {
-        acceptable(host()).write("/var/data/etcd/member/snap/db", "data");
+        makeAcceptable(host()).write("/var/data/etcd/member/snap/db", "data");
         host().run(`ln -s ${host().at("/var/data/etcd")} ${host().at("/var/lib/etcd")}`);
         assertRefused(host(), [/\/var\/data\/etcd\/member exists/], { name: "cp1" });
     });
 
     it("is refused if a cluster directory is a link to other files", () => {
-        acceptable(host()).write("/var/data/photos/1.jpg", "x");
+        makeAcceptable(host()).write("/var/data/photos/1.jpg", "x");
         host().run(`ln -s ${host().at("/var/data")} ${host().at("/var/lib/kubelet")}`);
         assertRefused(host(), [/\/var\/lib\/kubelet is a link to \/var\/data, which contains photos: the directory/]);
     });
@@ -130,13 +130,13 @@ describe("a host that is already in use @slow", () => {
     for (const [index, [what, path, finding]] of emptied.entries()) {
         const name = ["cp1", "lb1", "w1"][index % 3] ?? "";
         it(`is refused for anything that a reset would delete in ${what}, offered as ${name}`, () => {
-            acceptable(host()).write(path, "theirs");
+            makeAcceptable(host()).write(path, "theirs");
             assertRefused(host(), [finding], { name });
         });
     }
 
     it("is refused for links below /etc/kubernetes, even dangling ones", () => {
-        acceptable(host()).write("/etc/kubernetes/pki/x", "");
+        makeAcceptable(host()).write("/etc/kubernetes/pki/x", "");
         host().run(
             "rm /etc/kubernetes/pki/x; ln -s nowhere /etc/kubernetes/pki/x; ln -s nowhere /etc/kubernetes/kubelet.conf",
         );
@@ -144,20 +144,20 @@ describe("a host that is already in use @slow", () => {
     });
 
     it("lists the first three of many files, and reports that there are more", () => {
-        acceptable(host());
+        makeAcceptable(host());
         for (const name of ["a", "b", "c", "d"]) host().write(`/var/lib/kubelet/${name}`, "x");
         assertRefused(host(), [/\/var\/lib\/kubelet contains (\w ){3}and more: /]);
     });
 
     it("may have empty directories, lost+found, and images prepared for containerd", () => {
-        acceptable(host()).write("/var/lib/containerd/io.containerd.content.v1.content/blobs/x", "x");
+        makeAcceptable(host()).write("/var/lib/containerd/io.containerd.content.v1.content/blobs/x", "x");
         host().run("mkdir -p /var/lib/etcd/lost+found /var/lib/kubelet/lost+found /etc/kubernetes/manifests");
         const { code, stderr } = accept(host());
         assert.equal(code, 0, stderr);
     });
 
     it("may have quorate's pod network from an interrupted run", () => {
-        acceptable(host()).write("/etc/cni/net.d/10-quorate.conflist", "{}");
+        makeAcceptable(host()).write("/etc/cni/net.d/10-quorate.conflist", "{}");
         assert.equal(accept(host()).code, 0);
     });
 
@@ -169,14 +169,14 @@ describe("a host that is already in use @slow", () => {
     for (const [name, ports] of Object.entries(listeners)) {
         it(`is refused for every port that ${name} needs and another process has, ${ports.join(", ")}`, () => {
             const lines = ports.map((port) => `echo 'LISTEN 0 128 *:${port} *:* users:(("nginx",pid=7,fd=3))'`);
-            acceptable(host(), { ss: lines.join("\n") });
+            makeAcceptable(host(), { ss: lines.join("\n") });
             const blockers = ports.map((port) => new RegExp(`port ${port} is in use by nginx`));
             assertRefused(host(), blockers, { name });
         });
     }
 
     it("is refused as a load balancer if an HAProxy listens on any port", () => {
-        acceptable(host(), {
+        makeAcceptable(host(), {
             ss: `echo 'LISTEN 0 128 10.89.0.11:3306 0.0.0.0:* users:(("haproxy",pid=7,fd=3))'
                  echo 'LISTEN 0 128 [::]:3306 [::]:* users:(("haproxy",pid=7,fd=4))'
                  echo 'LISTEN 0 128 *:5432 *:* users:(("haproxy",pid=7,fd=5))'
@@ -188,17 +188,17 @@ describe("a host that is already in use @slow", () => {
     });
 
     it("may have an HAProxy that runs and listens nowhere, as its package starts it", () => {
-        acceptable(host(), { ps: "echo haproxy; echo haproxy" });
+        makeAcceptable(host(), { ps: "echo haproxy; echo haproxy" });
         assert.equal(accept(host(), { name: "lb1" }).code, 0);
     });
 
     it("may have its owner's HAProxy if quorate installs none there", () => {
-        acceptable(host(), { ss: `echo 'LISTEN 0 128 *:3306 *:* users:(("haproxy",pid=7,fd=3))'` });
+        makeAcceptable(host(), { ss: `echo 'LISTEN 0 128 *:3306 *:* users:(("haproxy",pid=7,fd=3))'` });
         assert.equal(accept(host(), { name: "w1" }).code, 0);
     });
 
     it("may listen on any other port", () => {
-        acceptable(host(), { ss: "echo 'LISTEN 0 128 *:110250 *:*'; echo 'LISTEN 0 128 0.0.0.0:22 0.0.0.0:*'" });
+        makeAcceptable(host(), { ss: "echo 'LISTEN 0 128 *:110250 *:*'; echo 'LISTEN 0 128 0.0.0.0:22 0.0.0.0:*'" });
         assert.equal(accept(host()).code, 0);
     });
 });
@@ -207,29 +207,29 @@ describe("the ownership marker of a host", () => {
     const host = bashHost();
 
     it("of another cluster is named", () => {
-        acceptable(host()).write(MARK, "cluster=prod\nhost=node7\nfounding=ffff\n");
+        makeAcceptable(host()).write(MARK, "cluster=prod\nhost=node7\nfounding=ffff\n");
         assertRefused(host(), [/belongs to cluster prod, as host node7/]);
     });
 
     it("of this cluster under another name is named, because the old host must be removed first", () => {
-        acceptable(host()).write(MARK, `cluster=sample\nhost=w2\nfounding=${FOUNDING}\n`);
+        makeAcceptable(host()).write(MARK, `cluster=sample\nhost=w2\nfounding=${FOUNDING}\n`);
         assertRefused(host(), [/in this cluster, as w2/]);
     });
 
     it("of another or earlier cluster of the same name is named, without first advising a reset", () => {
-        acceptable(host()).write(MARK, "cluster=sample\nhost=w1\nfounding=ffff\n");
+        makeAcceptable(host()).write(MARK, "cluster=sample\nhost=w1\nfounding=ffff\n");
         assertRefused(host(), [
             /another cluster named sample, or an earlier one .*only if that cluster is abandoned, run \/usr\/local\/lib\/quorate\/reset/,
         ]);
     });
 
     it("without a name is ignored", () => {
-        acceptable(host()).write(MARK, "");
+        makeAcceptable(host()).write(MARK, "");
         assertRefused(host(), [/owner names no cluster/]);
     });
 
     it("is written on a node that an earlier version created, when its CA is the recorded one", () => {
-        acceptable(host(), { ps: "echo kubelet" }).write("/etc/kubernetes/kubelet.conf", "");
+        makeAcceptable(host(), { ps: "echo kubelet" }).write("/etc/kubernetes/kubelet.conf", "");
         host().write("/etc/kubernetes/pki/x", "");
         const caHash = `sha256:${certificate(host(), host().at("/etc/kubernetes/pki/ca.crt")).stdout.trim()}`;
         const { code, stderr } = accept(host(), { recorded: { caHash, servers: [] } });
@@ -238,7 +238,7 @@ describe("the ownership marker of a host", () => {
     });
 
     it("is rewritten if the cluster ID differs but the node's CA is the recorded one", () => {
-        acceptable(host()).write(MARK, "cluster=sample\nhost=w1\nfounding=ffff\n");
+        makeAcceptable(host()).write(MARK, "cluster=sample\nhost=w1\nfounding=ffff\n");
         host().write("/etc/kubernetes/pki/x", "");
         const caHash = `sha256:${certificate(host(), host().at("/etc/kubernetes/pki/ca.crt")).stdout.trim()}`;
         assert.equal(accept(host(), { recorded: { caHash, servers: [] } }).code, 0);
@@ -246,14 +246,14 @@ describe("the ownership marker of a host", () => {
     });
 
     it("is not written on a node with another CA than the recorded one", () => {
-        acceptable(host()).write("/etc/kubernetes/pki/x", "");
+        makeAcceptable(host()).write("/etc/kubernetes/pki/x", "");
         certificate(host(), host().at("/etc/kubernetes/pki/ca.crt"));
         host().run("rm /etc/kubernetes/pki/x");
         assertRefused(host(), [/pki contains ca\.crt/], { recorded: { caHash: "sha256:0a", servers: [] } });
     });
 
     it("is written on a load balancer that an earlier version created, when it has the recorded servers", () => {
-        acceptable(host(), { ps: "echo keepalived", ss: "echo 'LISTEN 0 1 *:8404 *:*'" });
+        makeAcceptable(host(), { ps: "echo keepalived", ss: "echo 'LISTEN 0 1 *:8404 *:*'" });
         host().write("/etc/haproxy/quorate/haproxy.cfg", OLD_BALANCER);
         const recorded = { caHash: "sha256:0a", servers: ["10.89.0.21:6443", "10.89.0.22:6443"] };
         assert.equal(accept(host(), { name: "lb1", recorded }).code, 0);
@@ -261,7 +261,7 @@ describe("the ownership marker of a host", () => {
     });
 
     it("is not written on another cluster's load balancer", () => {
-        acceptable(host(), { ps: "echo keepalived", ss: "echo 'LISTEN 0 1 *:8404 *:*'" });
+        makeAcceptable(host(), { ps: "echo keepalived", ss: "echo 'LISTEN 0 1 *:8404 *:*'" });
         host().write("/etc/haproxy/quorate/haproxy.cfg", OLD_BALANCER);
         const recorded = { caHash: "sha256:0a", servers: ["10.1.1.1:6443"] };
         assertRefused(host(), [/keepalived \(1\)/, /port 8404/], { name: "lb1", recorded });

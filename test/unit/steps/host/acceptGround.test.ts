@@ -1,7 +1,15 @@
 import assert from "node:assert/strict";
 import type { ClusterConfigInput } from "../../../../model/clusterConfig";
 import { bashHost } from "../bashHost";
-import { SPACE, accept, acceptScript, acceptText, acceptable, assertRefused, doors } from "./acceptableHost";
+import {
+    SPACE,
+    accept,
+    acceptScript,
+    acceptText,
+    makeAcceptable,
+    assertRefused,
+    fakeConnections,
+} from "./acceptableHost";
 
 describe("the preflight checks of a host's operating system @slow", () => {
     const host = bashHost();
@@ -65,31 +73,31 @@ describe("the preflight checks of a host's operating system @slow", () => {
         [
             "where another machine has the virtual address",
             "lb1",
-            { timeout: doors('"10.89.0.10 6443") echo "$door bash: connect: Connection refused" ;;') },
+            { timeout: fakeConnections('"10.89.0.10 6443") echo "$door bash: connect: Connection refused" ;;') },
             /another machine has 10\.89\.0\.10, which is configured as the virtual IP; set/,
         ],
     ];
     for (const [what, name, answers, finding] of refusals) {
         it(`refuse it ${what}`, () => {
-            acceptable(host(), answers);
+            makeAcceptable(host(), answers);
             assertRefused(host(), [finding], { name });
         });
     }
 
     it("refuse it, naming the missing commands that quorate does not install", () => {
-        acceptable(host());
+        makeAcceptable(host());
         const { code, stderr } = host().runWith(["cat"], acceptText());
         assert.equal(code, 1);
         assert.match(stderr, /these programs are missing: awk find findmnt flock .* sha256sum/);
     });
 
     it("accept cgroup v1 if it is configured", () => {
-        acceptable(host(), { stat: stat(SPACE).replace("cgroup2fs", "tmpfs") });
+        makeAcceptable(host(), { stat: stat(SPACE).replace("cgroup2fs", "tmpfs") });
         assert.equal(accept(host(), { change: (input) => (input.kubelet = { allowCgroupV1: true }) }).code, 0);
     });
 
     it("accept firewalls that trust the cluster's networks, or are off", () => {
-        acceptable(host(), {
+        makeAcceptable(host(), {
             systemctl: '[ "$3" = firewalld ]',
             "firewall-cmd": "exit 0",
             ufw: "echo 'Status: inactive'",
@@ -101,7 +109,7 @@ describe("the preflight checks of a host's operating system @slow", () => {
         const stderrWith = (rule: string) => {
             host().run("rm -rf /var/lib/quorate");
             const rules = ["Status: active", rule, "Anywhere ALLOW 10.89.0.0/24", "Anywhere ALLOW 10.244.0.0/16"];
-            acceptable(host(), { ufw: `printf '%s\\n' '${rules.join("' '")}'` });
+            makeAcceptable(host(), { ufw: `printf '%s\\n' '${rules.join("' '")}'` });
             const { code, stderr } = accept(host());
             assert.equal(code, 0, stderr);
             return stderr;
@@ -113,7 +121,7 @@ describe("the preflight checks of a host's operating system @slow", () => {
     });
 
     it("warn about a clock that is not synchronised", () => {
-        acceptable(host(), { timedatectl: "echo no" });
+        makeAcceptable(host(), { timedatectl: "echo no" });
         const { code, stderr } = accept(host());
         assert.equal(code, 0, stderr);
         assert.match(stderr, /warning: its clock is not synchronised/);
@@ -122,7 +130,7 @@ describe("the preflight checks of a host's operating system @slow", () => {
     it("warn, with the fix, if AppArmor would deny signals in containers", () => {
         const warnings = (kernel: string, restricted: string, name = "w1") => {
             host().run("rm -rf /var/lib/quorate");
-            acceptable(host(), {
+            makeAcceptable(host(), {
                 uname: `echo ${kernel}`,
                 sysctl: `[ "$2" = kernel.apparmor_restrict_unprivileged_unconfined ] || exec echo 1; ${restricted}`,
             });
@@ -142,7 +150,7 @@ describe("the preflight checks of a host's operating system @slow", () => {
     });
 
     it("accept a nearly full or older load balancer, which needs little space and no nftables", () => {
-        acceptable(host(), { stat: stat("500000 10485760 4096 1 100"), uname: "echo 4.18.0" });
+        makeAcceptable(host(), { stat: stat("500000 10485760 4096 1 100"), uname: "echo 4.18.0" });
         assert.equal(accept(host(), { name: "lb1" }).code, 0);
     });
 });
@@ -152,9 +160,9 @@ describe("a host with its own SSH address", () => {
     const change = (input: ClusterConfigInput) => void (input.hosts[5]!.sshAddress = "192.0.2.31");
 
     it("is accepted only if it also has its node's address", () => {
-        acceptable(host(), { ip: ":" });
+        makeAcceptable(host(), { ip: ":" });
         assertRefused(host(), [/none of its interfaces has the address 10\.89\.0\.31/], { change });
-        assert.equal(accept(acceptable(host()), { change }).code, 0);
+        assert.equal(accept(makeAcceptable(host()), { change }).code, 0);
     });
 });
 
@@ -162,7 +170,7 @@ describe("the other hosts, as a host sees them", () => {
     const host = bashHost();
 
     it("are refused by name and port when a packet filter drops what the host needs", () => {
-        acceptable(host(), { timeout: doors('"10.89.0.22 2379" | "10.89.0.22 2380") ;;') });
+        makeAcceptable(host(), { timeout: fakeConnections('"10.89.0.22 2379" | "10.89.0.22 2380") ;;') });
         assertRefused(
             host(),
             [/cp2 \(10\.89\.0\.22\) is up, but unreachable on 2379 \(no response within 2 s\), 2380 \(no response/],
@@ -171,14 +179,14 @@ describe("the other hosts, as a host sees them", () => {
     });
 
     it("are refused when a packet filter rejects", () => {
-        acceptable(host(), {
-            timeout: doors('"10.89.0.21 6443") echo "$door bash: connect: No route to host" ;;'),
+        makeAcceptable(host(), {
+            timeout: fakeConnections('"10.89.0.21 6443") echo "$door bash: connect: No route to host" ;;'),
         });
         assertRefused(host(), [/cp1 \(10\.89\.0\.21\) is up, but unreachable on 6443 \(no route\)/]);
     });
 
     it("may be off: they are listed in one line, and the host is accepted", () => {
-        acceptable(host(), { timeout: doors('"10.89.0.21 "* | "10.89.0.22 "*) ;;') });
+        makeAcceptable(host(), { timeout: fakeConnections('"10.89.0.21 "* | "10.89.0.22 "*) ;;') });
         const { code, stderr } = accept(host());
         assert.equal(code, 0, stderr);
         assert.match(
@@ -189,7 +197,7 @@ describe("the other hosts, as a host sees them", () => {
     });
 
     it("are really contacted: both an open and a closed port pass", function () {
-        acceptable(host(), { timeout: 'exec /usr/bin/timeout "$@"' });
+        makeAcceptable(host(), { timeout: 'exec /usr/bin/timeout "$@"' });
         // The configuration does not accept loopback as the hosts' network.
         const { code, stderr } = host().run(acceptText().replaceAll("10.89.0.", "127.0.0."));
         assert.equal(code, 0, stderr);

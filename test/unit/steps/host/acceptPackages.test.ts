@@ -4,7 +4,7 @@ import { RECIPIENTS } from "../../../fakes/ageKeys";
 import { HOST_KEY } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 import { snapshotFunctions } from "../snapshot/program";
-import { accept, acceptable, acceptText, assertRefused, MARK } from "./acceptableHost";
+import { accept, makeAcceptable, acceptText, assertRefused, MARK } from "./acceptableHost";
 
 const SFTP = { kind: "sftp", name: "nas", host: "192.0.2.9", user: "u", hostKey: HOST_KEY, directory: "/srv" } as const;
 const S3 = { kind: "s3", name: "far", endpoint: "https://s3.example.org", bucket: "etcd", accessKeyId: "id" } as const;
@@ -24,25 +24,25 @@ describe("the preflight checks of a host's packages", () => {
 
     for (const [state, answers] of Object.entries({ missing: without("haproxy"), "too old": OLD_HAPROXY }))
         it(`accept an HAProxy that is ${state} only if a repository has 2.6`, () => {
-            acceptable(host(), { ...answers, "apt-cache": policy("2.4.24-0ubuntu0.22.04.2") });
+            makeAcceptable(host(), { ...answers, "apt-cache": policy("2.4.24-0ubuntu0.22.04.2") });
             assertRefused(host(), [TOO_OLD], { name: "lb1" });
             host().fake("apt-cache", policy("2.8.15-1ppa1~jammy"));
             assert.equal(accept(host(), { name: "lb1" }).code, 0);
         });
 
     it("refuse an old HAProxy that is not from a package", () => {
-        acceptable(host(), { ...OLD_HAPROXY, ...without("haproxy"), "apt-cache": policy("3.0.11-1") });
+        makeAcceptable(host(), { ...OLD_HAPROXY, ...without("haproxy"), "apt-cache": policy("3.0.11-1") });
         assertRefused(host(), [/haproxy is HAProxy 2\.4\.24, .* remove it/], { name: "lb1" });
     });
 
     it("name every package that no repository has", () => {
-        acceptable(host(), { ...without("conntrack", "ca-certificates"), "apt-cache": policy("(none)") });
+        makeAcceptable(host(), { ...without("conntrack", "ca-certificates"), "apt-cache": policy("(none)") });
         assertRefused(host(), [/package conntrack is not installed/, /package ca-certificates is not installed/]);
     });
 
     describe("with a bundle", () => {
         const check = (sums: string | undefined, configured = sums ?? "") => {
-            acceptable(host(), { "apt-cache": policy("(none)") });
+            makeAcceptable(host(), { "apt-cache": policy("(none)") });
             if (sums !== undefined) host().write("/opt/bundle/SHA256SUMS", sums);
             const sha256sums = createHash("sha256").update(configured).digest("hex");
             const change = (input) => (input.artifacts = { source: "bundle", directory: "/opt/bundle", sha256sums });
@@ -67,7 +67,13 @@ describe("the preflight checks of a control plane that takes snapshots", () => {
 
     /** @param absent binaries that the host lacks, whatever this machine has */
     function preflight(store: typeof SFTP | typeof S3, absent: readonly string[], answers = {}, name = "cp1") {
-        acceptable(host(), { age: ":", zstd: ":", rclone: rclone("1.60.1-DEV"), ...without(...absent), ...answers });
+        makeAcceptable(host(), {
+            age: ":",
+            zstd: ":",
+            rclone: rclone("1.60.1-DEV"),
+            ...without(...absent),
+            ...answers,
+        });
         const hide = `command() { [[ " ${absent.join(" ")} " != *" $2 "* ]] && builtin command "$@"; }`;
         const change = (input) => (input.snapshots = { recipients: [RECIPIENTS[0]], stores: [store] });
         const { code, stderr } = host().run(`${hide}\n${acceptText({ name, change })}`);
@@ -92,8 +98,8 @@ describe("the preflight checks of a control plane that takes snapshots", () => {
 
     it("name EPEL for each package that dnf does not find", () => {
         const dnf = '[ "${!#}" != zstd ] || echo 1.5.5';
-        const said = preflight(S3, ["apt-get", "age", "rclone", "zstd"], { dnf });
-        assert.deepEqual(said.match(/(?<=- the package )\w+(?=.*enable EPEL)/g), ["age", "rclone"]);
+        const result = preflight(S3, ["apt-get", "age", "rclone", "zstd"], { dnf });
+        assert.deepEqual(result.match(/(?<=- the package )\w+(?=.*enable EPEL)/g), ["age", "rclone"]);
     });
 
     it("refuse a package that apt has no candidate for", () => {

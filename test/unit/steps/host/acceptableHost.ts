@@ -15,7 +15,7 @@ export const MARK = "/var/lib/quorate/owner";
 export const SPACE = "5242880 10485760 4096 1300000 2600000";
 
 /** The fake commands of a host that passes the preflight checks. Each can be overridden. */
-const ANSWERS: Readonly<Record<string, string>> = {
+const FAKE_COMMANDS: Readonly<Record<string, string>> = {
     id: "echo 0",
     ss: ":",
     ps: "echo systemd; echo sshd",
@@ -31,14 +31,14 @@ const ANSWERS: Readonly<Record<string, string>> = {
     sysctl: "echo 1",
     modprobe: ":",
     ip: 'echo "$4 dev eth0 src 10.89.0.31"',
-    timeout: doors(""),
+    timeout: fakeConnections(""),
 };
 
 /**
  * A fake `timeout` that simulates TCP connection attempts. `cases` sets the result for some `ADDRESS PORT` pairs; all
  * other connections are refused, and nothing responds at the VIP.
  */
-export function doors(cases: string): string {
+export function fakeConnections(cases: string): string {
     return `shift
         [ "$1" = bash ] || exec "$@"
         for door in "\${@:5}"; do
@@ -47,31 +47,31 @@ export function doors(cases: string): string {
 }
 
 /** Makes a host pass the preflight checks, with these commands overridden. */
-export function acceptable(host: BashHost, answers: Readonly<Record<string, string>> = {}): BashHost {
+export function makeAcceptable(host: BashHost, answers: Readonly<Record<string, string>> = {}): BashHost {
     host.write("/run/systemd/system/x", "");
     host.write("/var/lib/dpkg/status", "");
-    for (const [name, body] of Object.entries({ ...ANSWERS, ...answers })) host.fake(name, body);
+    for (const [name, body] of Object.entries({ ...FAKE_COMMANDS, ...answers })) host.fake(name, body);
     return host;
 }
 
-export interface Asked extends Partial<Acceptance> {
+export interface AcceptOptions extends Partial<Acceptance> {
     readonly name?: string;
     readonly change?: (input: ClusterConfigInput) => void;
 }
 
-export function acceptScript({ name = "w1", change, ...acceptance }: Asked = {}): HostScript {
+export function acceptScript({ name = "w1", change, ...acceptance }: AcceptOptions = {}): HostScript {
     const config = configWith(change);
     const host = config.hosts.find((item) => item.name === name);
     assert.ok(host, name);
     return renderAccept(host, config, { founding: FOUNDING, ...acceptance });
 }
 
-export function acceptText(asked: Asked = {}): string {
-    return renderHostScript(acceptScript(asked));
+export function acceptText(options: AcceptOptions = {}): string {
+    return renderHostScript(acceptScript(options));
 }
 
-export function accept(host: BashHost, asked: Asked = {}): Finished {
-    return host.run(acceptText(asked));
+export function accept(host: BashHost, options: AcceptOptions = {}): Finished {
+    return host.run(acceptText(options));
 }
 
 /** All files on a host, except the tests' own. */
@@ -80,17 +80,17 @@ export function contents(host: BashHost): Readonly<Record<string, string>> {
 }
 
 /** Asserts a refusal with exactly these findings, and that the host is unchanged. */
-export function assertRefused(host: BashHost, blockers: readonly RegExp[], asked: Asked = {}): void {
+export function assertRefused(host: BashHost, blockers: readonly RegExp[], options: AcceptOptions = {}): void {
     const before = contents(host);
-    const { code, stdout, stderr } = accept(host, asked);
-    const said = stderr.split("\n").filter((line) => line.startsWith("  - "));
+    const { code, stdout, stderr } = accept(host, options);
+    const findings = stderr.split("\n").filter((line) => line.startsWith("  - "));
     assert.equal(code, 1, stderr);
     assert.equal(stdout, "");
     for (const finding of blockers)
         assert.ok(
-            said.some((line) => finding.test(line)),
+            findings.some((line) => finding.test(line)),
             `${finding}: ${stderr}`,
         );
-    assert.equal(said.length, blockers.length, stderr);
+    assert.equal(findings.length, blockers.length, stderr);
     assert.deepEqual(contents(host), before);
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { renderPrepare } from "../../../../steps/host/prepareScript";
 import { configWith } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
-import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameStateAfterKills } from "../killedAtEachLine";
 
 describe("the step that prepares a host", () => {
     const host = bashHost();
@@ -21,7 +21,7 @@ describe("the step that prepares a host", () => {
         host().fake("apt-mark", `echo "$*" >"${host().at("/held")}"`);
         host().write("/packages", "curl\n");
         host().write("/etc/apt/apt.conf.d/20auto-upgrades", "");
-        assertSameEndWhenKilled(host(), renderPrepare(worker, config));
+        assertSameStateAfterKills(host(), renderPrepare(worker, config));
         assert.match(host().read("/packages"), /conntrack/);
     }).timeout(KILL_TIMEOUT_MS);
 });

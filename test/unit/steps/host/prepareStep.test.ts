@@ -107,7 +107,7 @@ describe("packages of a host that is prepared @slow", () => {
 
     it("come with a warning if kube-proxy would crash next to their nft", () => {
         debian();
-        const said = (kubernetes: string, nft: string) => {
+        const outputWith = (kubernetes: string, nft: string) => {
             host().fake("nft", `echo 'nftables v${nft} (Commodore Bullmoose #4)'`);
             const config = configWith((input) => (input.versions.kubernetes = kubernetes));
             return host().step(renderPrepare(config.hosts.at(-1)!, config)).stderr;
@@ -117,10 +117,13 @@ describe("packages of a host that is prepared @slow", () => {
             ["1.35.4", "1.35.8"],
             ["1.36.2", "1.36.3"],
         ] as const) {
-            assert.match(said(crashes, "1.1.3"), new RegExp(`warning: kube-proxy stops .* use Kubernetes ${fixed} or`));
-            assert.equal(said(fixed, "1.1.3"), "");
+            assert.match(
+                outputWith(crashes, "1.1.3"),
+                new RegExp(`warning: kube-proxy stops .* use Kubernetes ${fixed} or`),
+            );
+            assert.equal(outputWith(fixed, "1.1.3"), "");
         }
-        assert.equal(said("v1.34.6", "1.0.9"), "");
+        assert.equal(outputWith("v1.34.6", "1.0.9"), "");
     });
 
     it("are excluded from dnf's updates next to the operator's own exclusions", () => {

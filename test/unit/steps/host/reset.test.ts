@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { bashHost } from "../bashHost";
-import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameStateAfterKills } from "../killedAtEachLine";
 import { MARK, OURS, PROGRAMS, resettable, script } from "./resettableHost";
 
 /** The reset script's functions without its main calls, which would affect this machine's services. */
@@ -46,14 +46,14 @@ describe("the reset of a host", () => {
 
     it("kills the processes of pods on cgroup v1 although containerd does not respond, and queries it only twice", async () => {
         const pod = spawn("sleep", ["20"]);
-        const ended = once(pod, "exit");
+        const exited = once(pod, "exit");
         resettable(host());
         host().fake("systemctl");
         host().fake("ctr", '[[ $* == *"tasks ls"* ]] || exit 124; printf "%s\\n" a b c');
         host().write("/sys/fs/cgroup/freezer/kubepods/burstable/pod1/a/cgroup.procs", `${pod.pid}\n`);
         host().run(`${functions}\nstop_containers`);
         pod.kill("SIGTERM");
-        assert.deepEqual(await ended, [null, "SIGKILL"]);
+        assert.deepEqual(await exited, [null, "SIGKILL"]);
         assert.deepEqual(
             host()
                 .calls()
@@ -128,11 +128,11 @@ describe("the reset of a host and its ownership marker", () => {
 
     it("keeps encrypted snapshots, and no unencrypted leftovers", () => {
         foreign();
-        const folder = "/var/backups/quorate";
+        const directory = "/var/backups/quorate";
         host().write(MARK, OURS);
-        for (const file of ["a.tar.zst.age", ".staging/etcd.db"]) host().write(`${folder}/${file}`, "x");
+        for (const file of ["a.tar.zst.age", ".staging/etcd.db"]) host().write(`${directory}/${file}`, "x");
         assert.equal(reset("sample").code, 0);
-        assert.equal(host().run(`ls -A ${folder}`).stdout, "a.tar.zst.age\n");
+        assert.equal(host().run(`ls -A ${directory}`).stdout, "a.tar.zst.age\n");
     });
 });
 
@@ -247,7 +247,7 @@ describe("a host after its reset @slow", () => {
         install();
         host().write("/mounts", `/\n${host().at("/var/lib/kubelet/pods/a")}\n`);
         for (const name of PROGRAMS) host().runWith([name], ":");
-        assertSameEndWhenKilled(host(), script);
+        assertSameStateAfterKills(host(), script);
         assert.equal(host().read("/etc/containerd/config.toml"), "theirs\n");
     });
 

@@ -6,7 +6,7 @@ import { renderHostScript } from "../../../../steps/hostScript";
 import { renderKernel } from "../../../../steps/kernel/kernelScript";
 import { configWith } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
-import { assertSameEndWhenKilled, KILL_TIMEOUT_MS } from "../killedAtEachLine";
+import { assertSameStateAfterKills, KILL_TIMEOUT_MS } from "../killedAtEachLine";
 
 const SYSCTLS = "/etc/sysctl.d/99-zz-quorate.conf";
 const MODULES = "/etc/modules-load.d/quorate-node.conf";
@@ -76,11 +76,11 @@ describe("a node's kernel modules and sysctls @slow", () => {
 
     it("are rolled back together if the kernel lacks or refuses one", () => {
         host().changes(stepWith({ sysctls: { "vm.a": 5 } }));
-        for (const [wrong, said] of [
+        for (const [wrong, expected] of [
             [{ "vm.c": 1 }, /has no vm.c .* rolled back/],
             [{ "vm.b": "bad" }, /refuses vm.b = bad \(Invalid argument\).* rolled back/],
         ] as const) {
-            assert.match(host().step(stepWith({ sysctls: { "vm.a": 9, ...wrong } })).stderr, said);
+            assert.match(host().step(stepWith({ sysctls: { "vm.a": 9, ...wrong } })).stderr, expected);
             assert.deepEqual([...values(), host().read(SYSCTLS)], ["5", "2\t3", "vm.a = 5\n"]);
         }
         assert.deepEqual(host().changes(stepWith({ sysctls: { "vm.a": 5 } })), []);
@@ -118,6 +118,6 @@ describe("a node's kernel modules and sysctls @slow", () => {
 
     it("reach the same end state when the step is killed at any line @simulation", () => {
         host().changes(stepWith({ sysctls: { "vm.b": 9 } }));
-        assertSameEndWhenKilled(host(), stepWith({ ...both, sysctls: { "vm.a": 5 } }));
+        assertSameStateAfterKills(host(), stepWith({ ...both, sysctls: { "vm.a": 5 } }));
     }).timeout(KILL_TIMEOUT_MS);
 });

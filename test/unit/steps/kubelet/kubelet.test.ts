@@ -3,7 +3,7 @@ import { parse } from "yaml";
 import { KUBELET_DROP_IN } from "../../../../steps/containerRuntime/containerdConfig";
 import { bashHost } from "../bashHost";
 import { loaded } from "../fakeServices";
-import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameStateAfterKills } from "../killedAtEachLine";
 import { fakeKubelet, join, restartsOn, stepWith, withPool } from "./kubeletHost";
 
 const withPreset = (preset) => stepWith({ failureDetection: { preset } });
@@ -24,10 +24,10 @@ describe("kubelet's timing settings", () => {
     });
 
     it("are passed by the unit's arguments, in addition to kubeadm's file", () => {
-        const folder = configuration?.path.replace(/\/[^/]*$/, "");
-        const said = /KUBELET_CONFIG_ARGS=([^"]*)"/.exec(dropIn?.content ?? "")?.[1];
+        const directory = configuration?.path.replace(/\/[^/]*$/, "");
+        const configArgs = /KUBELET_CONFIG_ARGS=([^"]*)"/.exec(dropIn?.content ?? "")?.[1];
         const before = /KUBELET_CONFIG_ARGS=([^"]*)"/.exec(KUBELET_DROP_IN)?.[1];
-        assert.equal(said, `${before} --config-dir=${folder}`);
+        assert.equal(configArgs, `${before} --config-dir=${directory}`);
     });
 
     it("close a dead connection in time: two thirds idle and one third for the ping, 30 s and 15 s by default", () => {
@@ -139,6 +139,6 @@ describe("the step that configures kubelet @slow", () => {
 
     it("reaches the same end state when it is killed at any line @simulation", () => {
         joined();
-        assertSameEndWhenKilled(host(), step);
+        assertSameStateAfterKills(host(), step);
     }).timeout(KILL_TIMEOUT_MS);
 });

@@ -8,7 +8,7 @@ import { activateKubeletScript, rollBackKubeletScript } from "../../../../steps/
 import { SHOW_ACTIVE } from "../../../../steps/release/releaseScripts";
 import { bashHost } from "../bashHost";
 import { loaded } from "../fakeServices";
-import { assertSameEndWhenKilled, KILL_TIMEOUT_MS } from "../killedAtEachLine";
+import { assertSameStateAfterKills, KILL_TIMEOUT_MS } from "../killedAtEachLine";
 import { fakeKubelet, join, restartsOn, SETTINGS, withPool } from "./kubeletHost";
 
 const STAGED = "/var/lib/quorate/kubelet/staged";
@@ -180,7 +180,7 @@ describe("kubelet settings that can affect running pods @slow", function () {
         const step = withPool({ ...NEW, eventBurst: 2 });
         for (const script of [step, activateKubeletScript(CHANGE), rollBackKubeletScript(CHANGE)]) {
             writeStates();
-            assertSameEndWhenKilled(host(), script, killing);
+            assertSameStateAfterKills(host(), script, killing);
         }
         assert.deepEqual([running(), staged()], [{ ...OLD, eventBurst: 2 }, ["systemReserved"]]);
     }).timeout(KILL_TIMEOUT_MS);

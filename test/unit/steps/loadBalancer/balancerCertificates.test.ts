@@ -17,16 +17,16 @@ const take = renderTakeCertificates(pound);
 /** A control plane with both CAs, where kubeadm signs for a year. */
 function controlPlane(host: BashHost): void {
     mkdirSync(host.at("/made"));
-    const made = new UserCertificates(host.at("/made"));
+    const certificates = new UserCertificates(host.at("/made"));
     for (const name of ["ca", "front-proxy-ca"]) {
-        made.authority(name, name);
+        certificates.authority(name, name);
         for (const kind of ["crt", "key"]) {
             host.write(`${PKI}/${name}.${kind}`, "");
             copyFileSync(host.at(`/made/${name}.${kind}`), host.at(`${PKI}/${name}.${kind}`));
         }
     }
-    made.sign("apiserver", "ca", "/CN=kube-apiserver", "serverAuth", 365);
-    made.sign("front-proxy-client", "front-proxy-ca", "/CN=front-proxy-client", "clientAuth", 365);
+    certificates.sign("apiserver", "ca", "/CN=kube-apiserver", "serverAuth", 365);
+    certificates.sign("front-proxy-client", "front-proxy-ca", "/CN=front-proxy-client", "clientAuth", 365);
     host.write("/etc/kubernetes/quorate/cluster.yaml", "controlPlaneEndpoint: 10.89.0.10:6443\n");
     host.fake(
         "kubeadm",
@@ -39,7 +39,7 @@ describe("the certificates of load balancers that terminate TLS @slow", () => {
     beforeEach(() => controlPlane(host()));
 
     /** Runs the signing step for these host names. */
-    const make = (names: readonly string[] = ["localhost"]) => {
+    const issue = (names: readonly string[] = ["localhost"]) => {
         const script = renderMakeCertificates(pound, 0);
         const { code, stdout, stderr } = host().step({ ...script, settings: { certificate_names: names } });
         assert.equal(code, 0, stderr);
@@ -51,25 +51,25 @@ describe("the certificates of load balancers that terminate TLS @slow", () => {
             .filter((call) => call.startsWith("kubeadm")).length;
 
     it("are created once, and reissued if they lack a name", () => {
-        const first = make();
-        assert.equal(make(), first);
+        const first = issue();
+        assert.equal(issue(), first);
         assert.equal(signed(), 2);
-        make(["another"]);
+        issue(["another"]);
         assert.equal(signed(), 4);
         assert.equal(host().exists("/run/quorate-private"), false);
     });
 
     it("are reissued when a name is removed", () => {
-        make();
-        make([]);
+        issue();
+        issue([]);
         assert.equal(signed(), 4);
-        make([]);
+        issue([]);
         assert.equal(signed(), 4);
     });
 
     it("reach a load balancer with their keys, readable only by root", () => {
         host().fake("systemctl");
-        const secret = make();
+        const secret = issue();
         const { authority, ...secrets } = CERTIFICATE_FILES;
         assert.deepEqual([...host().changes(take, secret)].sort(), Object.values(CERTIFICATE_FILES).sort());
         assert.deepEqual(host().changes(take, secret), []);
@@ -94,12 +94,12 @@ describe("the certificates of load balancers that terminate TLS @slow", () => {
 
     it("are loaded by the running proxies, and keep their seal when they are reissued", () => {
         fakeBalancer(host());
-        host().changes(take, make());
+        host().changes(take, issue());
         host().run("systemctl start pound.service; systemctl start haproxy.service");
         const seal = host().read(CERTIFICATE_FILES.seal);
         host().write("/etc/haproxy/quorate/pound.cfg", "");
-        controlPlaneAnew(host());
-        host().changes(take, make(["another"]));
+        rotateSignedCertificates(host());
+        host().changes(take, issue(["another"]));
         assert.equal(host().read(CERTIFICATE_FILES.seal), seal);
         assert.deepEqual(
             host()
@@ -111,12 +111,12 @@ describe("the certificates of load balancers that terminate TLS @slow", () => {
 
     it("are rolled back, before Pound restarts, if HAProxy keeps its old process", () => {
         fakeBalancer(host());
-        host().changes(take, make());
+        host().changes(take, issue());
         host().run("systemctl start pound.service; systemctl start haproxy.service");
         host().write("/etc/haproxy/quorate/pound.cfg", "");
         const working = host().read(CERTIFICATE_FILES.endpoint);
-        controlPlaneAnew(host());
-        const secret = make(["another"]);
+        rotateSignedCertificates(host());
+        const secret = issue(["another"]);
         host().fake("socat", "cat >/dev/null; echo 'Pid: 7'");
         host().fake("journalctl", "echo '[ALERT] unable to load certificate'");
         const { code, stderr } = host().step({ ...take, body: take.body.replace("retry 30", "retry 0") }, secret);
@@ -136,7 +136,7 @@ describe("the certificates of load balancers that terminate TLS @slow", () => {
         // keepalived releases it at the second poll.
         const moved = `grep -q -- -1 "${host().at(PREFERENCE_FILE)}" && [ "$(grep -c ^ip "${host().at("/calls")}")" -gt 2 ]`;
         host().fake("ip", `${moved} || echo "2: eth0    inet 10.89.0.10/32 scope global eth0"`);
-        host().changes(take, make());
+        host().changes(take, issue());
         const calls = host().calls();
         assert.equal(calls.filter((call) => call.startsWith("ip ")).length, 3);
         assert.ok(calls.findLastIndex((call) => call.startsWith("ip ")) < calls.indexOf(RESTART));
@@ -145,7 +145,7 @@ describe("the certificates of load balancers that terminate TLS @slow", () => {
 
     it("stay when `quorate certs renew` has made newer ones", () => {
         host().fake("systemctl");
-        const secret = make();
+        const secret = issue();
         host().changes(take, secret);
         const { cert, key } = new UserCertificates(host().at("/made")).sign(
             "renewed",
@@ -160,13 +160,13 @@ describe("the certificates of load balancers that terminate TLS @slow", () => {
     });
 
     it("are reissued if they may expire before the next check", () => {
-        const made = new UserCertificates(host().at("/made"));
-        made.sign("apiserver", "ca", "/CN=kube-apiserver", "serverAuth", 304);
-        const first = make();
-        made.sign("apiserver", "ca", "/CN=kube-apiserver", "serverAuth", 365);
-        const second = make();
+        const certificates = new UserCertificates(host().at("/made"));
+        certificates.sign("apiserver", "ca", "/CN=kube-apiserver", "serverAuth", 304);
+        const first = issue();
+        certificates.sign("apiserver", "ca", "/CN=kube-apiserver", "serverAuth", 365);
+        const second = issue();
         assert.notEqual(second, first);
-        assert.equal(make(), second);
+        assert.equal(issue(), second);
     });
 
     it("are reported missing if a step was skipped", () => {
@@ -177,6 +177,6 @@ describe("the certificates of load balancers that terminate TLS @slow", () => {
 });
 
 /** kubeadm signs different certificates from now on. */
-function controlPlaneAnew(host: BashHost): void {
+function rotateSignedCertificates(host: BashHost): void {
     new UserCertificates(host.at("/made")).sign("apiserver", "ca", "/CN=kube-apiserver", "serverAuth", 365);
 }

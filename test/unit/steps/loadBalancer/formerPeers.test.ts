@@ -5,7 +5,7 @@ import { renderLoadBalancer } from "../../../../steps/loadBalancer/loadBalancerS
 import { configWith, hostInput } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 import { loaded } from "../fakeServices";
-import { assertSameEndWhenKilled, KILL_TIMEOUT_MS } from "../killedAtEachLine";
+import { assertSameStateAfterKills, KILL_TIMEOUT_MS } from "../killedAtEachLine";
 import { withoutPacketFilter } from "../packetFilter/withoutPacketFilter";
 import { fakeBalancer } from "./fakeBalancer";
 
@@ -27,7 +27,7 @@ describe("a load balancer that is no longer configured", () => {
         host().changes(step());
     });
     /** This load balancer's VRRP peers. */
-    const told = () => {
+    const peers = () => {
         const blocks = loaded(host(), "keepalived.service").matchAll(/^ {4}unicast_peer \{([^}]*)\}$/gm);
         return [...blocks].flatMap(([, peers = ""]) => peers.trim().split(/\s+/));
     };
@@ -35,45 +35,45 @@ describe("a load balancer that is no longer configured", () => {
 
     it("stays a VRRP peer until it is removed", () => {
         host().changes(replaced);
-        assert.deepEqual(told(), ["10.89.0.13", "10.89.0.12"]);
+        assert.deepEqual(peers(), ["10.89.0.13", "10.89.0.12"]);
         assert.deepEqual(host().changes(replaced), []);
         forget("10.89.0.12");
-        assert.deepEqual(told(), ["10.89.0.13"]);
+        assert.deepEqual(peers(), ["10.89.0.13"]);
         assert.deepEqual(forget("10.89.0.12"), []);
     });
 
     it("also stays the peer of a single remaining one", () => {
         host().changes(alone);
-        assert.deepEqual(told(), ["10.89.0.11", "10.89.0.12"]);
+        assert.deepEqual(peers(), ["10.89.0.11", "10.89.0.12"]);
         forget("10.89.0.12");
-        assert.deepEqual(told(), ["10.89.0.11"]);
+        assert.deepEqual(peers(), ["10.89.0.11"]);
         host().changes(replaced);
-        assert.deepEqual(told(), ["10.89.0.13"]);
+        assert.deepEqual(peers(), ["10.89.0.13"]);
     });
 
     it("stays a peer if another change comes before its removal", () => {
         host().changes(replaced);
         host().changes(replacedAgain);
-        assert.deepEqual(told(), ["10.89.0.14", "10.89.0.13", "10.89.0.12"]);
+        assert.deepEqual(peers(), ["10.89.0.14", "10.89.0.13", "10.89.0.12"]);
     });
 
     it("is an ordinary peer again if it is configured again", () => {
         host().changes(replaced);
         host().changes(step());
-        assert.deepEqual(told(), ["10.89.0.12", "10.89.0.13"]);
+        assert.deepEqual(peers(), ["10.89.0.12", "10.89.0.13"]);
         host().changes(replaced);
-        assert.deepEqual(told(), ["10.89.0.13", "10.89.0.12"]);
+        assert.deepEqual(peers(), ["10.89.0.13", "10.89.0.12"]);
     });
 
     it("is not confused with another one after its removal", () => {
         host().changes(replaced);
         for (const other of ["10.89.0.1", "10.89.0.120", "10.89.0.13"]) assert.deepEqual(forget(other), []);
-        assert.deepEqual(told(), ["10.89.0.13", "10.89.0.12"]);
+        assert.deepEqual(peers(), ["10.89.0.13", "10.89.0.12"]);
     });
 
     it("stays a peer, or is dropped, wherever either step is killed @simulation", () => {
-        assertSameEndWhenKilled(host(), replaced);
-        assertSameEndWhenKilled(host(), renderForgetPeer("10.89.0.12"));
-        assert.deepEqual(told(), ["10.89.0.13"]);
+        assertSameStateAfterKills(host(), replaced);
+        assertSameStateAfterKills(host(), renderForgetPeer("10.89.0.12"));
+        assert.deepEqual(peers(), ["10.89.0.13"]);
     }).timeout(KILL_TIMEOUT_MS);
 });

@@ -7,7 +7,7 @@ import { renderLoadBalancer } from "../../../../steps/loadBalancer/loadBalancerS
 import { configWith, OTHER_HOST_KEY } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 import { loaded } from "../fakeServices";
-import { KILL_TIMEOUT_MS, assertSameEndWhenKilled, reboot } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameStateAfterKills, reboot } from "../killedAtEachLine";
 import { withoutPacketFilter } from "../packetFilter/withoutPacketFilter";
 import { fakeBalancer, HAPROXY, KEEPALIVED, POUND } from "./fakeBalancer";
 
@@ -203,12 +203,12 @@ esac`,
     });
 
     it("reaches the same end state when it is killed at any line of its first run, and the host boots @simulation", () => {
-        assertSameEndWhenKilled(host(), step(), { between: reboot });
+        assertSameStateAfterKills(host(), step(), { between: reboot });
     }).timeout(KILL_TIMEOUT_MS);
 
     it("reaches the same end state when it is killed at any line of a later change @simulation", () => {
         host().changes(step());
-        assertSameEndWhenKilled(host(), slower);
+        assertSameStateAfterKills(host(), slower);
     }).timeout(KILL_TIMEOUT_MS);
 });
 

@@ -10,11 +10,11 @@ import type { HostScript } from "../../../../steps/hostScript";
 import { configWith } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 import { fakeSystemd, loaded } from "../fakeServices";
-import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameStateAfterKills } from "../killedAtEachLine";
 
 const config = configWith((input) => (input.endpoint.localBalancer = true));
 const step = renderKubeletServer(config);
-const end = renderEndLocalBalancer(config);
+const undoStep = renderEndLocalBalancer(config);
 const KUBECONFIG = "/etc/kubernetes/kubelet.conf";
 const FORMER = "/var/lib/quorate/kubelet-server";
 const UNIT = "kubelet.service";
@@ -93,7 +93,7 @@ describe("the step that points kubelet at its node-local load balancer", () => {
     });
 
     it("reaches the same end state when it is killed at any line @simulation", () => {
-        assertSameEndWhenKilled(host(), step);
+        assertSameStateAfterKills(host(), step);
     }).timeout(KILL_TIMEOUT_MS);
 
     describe("and the step that undoes it", () => {
@@ -104,7 +104,7 @@ describe("the step that points kubelet at its node-local load balancer", () => {
         });
 
         it("restores kubelet's previous server, and then stops the load balancer", () => {
-            host().changes(end);
+            host().changes(undoStep);
             assert.equal(host().read(KUBECONFIG), BEFORE);
             assert.equal(loaded(host(), UNIT), BEFORE);
             const calls = host().calls();
@@ -112,7 +112,7 @@ describe("the step that points kubelet at its node-local load balancer", () => {
             assert.ok(ended > calls.lastIndexOf(`systemctl restart ${UNIT}`), calls.join("\n"));
             assert.deepEqual([host().exists(BALANCER), host().exists(FORMER)], [false, false]);
             assert.match(calls.join("\n"), /--connect-to ::10\.89\.0\.10:6443 https:\/\/10\.89\.0\.10\/readyz/);
-            assert.deepEqual(host().changes(end), []);
+            assert.deepEqual(host().changes(undoStep), []);
         });
 
         it("keeps the load balancer while it is still in use", () => {
@@ -120,29 +120,29 @@ describe("the step that points kubelet at its node-local load balancer", () => {
                 "ss",
                 `[ -e "${host().at("/asked")}" ] || { touch "${host().at("/asked")}"; echo kube-proxy; }`,
             );
-            host().changes(end);
-            const asked = host()
+            host().changes(undoStep);
+            const call = host()
                 .calls()
                 .filter((call) => call === "ss -Htnp state established dst 127.0.0.1:7443");
-            assert.equal(asked.length, 2);
+            assert.equal(call.length, 2);
         });
 
         it("does nothing to a kubelet that was never changed", () => {
             host().run(`rm ${FORMER}`);
             host().write(KUBECONFIG, BEFORE, 0o600);
-            assert.deepEqual(host().changes(end), ["quorate-local-balancer.service ended"]);
+            assert.deepEqual(host().changes(undoStep), ["quorate-local-balancer.service ended"]);
             assert.equal(restarts(), 1);
         });
 
         it("reaches the same end state when it is killed at any line @simulation", () => {
-            assertSameEndWhenKilled(host(), end);
+            assertSameStateAfterKills(host(), undoStep);
         }).timeout(KILL_TIMEOUT_MS);
     });
 });
 
 describe("kube-proxy's server", () => {
-    const authority = { "certificate-authority": "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt" };
-    function told({ files }: HostScript): object | undefined {
+    const ca = { "certificate-authority": "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt" };
+    function configuredServer({ files }: HostScript): object | undefined {
         const [text = ""] = files?.[0]?.content.split(/^---$/m).filter((part) => part.includes("ConfigMap")) ?? [];
         const { data } = parse(text) as { data: Record<string, string> };
         return (parse(data["kubeconfig.conf"] ?? "") as { clusters: { cluster: object }[] }).clusters[0]?.cluster;
@@ -150,10 +150,13 @@ describe("kube-proxy's server", () => {
 
     it("is the node-local load balancer, under a name in the API servers' certificates", () => {
         const server = { server: "https://127.0.0.1:7443", "tls-server-name": "kubernetes" };
-        assert.deepEqual(told(renderProxyServer(config)), { ...authority, ...server });
+        assert.deepEqual(configuredServer(renderProxyServer(config)), { ...ca, ...server });
     });
 
     it("is the endpoint once node-local load balancers are disabled", () => {
-        assert.deepEqual(told(renderFormerProxyServer(config)), { ...authority, server: "https://10.89.0.10:6443" });
+        assert.deepEqual(configuredServer(renderFormerProxyServer(config)), {
+            ...ca,
+            server: "https://10.89.0.10:6443",
+        });
     });
 });

@@ -4,7 +4,7 @@ import { renderLocalBalancer } from "../../../../steps/localBalancer/localBalanc
 import { configWith, hostInput } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 import { fakeSystemd, loaded } from "../fakeServices";
-import { KILL_TIMEOUT_MS, assertSameEndWhenKilled, reboot } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameStateAfterKills, reboot } from "../killedAtEachLine";
 
 const CONFIG = "/etc/haproxy/quorate-local-balancer.cfg";
 const UNIT = "quorate-local-balancer.service";
@@ -96,11 +96,11 @@ describe("the step of a node-local load balancer @slow", () => {
     });
 
     it("reaches the same end state when it is killed at any line of its first run, and the host boots @simulation", () => {
-        assertSameEndWhenKilled(host(), step(), { between: reboot });
+        assertSameStateAfterKills(host(), step(), { between: reboot });
     }).timeout(KILL_TIMEOUT_MS);
 
     it("reaches the same end state when it is killed at any line of a later change @simulation", () => {
         host().changes(step());
-        assertSameEndWhenKilled(host(), grown);
+        assertSameStateAfterKills(host(), grown);
     }).timeout(KILL_TIMEOUT_MS);
 });

@@ -12,7 +12,7 @@ import { uninstalledCall } from "../../../../steps/snapshot/uninstalledProgram";
 import { kubeadmInventory } from "../../../fakes/kubeadmCluster";
 import { bashRemote } from "../../maintenance/adapters/bashRemote";
 import { bashHost } from "../bashHost";
-import { assertSameEndWhenKilled, KILL_TIMEOUT_MS } from "../killedAtEachLine";
+import { assertSameStateAfterKills, KILL_TIMEOUT_MS } from "../killedAtEachLine";
 
 const DATA = "/var/data/etcd";
 const MANIFEST = "/etc/kubernetes/manifests/etcd.yaml";
@@ -79,13 +79,13 @@ for (const { kind, layout, file, content, firstStart, problems } of LAYOUTS)
             const etc = () => new Map([...host().tree()].filter(([path]) => path.startsWith("/etc")));
             const before = etc();
             const stage = () => host().run(showReplacementScript(inventory, "0a", cp1)).stdout;
-            assertSameEndWhenKilled(host(), setDataAsideScript(inventory, "0a", cp1), {
+            assertSameStateAfterKills(host(), setDataAsideScript(inventory, "0a", cp1), {
                 check: () => assert.equal(stage(), "aside\n"),
             });
-            assertSameEndWhenKilled(host(), beginMemberScript(inventory, MEMBERS, cp1), {
+            assertSameStateAfterKills(host(), beginMemberScript(inventory, MEMBERS, cp1), {
                 check: () => assert.match(host().read(firstStart), new RegExp(`=${MEMBERS}\n.*=existing\n`)),
             });
-            assertSameEndWhenKilled(host(), finishJoinScript(inventory, cp1), {
+            assertSameStateAfterKills(host(), finishJoinScript(inventory, cp1), {
                 // Otherwise a resumed run would remove the new member as the old one.
                 between: () => assert.equal(stage(), "aside\nbegun\n"),
                 check: () => assert.deepEqual(etc(), before),

@@ -7,7 +7,7 @@ import {
 } from "../../../../steps/members/memberScripts";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { bashHost } from "../bashHost";
-import { assertSameEndWhenKilled, KILL_TIMEOUT_MS } from "../killedAtEachLine";
+import { assertSameStateAfterKills, KILL_TIMEOUT_MS } from "../killedAtEachLine";
 
 const DATA = "/var/lib/etcd";
 const MANIFEST = "/etc/kubernetes/manifests/etcd.yaml";
@@ -29,7 +29,7 @@ describe("the host of a member that is being replaced", function () {
 
     it("keeps its data, and starts no member until a new one is expected, wherever it was interrupted @simulation", () => {
         assert.deepEqual(stage(), []);
-        assertSameEndWhenKilled(host(), setDataAsideScript(sampleInventory(), "0a"), {
+        assertSameStateAfterKills(host(), setDataAsideScript(sampleInventory(), "0a"), {
             check: () => {
                 assert.equal(host().read(`${DATA}/replaced-0a/snap/db`), "damaged");
                 assert.ok(!host().exists(`${DATA}/member`) && !host().exists(MANIFEST));
@@ -54,7 +54,7 @@ describe("the host of a member that is being replaced", function () {
     it("starts the new member with the existing ones, wherever it was interrupted @simulation", () => {
         assert.equal(host().run(setDataAsideScript(sampleInventory(), "0a")).code, 0);
         const members = "cp1=https://a,cp2=https://b";
-        assertSameEndWhenKilled(host(), beginMemberScript(sampleInventory(), members), {
+        assertSameStateAfterKills(host(), beginMemberScript(sampleInventory(), members), {
             check: () => {
                 const flags = [`--initial-cluster=${members}`, "--initial-cluster-state=existing", "--name=cp1"];
                 assert.equal(host().read(MANIFEST), written(...flags));

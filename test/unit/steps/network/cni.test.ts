@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import path from "node:path";
 import { loadScript } from "../../../../steps/hostScript";
 import { bashHost } from "../bashHost";
-import { assertSameEndWhenKilled, KILL_TIMEOUT_MS } from "../killedAtEachLine";
+import { assertSameStateAfterKills, KILL_TIMEOUT_MS } from "../killedAtEachLine";
 
 const script = loadScript(path.resolve(__dirname, "../../../../steps/network"), "cni.sh");
 const target = "/etc/cni/net.d/10-quorate.conflist";
@@ -44,7 +44,7 @@ describe("a node's CNI configuration", () => {
         this.timeout(KILL_TIMEOUT_MS);
         given("10.244.3.1/24");
         host().write(target, "older\n");
-        assertSameEndWhenKilled(host(), script);
+        assertSameStateAfterKills(host(), script);
     });
 
     it("fails before flannel has written its subnet", () => assert.notEqual(host().run(script).code, 0));

@@ -7,7 +7,7 @@ import { packetFilterBody } from "../../../../steps/packetFilter/packetFilter";
 import { configWith, hostInput, onControlPlanes } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 import { fakeSystemd, loaded } from "../fakeServices";
-import { assertSameEndWhenKilled, KILL_TIMEOUT_MS, reboot } from "../killedAtEachLine";
+import { assertSameStateAfterKills, KILL_TIMEOUT_MS, reboot } from "../killedAtEachLine";
 
 const RULES = "/usr/local/lib/quorate/firewall.nft";
 const UNIT = "/etc/systemd/system/quorate-firewall.service";
@@ -166,13 +166,13 @@ describe("the step that loads the packet filter", () => {
 
     it("reaches the same end state when it is killed at any line, and the host boots @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
-        assertSameEndWhenKilled(host(), filter(), { between: reboot });
+        assertSameStateAfterKills(host(), filter(), { between: reboot });
     });
 
     it("reaches the same end state when it is killed at any line of a later change @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
         host().changes(filter());
-        assertSameEndWhenKilled(
+        assertSameStateAfterKills(
             host(),
             filter((input) => (input.hosts[1]!.address = "10.89.0.13")),
         );

@@ -10,7 +10,7 @@ import {
 } from "../../../../steps/recover/recoverScripts";
 import { inventoryWithExternalEtcd, sampleInventory } from "../../../fakes/sampleCluster";
 import { bashHost } from "../bashHost";
-import { assertSameEndWhenKilled, KILL_TIMEOUT_MS } from "../killedAtEachLine";
+import { assertSameStateAfterKills, KILL_TIMEOUT_MS } from "../killedAtEachLine";
 
 const DATA = "/var/lib/etcd";
 
@@ -38,7 +38,7 @@ describe("the host of the surviving member", function () {
     });
 
     it("gets new data from the member's, which stays unchanged, wherever that was interrupted @simulation", () => {
-        assertSameEndWhenKilled(host(), script(5_000_000_007), {
+        assertSameStateAfterKills(host(), script(5_000_000_007), {
             check: () => {
                 assert.equal(host().read(`${DATA}/restored-0a/member/db`), "all");
                 assert.equal(host().read(`${DATA}/member/snap/db`), "all");
@@ -67,12 +67,12 @@ describe("the host of the surviving member", function () {
     });
 
     it("reports what is left of the member, and nothing if the host was reinstalled", () => {
-        const look = () => host().run(inspectDataScript(sampleInventory())).stdout;
-        assert.equal(look(), "");
+        const inspect = () => host().run(inspectDataScript(sampleInventory())).stdout;
+        assert.equal(inspect(), "");
         host().write("/etc/kubernetes/manifests/etcd.yaml", "");
-        assert.match(look(), /^member\ndata \d+ +\d+\n$/);
+        assert.match(inspect(), /^member\ndata \d+ +\d+\n$/);
         rmSync(host().at(`${DATA}/member`), { recursive: true });
-        assert.equal(look(), "member\n");
+        assert.equal(inspect(), "member\n");
     });
 
     it("reports the newest entry of its own log, not that of a member that requests its vote", () => {
@@ -154,7 +154,7 @@ describe("an API server with external etcd", function () {
     it("loses the lost members as endpoints, and records that, wherever that was interrupted @simulation", () => {
         host().write(server, manifest("https://e1:2379,https://e2:2379,https://e3:2379"));
         host().write("/etc/kubernetes/quorate/applied", "0f1e");
-        assertSameEndWhenKilled(host(), setEtcdServersScript(["https://e1:2379", "https://e3:2379"]), {
+        assertSameStateAfterKills(host(), setEtcdServersScript(["https://e1:2379", "https://e3:2379"]), {
             check: () => {
                 assert.equal(host().read(server), manifest("https://e1:2379,https://e3:2379"));
                 assert.equal(

@@ -7,7 +7,7 @@ import { renderInstall } from "../../../../steps/release/installScript";
 import { loadScript } from "../../../../steps/hostScript";
 import { configWith } from "../../model/sampleConfig";
 import { type BashHost, bashHost } from "../bashHost";
-import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameStateAfterKills } from "../killedAtEachLine";
 
 const sha256 = (content: string | Buffer) => createHash("sha256").update(content).digest("hex");
 const install = (body: string) => `${loadScript(`${__dirname}/../../../../steps/release`, "install.sh")}\n${body}`;
@@ -98,7 +98,7 @@ describe("binaries from a bundle", () => {
         host().write("/usr/local/bin/kubelet", "older\n", 0o755);
         // Each program takes the same lines; two of them are enough.
         const body = step.body.replace(/^from_bundle (?!bin\/kube(let|adm)).*\n/gm, "");
-        assertSameEndWhenKilled(host(), { ...step, body });
+        assertSameStateAfterKills(host(), { ...step, body });
         assert.equal(host().read("/usr/local/bin/kubelet"), "program bin/kubelet\n");
     }).timeout(KILL_TIMEOUT_MS);
 });
@@ -250,7 +250,7 @@ describe("a binary from an archive", () => {
     });
 
     it("reaches the same end state when the step is killed at any line @simulation", () =>
-        assertSameEndWhenKilled(host(), { body })).timeout(KILL_TIMEOUT_MS);
+        assertSameStateAfterKills(host(), { body })).timeout(KILL_TIMEOUT_MS);
 });
 
 describe("the install step", () => {

@@ -3,7 +3,7 @@ import { rmSync } from "node:fs";
 import { renderInstall } from "../../../../steps/release/installScript";
 import { configWith } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
-import { assertSameEndWhenKilled, KILL_TIMEOUT_MS } from "../killedAtEachLine";
+import { assertSameStateAfterKills, KILL_TIMEOUT_MS } from "../killedAtEachLine";
 import {
     ACTIVE,
     type BundleOptions,
@@ -126,7 +126,7 @@ describe("the install step with another release @slow", () => {
     it("stages the same when it is killed at any line @simulation", () => {
         inService();
         up({ ...OLD, kubernetes: "v1.35.9" });
-        assertSameEndWhenKilled(host(), installStep(host(), NEW), {
+        assertSameStateAfterKills(host(), installStep(host(), NEW), {
             between: () => {
                 if (!host().exists(`${STAGED}/release`)) return;
                 assert.equal(host().run(`cd ${STAGED} && sha256sum --check SHA256SUMS`).code, 0);

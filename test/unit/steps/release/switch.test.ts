@@ -5,7 +5,7 @@ import { renderContainerdConfig } from "../../../../steps/containerRuntime/conta
 import { renderClusterConfig } from "../../../../steps/controlPlane/kubeadmConfig";
 import * as scripts from "../../../../steps/release/releaseScripts";
 import { BashHost } from "../bashHost";
-import { assertSameEndWhenKilled, KILL_TIMEOUT_MS, reboot } from "../killedAtEachLine";
+import { assertSameStateAfterKills, KILL_TIMEOUT_MS, reboot } from "../killedAtEachLine";
 import {
     ACTIVE,
     configOf,
@@ -231,15 +231,15 @@ describe("a staged release @slow", () => {
         // These manifests have no baseline, so they are saved, under the time of day.
         const ignore = /^\/var\/lib\/quorate\/edits/;
         host.fake("date", `[ "$1" != -u ] || exec echo TIME; exec /bin/date "$@"`);
-        assertSameEndWhenKilled(host, PREPARE, { between: reboot, ignore });
+        assertSameStateAfterKills(host, PREPARE, { between: reboot, ignore });
         const between = () => {
             reboot(host);
             run(ROLL_BACK);
             assert.deepEqual(inUse(), before);
             run(PREPARE);
         };
-        assertSameEndWhenKilled(host, ACTIVATE, { between, ignore });
-        assertSameEndWhenKilled(host, ROLL_BACK, { between: reboot, ignore });
+        assertSameStateAfterKills(host, ACTIVATE, { between, ignore });
+        assertSameStateAfterKills(host, ROLL_BACK, { between: reboot, ignore });
         assert.deepEqual(inUse(), before);
     }).timeout(KILL_TIMEOUT_MS);
 });

@@ -9,7 +9,7 @@ import {
 import { FORGET_KEYS } from "../../../../steps/restore/otherClusterScripts";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { bashHost } from "../bashHost";
-import { assertSameEndWhenKilled, KILL_TIMEOUT_MS } from "../killedAtEachLine";
+import { assertSameStateAfterKills, KILL_TIMEOUT_MS } from "../killedAtEachLine";
 
 const DATA = "/var/lib/etcd";
 const MANIFEST = "/etc/kubernetes/manifests/etcd.yaml";
@@ -30,7 +30,7 @@ describe("a member whose data is swapped", function () {
     const serves = () => host().read(`${DATA}/member/snap/db`);
 
     it("gets the snapshot's data and keeps its own, wherever it was interrupted @simulation", () => {
-        assertSameEndWhenKilled(host(), exchangeDataScript(sampleInventory(), "0a"), {
+        assertSameStateAfterKills(host(), exchangeDataScript(sampleInventory(), "0a"), {
             check: () => {
                 assert.equal(serves(), "then");
                 assert.equal(host().read(`${DATA}/before-0a/snap/db`), "today");
@@ -41,7 +41,7 @@ describe("a member whose data is swapped", function () {
 
     it("gets its previous data back, wherever the rollback was interrupted @simulation", () => {
         assert.equal(host().run(exchangeDataScript(sampleInventory(), "0a")).code, 0);
-        assertSameEndWhenKilled(host(), rollBackDataScript(sampleInventory(), "0a"), {
+        assertSameStateAfterKills(host(), rollBackDataScript(sampleInventory(), "0a"), {
             check: () => assert.equal(serves(), "today"),
         });
         assert.ok(!host().exists(`${DATA}/restored-0a`));
@@ -49,7 +49,7 @@ describe("a member whose data is swapped", function () {
     });
 
     it("gets its previous data back, wherever the swap was interrupted @simulation", () => {
-        assertSameEndWhenKilled(host(), exchangeDataScript(sampleInventory(), "0a"), {
+        assertSameStateAfterKills(host(), exchangeDataScript(sampleInventory(), "0a"), {
             between: () => {
                 assert.equal(host().run(rollBackDataScript(sampleInventory(), "0a")).code, 0);
                 assert.equal(serves(), "today");
@@ -66,13 +66,13 @@ describe("a member whose data is swapped", function () {
             host().write(KEYS, "own");
             host().write(API_SERVER, "kind: Pod\n");
             host().write(`${DATA}/restored-0a/encryption.yaml`, "own and theirs");
-            assertSameEndWhenKilled(host(), exchangeDataScript(sampleInventory(), "0a"), {
+            assertSameStateAfterKills(host(), exchangeDataScript(sampleInventory(), "0a"), {
                 check: () => {
                     assert.equal(host().read(KEYS), "own and theirs");
                     assert.ok(!host().exists(API_SERVER), "an API server could begin before the data is ready for it");
                 },
             });
-            assertSameEndWhenKilled(host(), end, { check: () => assert.equal(host().read(KEYS), "own") });
+            assertSameStateAfterKills(host(), end, { check: () => assert.equal(host().read(KEYS), "own") });
         }
     });
 

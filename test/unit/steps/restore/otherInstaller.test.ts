@@ -8,7 +8,7 @@ import { fakeClock } from "../../../fakes/fakeClock";
 import { kubeadmInventory } from "../../../fakes/kubeadmCluster";
 import { bashRemote } from "../../maintenance/adapters/bashRemote";
 import { bashHost } from "../bashHost";
-import { assertSameEndWhenKilled, KILL_TIMEOUT_MS } from "../killedAtEachLine";
+import { assertSameStateAfterKills, KILL_TIMEOUT_MS } from "../killedAtEachLine";
 
 const DATA = "/var/data/etcd";
 const MANIFEST = "/etc/kubernetes/manifests/etcd.yaml";
@@ -48,7 +48,7 @@ describe("a restore on another installer's control plane", function () {
             assert.ok(host().exists(`${DATA}/member`) || !host().exists(MANIFEST));
         };
         for (const script of [exchange, giveBack])
-            assertSameEndWhenKilled(host(), script, { between, check: () => assert.deepEqual(etc(), before) });
+            assertSameStateAfterKills(host(), script, { between, check: () => assert.deepEqual(etc(), before) });
         assert.equal(serves(), "today");
     });
 

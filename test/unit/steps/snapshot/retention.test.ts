@@ -14,7 +14,7 @@ const NOW = Date.parse("2026-12-01T00:00:00Z");
 const nameAt = (time: number) => `${SERIES}-${new Date(time).toISOString().replace(/[-:]|\.\d+/g, "")}-cp1`;
 
 /** Names that stay, the newest first. @param pruning bash that reads names, the oldest first */
-function kept(host: BashHost, names: readonly string[], keep: Keep, pruning = "sort -r | stay"): readonly string[] {
+function retained(host: BashHost, names: readonly string[], keep: Keep, pruning = "sort -r | stay"): readonly string[] {
     const now = `unset EPOCHSECONDS; EPOCHSECONDS=${NOW / 1000}`;
     const stay = 'stay() { judge | sed -n "s/^keep \\([^ ]*\\).*/\\1/p"; }';
     const { code, stdout, stderr } = host.run(
@@ -49,7 +49,7 @@ describe("the retention of snapshots @slow", function () {
             "2026-11-24T10:50:00Z",
             "2026-11-24T11:10:00Z",
         ].map((time) => nameAt(Date.parse(time)));
-        const stays = (keep: Keep) => kept(host(), times, { last: 1, hourly: 0, daily: 0, weekly: 0, ...keep });
+        const stays = (keep: Keep) => retained(host(), times, { last: 1, hourly: 0, daily: 0, weekly: 0, ...keep });
         const [, sunday, monday, , lastOfTen, newest] = times;
         assert.deepEqual(stays({}), [newest]);
         assert.deepEqual(stays({ hourly: 2 }), [newest, lastOfTen]);
@@ -62,14 +62,14 @@ describe("the retention of snapshots @slow", function () {
         const right = nameAt(NOW - HOUR);
         const wrong = [1, 2, 3].map((day) => nameAt(NOW + day * 24 * HOUR));
         const keep = { last: 2, hourly: 1, daily: 1, weekly: 1 };
-        assert.deepEqual(kept(host(), [right, ...wrong], keep), [...wrong.toReversed(), right]);
+        assert.deepEqual(retained(host(), [right, ...wrong], keep), [...wrong.toReversed(), right]);
     });
 
     it("keeps the one that is being restored", () => {
         const names = [3, 2, 1].map((day) => nameAt(NOW - day * 24 * HOUR));
         host().write("/var/lib/quorate/restore", `{"id":"0a","snapshot":"${names[0]}","holder":"me"}`);
         const keep = { last: 1, hourly: 0, daily: 0, weekly: 0 };
-        assert.deepEqual(kept(host(), names, keep), [names[2], names[0]]);
+        assert.deepEqual(retained(host(), names, keep), [names[2], names[0]]);
     });
 
     it("keeps on-demand snapshots by their own count, and lets them displace no scheduled one", () => {
@@ -79,13 +79,13 @@ describe("the retention of snapshots @slow", function () {
             for (const ending of ["json", "tar.zst.age"]) host().write(`/var/backups/quorate/${name}.${ending}`, "");
         const keep = { last: 1, hourly: 2, daily: 0, weekly: 0, onDemand: 2 };
         const pruned = '{ prune "own disk"; ls -r /var/backups/quorate/ | sed -n "s/.json$//p"; }';
-        assert.deepEqual(kept(host(), [], keep, pruned), [onDemand[2], scheduled[2], scheduled[1], onDemand[1]]);
+        assert.deepEqual(retained(host(), [], keep, pruned), [onDemand[2], scheduled[2], scheduled[1], onDemand[1]]);
     });
 
     it("never deletes the newest", () => {
         const check = fc.property(histories, choices, (times, keep) => {
             const names = times.map(nameAt);
-            assert.equal(kept(host(), names, keep)[0], names.at(-1));
+            assert.equal(retained(host(), names, keep)[0], names.at(-1));
         });
         fc.assert(check, RUNS);
     });
@@ -97,9 +97,9 @@ describe("the retention of snapshots @slow", function () {
             fc.constantFrom("last", "hourly", "daily", "weekly"),
             (times, keep, key) => {
                 const names = times.map(nameAt);
-                const more = kept(host(), names, { ...keep, [key]: keep[key] + 1 });
+                const more = retained(host(), names, { ...keep, [key]: keep[key] + 1 });
                 assert.deepEqual(
-                    kept(host(), names, keep).filter((name) => !more.includes(name)),
+                    retained(host(), names, keep).filter((name) => !more.includes(name)),
                     [],
                 );
             },
@@ -112,7 +112,7 @@ describe("the retention of snapshots @slow", function () {
             '{ all=; while read -r new; do all=$(printf "%s\\n" "$new" $all | stay); done; printf "%s\\n" "$all"; }';
         const check = fc.property(histories, choices, (times, keep) => {
             const names = times.map(nameAt);
-            assert.deepEqual(kept(host(), names, keep, eachTime), kept(host(), names, keep));
+            assert.deepEqual(retained(host(), names, keep, eachTime), retained(host(), names, keep));
         });
         fc.assert(check, { numRuns: 8 });
     });

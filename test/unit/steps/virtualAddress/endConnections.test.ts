@@ -30,7 +30,7 @@ const CLIENTS = [
 ] as const;
 
 /** Fakes a load balancer's programs, with these clients, and records the commands to HAProxy. */
-function programs(folder: string, left = ""): void {
+function programs(directory: string, left = ""): void {
     const sockets = CLIENTS.map(
         ({ peer, sent, received }) =>
             `0 0 10.89.0.10:6443 ${peer} bbr rto:204 bytes_sent:1 lastsnd:${sent} lastrcv:${received} lastack:1`,
@@ -45,53 +45,56 @@ function programs(folder: string, left = ""): void {
 *"established src 10.89.0.10 and ! dst 10.89.0.10") printf '${left}' ;;
 esac`,
         // Each poll takes a second.
-        date: `cat ${folder}/told 2>/dev/null | wc -l`,
+        date: `cat ${directory}/told 2>/dev/null | wc -l`,
         sleep: "",
         socat: `read -r command
 case "$command" in
 "show sess") printf '%s\\n' ${sessions.map((line) => `"${line}"`).join(" ")} ;;
 "show info") echo "Pid: $$" ;;
-*) echo "$command" >>${folder}/told ;;
+*) echo "$command" >>${directory}/told ;;
 esac`,
-        systemctl: `echo "$*" >>${folder}/units`,
+        systemctl: `echo "$*" >>${directory}/units`,
     };
     for (const [name, body] of Object.entries(files)) {
-        writeFileSync(join(folder, name), `#!/bin/bash\n${body}\n`);
-        chmodSync(join(folder, name), 0o755);
+        writeFileSync(join(directory, name), `#!/bin/bash\n${body}\n`);
+        chmodSync(join(directory, name), 0o755);
     }
 }
 
 describe("a load balancer that has released the VIP", () => {
-    const folder = mkdtempSync(join(tmpdir(), "quorate-address-"));
+    const directory = mkdtempSync(join(tmpdir(), "quorate-address-"));
     const moving = { address: "10.89.0.10", apiPort: 6443, adminSocket: "/run/x.sock", ingressPorts: [80] };
-    let told: string[] = [];
+    let sentCommands: string[] = [];
     const end = () => {
-        const env = { PATH: `${folder}:${process.env["PATH"]}` };
+        const env = { PATH: `${directory}:${process.env["PATH"]}` };
         return execFileSync("bash", ["-c", endConnectionsScript(moving, 3, 5)], { env, encoding: "utf8" }).trim();
     };
 
     before(() => {
-        programs(folder);
+        programs(directory);
         assert.equal(end(), "0");
-        told = readFileSync(join(folder, "told"), "utf8").trim().split("\n");
+        sentCommands = readFileSync(join(directory, "told"), "utf8").trim().split("\n");
     });
-    after(() => rmSync(folder, { recursive: true }));
+    after(() => rmSync(directory, { recursive: true }));
 
     for (const [index, { what, ends }] of CLIENTS.entries()) {
         it(`closes the API connection of a client that ${what}: ${ends}`, () => {
-            const look = told.findIndex((commands) => commands.includes(`shutdown session 0x7f${index};`));
-            assert.equal(look, { "at once": 0, second: 1, late: 2, never: -1 }[ends], told.join("\n"));
+            const closedAt = sentCommands.findIndex((commands) => commands.includes(`shutdown session 0x7f${index};`));
+            assert.equal(closedAt, { "at once": 0, second: 1, late: 2, never: -1 }[ends], sentCommands.join("\n"));
         });
     }
 
     it("closes ingress connections by a reload", () => {
-        assert.equal(readFileSync(join(folder, "units"), "utf8"), "reload haproxy\n");
+        assert.equal(readFileSync(join(directory, "units"), "utf8"), "reload haproxy\n");
     });
 
     it("cuts the remaining connections by a restart, and reports how many", () => {
-        programs(folder, "0 0 10.89.0.10:80 10.89.0.1:1001\\n");
+        programs(directory, "0 0 10.89.0.10:80 10.89.0.1:1001\\n");
         assert.equal(end(), "1");
-        assert.equal(readFileSync(join(folder, "units"), "utf8"), "reload haproxy\nreload haproxy\nrestart haproxy\n");
+        assert.equal(
+            readFileSync(join(directory, "units"), "utf8"),
+            "reload haproxy\nreload haproxy\nrestart haproxy\n",
+        );
     });
 });
 

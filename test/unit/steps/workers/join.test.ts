@@ -5,7 +5,7 @@ import { populatedPools } from "../../../../steps/workers/pools";
 import { configWith } from "../../model/sampleConfig";
 import { type BashHost, bashHost } from "../bashHost";
 import { fakeCluster, nodesOf } from "../fakeCluster";
-import { KILL_TIMEOUT_MS, assertSameEndWhenKilled } from "../killedAtEachLine";
+import { KILL_TIMEOUT_MS, assertSameStateAfterKills } from "../killedAtEachLine";
 
 const config = configWith();
 const [pool] = populatedPools(config);
@@ -15,10 +15,10 @@ const script = renderWorkerJoin(config, w1, pool.pool);
 
 const TOKEN = "abcdef.0123456789abcdef";
 const SECRET = `token ${TOKEN}\nauthority ${Buffer.from("ca\n").toString("base64")}\n`;
-const everywhere = (host: BashHost) => host.run(`grep -rl ${TOKEN} /etc/ /var/ /run/ || true`).stdout;
+const filesWithToken = (host: BashHost) => host.run(`grep -rl ${TOKEN} /etc/ /var/ /run/ || true`).stdout;
 
 /** Fakes an API that returns these responses for the node w1, each a status and a body. The last response repeats. */
-function answersOfNode(host: BashHost, ...answers: readonly string[]): void {
+function fakeNodeResponses(host: BashHost, ...answers: readonly string[]): void {
     host.write("/answers", answers.join("\n"));
     host.fake(
         "curl",
@@ -38,7 +38,7 @@ describe("joining a worker @slow", () => {
     const host = bashHost();
     beforeEach(() => {
         fakeCluster(host(), {});
-        answersOfNode(host(), NONE);
+        fakeNodeResponses(host(), NONE);
     });
     const join = (secret = SECRET) => host().step({ ...script, bringsLibrary: true }, secret);
 
@@ -50,20 +50,20 @@ describe("joining a worker @slow", () => {
         assert.match(host().read("/run/seen"), /kubeConfigPath: \/run\/quorate-private\/discovery\.conf/);
         assert.match(host().read("/run/seen"), /server: "https:\/\/10\.89\.0\.10:6443"/);
         host().run(`rm ${seen}`);
-        assert.equal(everywhere(host()), "");
+        assert.equal(filesWithToken(host()), "");
     });
 
     it("leaves no token behind when kubeadm fails either", () => {
         host().fake("kubeadm", "exit 1");
         assert.notEqual(join().code, 0);
-        assert.equal(everywhere(host()), "");
+        assert.equal(filesWithToken(host()), "");
     });
 
     it("removes the token that an interrupted join left for kubelet", () => {
         host().write("/etc/kubernetes/kubelet.conf", "");
         host().write("/etc/kubernetes/bootstrap-kubelet.conf", `token: ${TOKEN}\n`);
         assert.equal(join("token none\n").code, 0);
-        assert.equal(everywhere(host()), "");
+        assert.equal(filesWithToken(host()), "");
     });
 
     it("does not happen again on a node", () => {
@@ -84,7 +84,7 @@ describe("joining a worker @slow", () => {
 
     it("waits until the node of an earlier installation is not Ready any more, which kubeadm refuses", () => {
         host().write("/cluster/nodes", "w1|10.89.0.31|false\n");
-        answersOfNode(host(), READY, READY, GONE);
+        fakeNodeResponses(host(), READY, READY, GONE);
         const { code, stderr } = join();
         assert.equal(code, 0, stderr);
         assert.equal(host().read("/answers"), GONE);
@@ -92,25 +92,25 @@ describe("joining a worker @slow", () => {
     });
 
     it("refuses the name of a live machine", () => {
-        answersOfNode(host(), READY);
-        const hasty = { ...script, body: script.body.replace("wait_for 120", "wait_for 1") };
-        const { code, stderr } = host().step({ ...hasty, bringsLibrary: true }, SECRET);
+        fakeNodeResponses(host(), READY);
+        const quickStep = { ...script, body: script.body.replace("wait_for 120", "wait_for 1") };
+        const { code, stderr } = host().step({ ...quickStep, bringsLibrary: true }, SECRET);
         assert.equal(code, 1);
         assert.match(stderr, /node w1 is Ready; if it stays so, another machine of this name is in the cluster/);
     });
 
     it("waits while the API cannot report whether the name is free", () => {
         const untold = [403, 429, 500, 503].map((code) => `${code} {"kind":"Status","code":${code}}`);
-        answersOfNode(host(), ...untold, READY, NONE);
+        fakeNodeResponses(host(), ...untold, READY, NONE);
         const { code, stderr } = join();
         assert.equal(code, 0, stderr);
         assert.equal(host().read("/answers"), NONE);
     });
 
     it("reports the API's response if it never can", () => {
-        answersOfNode(host(), '403 {"kind":"Status"}');
-        const hasty = { ...script, body: script.body.replace("wait_for 120", "wait_for 1") };
-        const { code, stderr } = host().step({ ...hasty, bringsLibrary: true }, SECRET);
+        fakeNodeResponses(host(), '403 {"kind":"Status"}');
+        const quickStep = { ...script, body: script.body.replace("wait_for 120", "wait_for 1") };
+        const { code, stderr } = host().step({ ...quickStep, bringsLibrary: true }, SECRET);
         assert.equal(code, 1);
         assert.match(stderr, /timed out waiting for the name of this host to be free; last seen: .*HTTP 403.*"Status"/);
     });
@@ -118,8 +118,8 @@ describe("joining a worker @slow", () => {
     it("gives advice when its token has expired", () => {
         const refused = "curl: (22) The requested URL returned error: 401";
         host().fake("curl", `case "$*" in */kubelet-config*) echo "${refused}" >&2; exit 22 ;; esac`);
-        const hasty = { ...script, body: script.body.replaceAll("wait_for 60", "wait_for 1") };
-        const { code, stderr } = host().step({ ...hasty, bringsLibrary: true }, SECRET);
+        const quickStep = { ...script, body: script.body.replaceAll("wait_for 60", "wait_for 1") };
+        const { code, stderr } = host().step({ ...quickStep, bringsLibrary: true }, SECRET);
         assert.equal(code, 1);
         assert.match(stderr, /last seen: .* error: 401; the token has expired, .* run pulumi up again/);
     });
@@ -130,7 +130,7 @@ describe("joining a worker @slow", () => {
 
     it("reaches the same end state when it is killed @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
-        assertSameEndWhenKilled(host(), script, { stdin: SECRET });
+        assertSameStateAfterKills(host(), script, { stdin: SECRET });
     });
 });
 

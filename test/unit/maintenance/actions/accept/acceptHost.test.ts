@@ -5,7 +5,7 @@ import { renderSettings } from "../../../../../steps/hostScript";
 import { sharedScriptsDigest } from "../../../../../steps/shared/sharedScripts";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { bashHost } from "../../../steps/bashHost";
-import { MARK, acceptable, acceptScript, contents } from "../../../steps/host/acceptableHost";
+import { MARK, makeAcceptable, acceptScript, contents } from "../../../steps/host/acceptableHost";
 
 describe("the first step on a host", () => {
     const host = bashHost();
@@ -26,20 +26,20 @@ describe("the first step on a host", () => {
     }
 
     it("copies the shared scripts to a host that passes the preflight checks", async () => {
-        acceptable(host());
+        makeAcceptable(host());
         assert.equal(await accept(), 0);
         assert.ok(host().exists(MARK) && host().exists("/var/lib/quorate/scripts"));
     });
 
     it("leaves nothing on a host that fails them, and reports why", async () => {
-        const before = contents(acceptable(host(), { uname: "echo 5.4.0" }));
+        const before = contents(makeAcceptable(host(), { uname: "echo 5.4.0" }));
         assert.equal(await accept(), 1);
         assert.match(reported, /preflight checks failed[^]*kernel is 5\.4\.0/);
         assert.deepEqual(contents(host()), before);
     });
 
     it("waits for a host that boots, and for cloud-init to install its keys", async () => {
-        acceptable(host());
+        makeAcceptable(host());
         const failures = [
             new UnreachableError("w1", "down"),
             new HostKeyError("w1", "key"),

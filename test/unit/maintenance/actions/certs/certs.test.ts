@@ -11,11 +11,11 @@ import type { CertificateList } from "../../../../../maintenance/report/certific
 import { Duration } from "../../../../../model/duration";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
-import { testAuthority } from "../../../../fakes/testCertificates";
+import { testCa } from "../../../../fakes/testCertificates";
 import { simCluster } from "../../cli/simExecution";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
-import { quietWorld } from "../../engine/simulation/world";
+import { idleWorld } from "../../engine/simulation/world";
 
 const limit = Duration.seconds(60);
 const OPTIONS = {
@@ -23,14 +23,14 @@ const OPTIONS = {
 };
 
 describe("quorate certs", () => {
-    let folder: string;
-    beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "state-"))));
-    afterEach(() => rmSync(folder, { recursive: true }));
+    let directory: string;
+    beforeEach(() => (directory = mkdtempSync(join(tmpdir(), "state-"))));
+    afterEach(() => rmSync(directory, { recursive: true }));
 
     function setUp(inventory = sampleInventory()) {
-        const world = quietWorld(inventory);
+        const world = idleWorld(inventory);
         const ports = simPorts(world, random(1), () => undefined);
-        const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: folder } });
+        const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: directory } });
         return { world, ports, cluster: simCluster(world, ports), io, printed };
     }
 
@@ -83,7 +83,7 @@ describe("quorate certs", () => {
     it("list: shows each expiry and renewer, soonest first, and the unreachable hosts", async () => {
         const { world, ports, cluster, io, printed } = setUp();
         world.hosts.get("w1")!.certificatesEnd = world.now + 3 * 86_400_000;
-        const { cert } = testAuthority().issue("127.0.0.1", new Date(world.now + 86_400_000));
+        const { cert } = testCa().issue("127.0.0.1", new Date(world.now + 86_400_000));
         const listing = { ...cluster, ownCertificates: () => ownCertificates({ clientCertificate: cert }) };
         const { onHost } = ports.certificates;
         ports.certificates.onHost = (host) => (host === "w3" ? Promise.reject(new Error("no SSH")) : onHost(host));

@@ -10,7 +10,7 @@ import { expiredHosts } from "../../../../../maintenance/phases/etcd/preflight";
 import { ConfigError } from "../../../../../model/configError";
 import { Duration } from "../../../../../model/duration";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
-import { type EtcdFate, EtcdWorld, failing, killAt, SNAPSHOT } from "../../engine/simulation/etcdWorld";
+import { type EtcdFaultPlan, EtcdWorld, failing, killAt, SNAPSHOT } from "../../engine/simulation/etcdWorld";
 
 const REQUEST = { host: [], readyTimeout: Duration.seconds(60) };
 
@@ -21,8 +21,8 @@ describe("quorate certs renew, after the certificates of control planes have exp
     const expired = () => [...world.hosts.values()].filter((host) => host.hasExpired).map(({ name }) => name);
     const failingApi = (error: Error) => ({ ports: () => ({ lease: { read: () => Promise.reject(error) } }) });
     const unreachableApi = failingApi(new NoAnswerError(["certificate has expired"], []));
-    const renew = (fate: EtcdFate = {}, api: object = unreachableApi) =>
-        world.process(fate, (cluster, options, io) =>
+    const renew = (faultPlan: EtcdFaultPlan = {}, api: object = unreachableApi) =>
+        world.process(faultPlan, (cluster, options, io) =>
             renewCerts({ ...cluster, ...api }, { ...REQUEST, ...options }, io),
         );
     const isNeeded = async (hosts: string[] = [], api: object = unreachableApi) => {

@@ -24,7 +24,7 @@ import { random } from "../../engine/simulation/random";
 import { DAY, powerOff } from "../../engine/simulation/repair";
 import { shapedWorld } from "../../engine/simulation/shapedWorld";
 import { simPorts } from "../../engine/simulation/simPorts";
-import { quietWorld, type World } from "../../engine/simulation/world";
+import { idleWorld, type World } from "../../engine/simulation/world";
 
 describe("quorate drain and undrain", function () {
     this.timeout(60_000);
@@ -198,7 +198,7 @@ describe("quorate drain and undrain", function () {
         "keepalived alone": keepalivedInventory,
     }))
         it(`keeps the VIP of ${design} away from a stopped API server, also in a repeated drain`, async () => {
-            world = { ...quietWorld(inventory()), handWritten: { hasSocket: false, stoppedAt: new Map() } };
+            world = { ...idleWorld(inventory()), handWritten: { hasSocket: false, stoppedAt: new Map() } };
             const calls: string[] = [];
             tamper = ({ virtualAddress, hosts, drains }) => {
                 virtualAddress.handOver = async () => void (world.addressOwner = "cp2");
@@ -232,10 +232,10 @@ describe("quorate drain and undrain", function () {
         });
 
     it("drains a host through the load balancer hook, and returns it only in undrain", async () => {
-        world = quietWorld(inventoryWithHook(process.execPath));
-        const { call, told } = new FakeHook();
+        world = idleWorld(inventoryWithHook(process.execPath));
+        const { call, changes } = new FakeHook();
         tamper = (all) => (all.balancers = openHookControl(world.inventory.balancerHook!, { clock: all.clock, call }));
-        const calls = () => [...new Set(told.splice(0))].filter((each) => each.endsWith("/cp1")).sort();
+        const calls = () => [...new Set(changes.splice(0))].filter((each) => each.endsWith("/cp1")).sort();
         await succeeds("drain cp1");
         await succeeds("reboot --host w1");
         assert.deepEqual(calls(), ["drain ingress-http/cp1", "drain k8s-api/cp1"]);

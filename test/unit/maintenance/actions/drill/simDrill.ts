@@ -10,11 +10,11 @@ import { fakeIo } from "../../../../fakes/fakeIo";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
-import { quietWorld } from "../../engine/simulation/world";
+import { idleWorld } from "../../engine/simulation/world";
 
 /** Runs `quorate drill` on a simulated cluster. Injected faults have no effect, and are recorded in `calls`. */
 export function simDrill(inventory = { ...sampleInventory(), allowDrills: true }) {
-    const world = quietWorld(inventory);
+    const world = idleWorld(inventory);
     const ports = simPorts(world, random(1), () => undefined);
     const calls: string[] = [];
     const injected = new Map();

@@ -39,7 +39,7 @@ describe("the impact of a fault on clients", () => {
     });
 });
 
-function judged(name, samples, change = {}, facts = {}) {
+function evaluate(name, samples, change = {}, facts = {}) {
     const before = {
         ...sampleDisruptionFacts(),
         observedAt: new Date(0),
@@ -57,20 +57,20 @@ describe("a drill's verdict", () => {
     const quiet = [...requests("ingress"), ...requests("api-write")];
 
     it("is passed within the limits, with the times to detect and recover", () => {
-        const { verdict, figures } = judged("api-server-hung", requests("api-read", [10, 12.5]));
+        const { verdict, figures } = evaluate("api-server-hung", requests("api-read", [10, 12.5]));
         assert.equal(verdict, "passed");
         assert.deepEqual([figures?.detectSeconds, figures?.recoverSeconds, figures?.healthySeconds], [2, 2.5, 5]);
     });
 
     it("names a single replica", () => {
         const application = { service: "shop/web", nodes: ["w1"] };
-        const { verdict, reasons } = judged("worker-reset", requests("ingress", [10, 40]), {}, { application });
+        const { verdict, reasons } = evaluate("worker-reset", requests("ingress", [10, 40]), {}, { application });
         assert.equal(verdict, "failed");
         assert.match(reasons[0], /application was unavailable for 30 s.*shop\/web has one replica, on w1/);
     });
 
     it("names leader election that is off", () => {
-        const { reasons } = judged("scheduler-leader-killed", quiet, { detectedAt: undefined });
+        const { reasons } = evaluate("scheduler-leader-killed", quiet, { detectedAt: undefined });
         assert.match(reasons[0], /leader election is off/);
     });
 
@@ -78,7 +78,7 @@ describe("a drill's verdict", () => {
         const outage = requests("api-read", [10, 30]);
         const blamed = (name, samples, change = {}, affects = ["w1"]) => {
             const gaps = ["admin-socket", "readyz-check", "nopreempt", "vip-move"].map((id) => ({ id, affects }));
-            return judged(name, samples, { gaps, ...change }).gaps?.map(({ id }) => id);
+            return evaluate(name, samples, { gaps, ...change }).gaps?.map(({ id }) => id);
         };
         assert.deepEqual(blamed("etcd-follower-hung", outage), ["readyz-check"]);
         assert.deepEqual(blamed("load-balancer-reset", outage), ["nopreempt"]);
@@ -90,7 +90,7 @@ describe("a drill's verdict", () => {
 
     it("names no key of a stack on an existing cluster", () => {
         for (const { name } of DRILLS.filter(({ response }) => response)) {
-            const { reasons } = judged(name, quiet, { detectedAt: undefined }, { inventory: kubeadmInventory() });
+            const { reasons } = evaluate(name, quiet, { detectedAt: undefined }, { inventory: kubeadmInventory() });
             assert.match(reasons[0], /^expected that .*: /, name);
             assert.doesNotMatch(reasons[0], /quorate diff|stack|\b(endpoint|etcd|leaderElection)\.\w/, name);
         }
@@ -99,30 +99,30 @@ describe("a drill's verdict", () => {
     it("is failed after a lost write, even if the prober was too busy", () => {
         const lost = requests("api-write", [20, 20.2], () => ({ ok: false, error: "lost", detail: "write 7" }));
         const busy = requests("ingress", [10, 40], () => ({ judged: false }));
-        assert.equal(judged("etcd-leader-killed", busy).verdict, "inconclusive");
-        assert.deepEqual(judged("etcd-leader-killed", [...lost, ...busy]).reasons, ["1 acknowledged write was lost"]);
+        assert.equal(evaluate("etcd-leader-killed", busy).verdict, "inconclusive");
+        assert.deepEqual(evaluate("etcd-leader-killed", [...lost, ...busy]).reasons, ["1 acknowledged write was lost"]);
     });
 
     it("counts a lost write that is detected after the recovery", () => {
         const lost = requests("api-read", [55, 55.1], () => ({ ok: false, error: "lost" }));
-        assert.equal(judged("etcd-leader-killed", lost).figures?.lostWrites, 1);
+        assert.equal(evaluate("etcd-leader-killed", lost).figures?.lostWrites, 1);
     });
 
     it("is inconclusive if the application was not measured, however few its requests are", () => {
         const unjudged = requests("ingress", [0, 60], () => ({ judged: false })).slice(200, 205);
-        assert.equal(judged("cpu-pressure", [...requests("api-read"), ...unjudged]).verdict, "inconclusive");
+        assert.equal(evaluate("cpu-pressure", [...requests("api-read"), ...unjudged]).verdict, "inconclusive");
     });
 
     it("is never passed without measurements, a cleared fault, or a recovery", () => {
-        assert.equal(judged("cpu-pressure", []).verdict, "inconclusive");
-        assert.equal(judged("cpu-pressure", quiet, { clearedAt: undefined }).verdict, "inconclusive");
-        assert.equal(judged("cpu-pressure", quiet, { healthyAt: undefined, error: "timed out" }).verdict, "failed");
+        assert.equal(evaluate("cpu-pressure", []).verdict, "inconclusive");
+        assert.equal(evaluate("cpu-pressure", quiet, { clearedAt: undefined }).verdict, "inconclusive");
+        assert.equal(evaluate("cpu-pressure", quiet, { healthyAt: undefined, error: "timed out" }).verdict, "failed");
     });
 });
 
 describe("the reports of drills", () => {
-    const failed = judged("cpu-pressure", requests("ingress"), { error: '<b>"&\u001b[2J' });
-    const skipped = judged("disk-full", [], { injectedAt: undefined, skipped: "no disk" });
+    const failed = evaluate("cpu-pressure", requests("ingress"), { error: '<b>"&\u001b[2J' });
+    const skipped = evaluate("disk-full", [], { injectedAt: undefined, skipped: "no disk" });
     const report = { schemaVersion: 1, cluster: "sample", seed: 7, passed: false, drills: [failed, skipped] } as const;
 
     it("count failures and skipped drills", () => {

@@ -67,9 +67,9 @@ describe("the replacement of an etcd member", () => {
     });
 
     it("of a reachable member must be requested explicitly", () => {
-        const whole = view(member("cp1"), member("cp2"), member("cp3"));
-        assert.throws(plan(whole), /its member is healthy; nothing was changed/);
-        plan(whole, { evenHealthy: true })();
+        const healthy = view(member("cp1"), member("cp2"), member("cp3"));
+        assert.throws(plan(healthy), /its member is healthy; nothing was changed/);
+        plan(healthy, { evenHealthy: true })();
     });
 
     it("never stops one of two members, because the other could not remove it alone", () => {

@@ -12,7 +12,7 @@ import { LeaveCluster } from "../../../../fakes/leaveCluster";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
-import { quietWorld } from "../../engine/simulation/world";
+import { idleWorld } from "../../engine/simulation/world";
 
 const CONTROL_PLANES = ["cp1", "cp2", "cp3"];
 /** Above the highest PID that Linux assigns. */
@@ -34,7 +34,7 @@ class ChangedSample {
     readonly recorded = sampleInventory();
     private apiBackAt = 0;
     private isRenewed = false;
-    private readonly world = quietWorld(sampleInventory());
+    private readonly world = idleWorld(sampleInventory());
     private readonly looks: ChangeReadings = {
         ...this.hosts.looks,
         restores: async ({ name }) => ({ claim: this.restoring.has(name) ? RESTORE : undefined, made: [], kept: [] }),
@@ -199,9 +199,9 @@ describe("the guard step before pulumi up changes load balancers or control plan
             cluster.hosts.installed.delete(name);
             cluster.hosts.notServing.add(name);
         }
-        const begin = cluster.clock.monotonic();
+        const startedAt = cluster.clock.monotonic();
         await cluster.admit(["lb3", "lb4"]);
-        assert.equal(cluster.clock.monotonic(), begin);
+        assert.equal(cluster.clock.monotonic(), startedAt);
         assert.deepEqual(cluster.hosts.warnings, []);
     });
 

@@ -117,7 +117,7 @@ describe("destroying a cluster", () => {
     it("passes the cluster's name and ID to each reset", async () => {
         const cluster = new LeaveCluster();
         await destroying(cluster);
-        assert.deepEqual([...new Set(cluster.askedFor)], [cluster.identity]);
+        assert.deepEqual([...new Set(cluster.resetMarkers)], [cluster.identity]);
     });
 
     it("leaves hosts alone that a later cluster has marked since an earlier version wrote the request", async () => {

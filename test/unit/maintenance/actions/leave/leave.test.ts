@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { departureOf, type Remains } from "../../../../../maintenance/actions/leave/departure";
 import { RefusedError } from "../../../../../maintenance/base/refusedError";
 import { LeaveCluster } from "../../../../fakes/leaveCluster";
-import { leaving } from "../../../../fakes/leaving";
+import { planRemoval } from "../../../../fakes/leaving";
 
 const DRAIN = ["cordon", "surge", "evict-storage", "evict-rest", "volumes-detached"];
 const WORKER = ["gate-pods", ...DRAIN, "stop-kubelet", "delete-node", "reset"];
@@ -24,9 +24,13 @@ const DEAD_CONTROL_PLANE = ["gate", "move-leader", "gate-again", "remove-member"
 
 describe("the phases of a host removal", () => {
     it("remove what exists, and remove the etcd member before anything stops it", async () => {
-        assert.deepEqual(await leaving(new LeaveCluster(), "w3"), WORKER);
-        assert.deepEqual(await leaving(new LeaveCluster(), "cp3"), CONTROL_PLANE);
-        assert.deepEqual(await leaving(new LeaveCluster(), "lb1"), ["hand-over-address", "reset", "forget-balancer"]);
+        assert.deepEqual(await planRemoval(new LeaveCluster(), "w3"), WORKER);
+        assert.deepEqual(await planRemoval(new LeaveCluster(), "cp3"), CONTROL_PLANE);
+        assert.deepEqual(await planRemoval(new LeaveCluster(), "lb1"), [
+            "hand-over-address",
+            "reset",
+            "forget-balancer",
+        ]);
     });
 
     it("close the API connections of a control plane, and only warn if a load balancer is unreachable", async () => {
@@ -93,10 +97,10 @@ describe("the phases of a host removal", () => {
         const cluster = new LeaveCluster();
         cluster.unreachable.add("w3").add("cp3").add("lb1");
         cluster.notReady.add("w3").add("cp3");
-        assert.deepEqual(await leaving(cluster, "w3"), ["delete-node"]);
-        assert.deepEqual(await leaving(cluster, "cp3"), DEAD_CONTROL_PLANE);
+        assert.deepEqual(await planRemoval(cluster, "w3"), ["delete-node"]);
+        assert.deepEqual(await planRemoval(cluster, "cp3"), DEAD_CONTROL_PLANE);
         assert.deepEqual(cluster.reached, { through: ["cp1", "cp2"], isOurs: false });
-        assert.deepEqual(await leaving(cluster, "lb1"), []);
+        assert.deepEqual(await planRemoval(cluster, "lb1"), []);
         assert.match(
             cluster.warnings[0] ?? "",
             /^w3: cannot connect to SSH at 10\.89\.0\.33:22; it is removed without drain and reset; if it comes back/,
@@ -111,17 +115,17 @@ describe("the phases of a host removal", () => {
             if (cluster.clock.monotonic() > 30_000) cluster.unreachable.delete("w3");
             return pause(milliseconds);
         };
-        assert.deepEqual(await leaving(cluster, "w3"), WORKER);
+        assert.deepEqual(await planRemoval(cluster, "w3"), WORKER);
         assert.deepEqual(cluster.reached?.isOurs, true);
         await assert.rejects(
-            leaving(cluster, "w2"),
+            planRemoval(cluster, "w2"),
             /w2 is unreachable over SSH, but its kubelet reports, so it is alive; make/,
         );
         cluster.clock.pause = (milliseconds) => {
             cluster.notReady.add("w2");
             return pause(milliseconds);
         };
-        assert.deepEqual(await leaving(cluster, "w2"), ["delete-node"]);
+        assert.deepEqual(await planRemoval(cluster, "w2"), ["delete-node"]);
     });
 
     it("drain a node that was not ready for a moment", async () => {
@@ -132,20 +136,20 @@ describe("the phases of a host removal", () => {
             cluster.notReady.delete("w3");
             return pause(milliseconds);
         };
-        assert.deepEqual(await leaving(cluster, "w3"), WORKER);
+        assert.deepEqual(await planRemoval(cluster, "w3"), WORKER);
     });
 
     it("wait for no pod on a node whose kubelet is dead, since it would never terminate", async () => {
         const cluster = new LeaveCluster();
         cluster.notReady.add("w3");
-        assert.deepEqual(await leaving(cluster, "w3"), ["stop-kubelet", "delete-node", "reset"]);
+        assert.deepEqual(await planRemoval(cluster, "w3"), ["stop-kubelet", "delete-node", "reset"]);
     });
 
     it("resume from the state that an earlier attempt or a join left", async () => {
         const cluster = new LeaveCluster();
         cluster.members?.delete("cp3");
         cluster.nodes.delete("cp3");
-        assert.deepEqual(await leaving(cluster, "cp3"), [
+        assert.deepEqual(await planRemoval(cluster, "cp3"), [
             "withdraw-api",
             "stop-api-server",
             "stop-kubelet",
@@ -153,9 +157,9 @@ describe("the phases of a host removal", () => {
             "reset",
         ]);
         cluster.installed.delete("cp3");
-        assert.deepEqual(await leaving(cluster, "cp3"), []);
+        assert.deepEqual(await planRemoval(cluster, "cp3"), []);
         cluster.installed.delete("w3");
-        assert.deepEqual(await leaving(cluster, "w3"), ["delete-node"]);
+        assert.deepEqual(await planRemoval(cluster, "w3"), ["delete-node"]);
     });
 });
 
@@ -163,15 +167,15 @@ describe("a host that is being removed", () => {
     it("is not contacted if it is known to be gone", async () => {
         const cluster = new LeaveCluster();
         cluster.otherKey.add("w3");
-        assert.deepEqual(await leaving(cluster, "w3", { gone: true }), ["delete-node"]);
+        assert.deepEqual(await planRemoval(cluster, "w3", { gone: true }), ["delete-node"]);
     });
 
     it("is not contacted while it is out of service, and is refused while its node is Ready", async () => {
         const cluster = new LeaveCluster();
         cluster.otherKey.add("w3");
-        await assert.rejects(leaving(cluster, "w3", { outOfService: true }), /its node is Ready; turn it off/);
+        await assert.rejects(planRemoval(cluster, "w3", { outOfService: true }), /its node is Ready; turn it off/);
         cluster.notReady.add("w3");
-        assert.deepEqual(await leaving(cluster, "w3", { outOfService: true }), ["delete-node"]);
+        assert.deepEqual(await planRemoval(cluster, "w3", { outOfService: true }), ["delete-node"]);
         assert.match(cluster.warnings.join(), /^w3: out of service; it is removed without drain and reset/);
     });
 
@@ -179,9 +183,9 @@ describe("a host that is being removed", () => {
         const cluster = new LeaveCluster();
         cluster.unreachable.add("cp1");
         cluster.notServing.add("cp2");
-        await leaving(cluster, "w3");
+        await planRemoval(cluster, "w3");
         assert.deepEqual(cluster.reached, { through: ["cp3"], isOurs: true });
-        await assert.rejects(leaving(cluster, "cp3"), /cp1: cannot connect to SSH at .*; cp2: \/readyz says 500/);
+        await assert.rejects(planRemoval(cluster, "cp3"), /cp1: cannot connect to SSH at .*; cp2: \/readyz says 500/);
     });
 
     it("is refused while no API server is ready, with each one's error", async () => {
@@ -189,7 +193,7 @@ describe("a host that is being removed", () => {
         cluster.notServing.add("cp1").add("cp2");
         cluster.unreachable.add("cp3");
         for (const name of ["w3", "lb1"]) {
-            await assert.rejects(leaving(cluster, name), (error: Error) => {
+            await assert.rejects(planRemoval(cluster, name), (error: Error) => {
                 assert.ok(error instanceof RefusedError);
                 assert.match(
                     error.message,
@@ -210,7 +214,7 @@ describe("a host that is being removed", () => {
             if (!cluster.notServing.delete("cp2")) cluster.members = members;
             return pause(milliseconds);
         };
-        assert.deepEqual(await leaving(cluster, "cp3"), CONTROL_PLANE);
+        assert.deepEqual(await planRemoval(cluster, "cp3"), CONTROL_PLANE);
         assert.deepEqual(cluster.reached?.through, ["cp2"]);
     });
 
@@ -218,16 +222,19 @@ describe("a host that is being removed", () => {
         const cluster = new LeaveCluster();
         cluster.unreachable.add("cp1");
         cluster.otherTraces.set("cp2", { mark: { cluster: "other", host: "cp2", founding: "1" } });
-        const begin = cluster.clock.monotonic();
-        await assert.rejects(leaving(cluster, "cp3"), /cp1: cannot connect to SSH.*cp2 .* is not this cluster's/);
-        assert.equal(cluster.clock.monotonic(), begin);
+        const startedAt = cluster.clock.monotonic();
+        await assert.rejects(planRemoval(cluster, "cp3"), /cp1: cannot connect to SSH.*cp2 .* is not this cluster's/);
+        assert.equal(cluster.clock.monotonic(), startedAt);
     });
 
     it("is refused when no other control plane would be left, or etcd has no quorum", async () => {
         const cluster = new LeaveCluster();
-        await assert.rejects(leaving(cluster, "cp1", { controlPlanes: ["cp1"] }), /no other control plane would be/);
+        await assert.rejects(
+            planRemoval(cluster, "cp1", { controlPlanes: ["cp1"] }),
+            /no other control plane would be/,
+        );
         cluster.members = undefined;
-        await assert.rejects(leaving(cluster, "cp3"), /etcd does not list its members through consensus \(context/);
+        await assert.rejects(planRemoval(cluster, "cp3"), /etcd does not list its members through consensus \(context/);
     });
 
     it("needs nothing after the whole cluster was destroyed, whether it is reachable or not", async () => {
@@ -236,7 +243,7 @@ describe("a host that is being removed", () => {
             cluster.installed.clear();
             cluster.notServing.add("cp1").add("cp2").add("cp3");
             if (!answers) cluster.unreachable.add("w3");
-            assert.deepEqual(await leaving(cluster, "w3"), []);
+            assert.deepEqual(await planRemoval(cluster, "w3"), []);
         }
     });
 });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { hostState } from "../../../../../maintenance/actions/leave/hostState";
 import { HostKeyError } from "../../../../../maintenance/adapters/ssh/remote";
 import { LeaveCluster } from "../../../../fakes/leaveCluster";
-import { leaving } from "../../../../fakes/leaving";
+import { planRemoval } from "../../../../fakes/leaving";
 
 const DEAD_CONTROL_PLANE = ["gate", "move-leader", "gate-again", "remove-member", "move-leases", "delete-node"];
 
@@ -25,23 +25,23 @@ describe("a removed host whose address now belongs to another machine", () => {
         it(`${how} is removed as a dead host, and the new machine is not contacted for it`, async () => {
             for (const old of [false, true]) {
                 const cluster = replaced("w3");
-                assert.deepEqual(await leaving(cluster, "w3", { old }), ["delete-node"]);
+                assert.deepEqual(await planRemoval(cluster, "w3", { old }), ["delete-node"]);
                 assert.equal(cluster.reached?.isOurs, false);
-                assert.deepEqual(await leaving(replaced("cp3"), "cp3", { old }), DEAD_CONTROL_PLANE);
-                assert.deepEqual(await leaving(replaced("lb2"), "lb2", { old }), []);
+                assert.deepEqual(await planRemoval(replaced("cp3"), "cp3", { old }), DEAD_CONTROL_PLANE);
+                assert.deepEqual(await planRemoval(replaced("lb2"), "lb2", { old }), []);
             }
         });
 
         it(`${how} is refused while its kubelet reports`, async () => {
             const cluster = replaced("w3");
             cluster.notReady.clear();
-            await assert.rejects(leaving(cluster, "w3"), /w3 is unreachable over SSH, but its kubelet reports/);
+            await assert.rejects(planRemoval(cluster, "w3"), /w3 is unreachable over SSH, but its kubelet reports/);
         });
 
         it(`${how} leaves the new machine's etcd member alone`, async () => {
             const cluster = replaced("cp3");
             cluster.memberNames.set("cp3", "new");
-            assert.deepEqual(await leaving(cluster, "cp3"), ["move-leases", "delete-node"]);
+            assert.deepEqual(await planRemoval(cluster, "cp3"), ["move-leases", "delete-node"]);
         });
     }
 
@@ -59,19 +59,19 @@ describe("a host that is replaced by a machine with the same name and another ad
 
     it("is taken out of ingress rotation, drained and reset while it still runs", async () => {
         for (const name of ["w3", "cp3"]) {
-            const phases = await leaving(new LeaveCluster(), name, { successor: fresh });
-            const usual = await leaving(new LeaveCluster(), name);
+            const phases = await planRemoval(new LeaveCluster(), name, { successor: fresh });
+            const usual = await planRemoval(new LeaveCluster(), name);
             assert.deepEqual(phases, usual.toSpliced(usual.indexOf("cordon"), 0, "withdraw-ingress"));
         }
     });
 
     it("does not mistake its successor's Node for its own in a rerun", async () => {
-        for (const fate of ["reset", "deleted"]) {
+        for (const oldHost of ["reset", "deleted"]) {
             const cluster = new LeaveCluster();
             cluster.nodeAddresses.set("w3", joined.address);
-            if (fate === "reset") cluster.installed.delete("w3");
+            if (oldHost === "reset") cluster.installed.delete("w3");
             else cluster.unreachable.add("w3");
-            assert.deepEqual(await leaving(cluster, "w3", { successor: joined }), []);
+            assert.deepEqual(await planRemoval(cluster, "w3", { successor: joined }), []);
         }
     });
 
@@ -79,15 +79,18 @@ describe("a host that is replaced by a machine with the same name and another ad
         const cluster = new LeaveCluster();
         cluster.nodeAddresses.set("w3", "10.89.0.98");
         cluster.installed.delete("w3");
-        await assert.rejects(leaving(cluster, "w3", { successor: fresh }), /its node is at 10\.89\.0\.98/);
+        await assert.rejects(planRemoval(cluster, "w3", { successor: fresh }), /its node is at 10\.89\.0\.98/);
     });
 
     it("is refused if it is the same machine, whether or not it still has its previous address", async () => {
         for (const name of ["w3", "cp3", "lb2"])
-            await assert.rejects(leaving(new LeaveCluster(), name, { successor: joined }), /cannot change its address/);
+            await assert.rejects(
+                planRemoval(new LeaveCluster(), name, { successor: joined }),
+                /cannot change its address/,
+            );
         const cluster = new LeaveCluster();
         cluster.unreachable.add("cp3");
         cluster.notReady.add("cp3");
-        await assert.rejects(leaving(cluster, "cp3", { successor: joined }), /cannot change its address/);
+        await assert.rejects(planRemoval(cluster, "cp3", { successor: joined }), /cannot change its address/);
     });
 });

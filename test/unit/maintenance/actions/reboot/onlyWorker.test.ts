@@ -3,10 +3,10 @@ import { checkedReboot } from "../../../../fakes/checkedPlans";
 import { sampleNode, samplePod, sampleDisruptionFacts } from "../../checks/disruption/sampleDisruptionFacts";
 
 describe("the plan for the only worker", () => {
-    const whole = sampleDisruptionFacts();
+    const healthy = sampleDisruptionFacts();
     const facts = {
-        ...whole,
-        inventory: { ...whole.inventory, hosts: whole.inventory.hosts.filter(({ name }) => !/^w[23]$/.test(name)) },
+        ...healthy,
+        inventory: { ...healthy.inventory, hosts: healthy.inventory.hosts.filter(({ name }) => !/^w[23]$/.test(name)) },
         nodes: ["cp1", "cp2", "cp3", "w1"].map((name) => sampleNode(name)),
         pods: [samplePod("w1", "coredns-1", { namespace: "kube-system", owner: "Deployment/coredns" })],
     };

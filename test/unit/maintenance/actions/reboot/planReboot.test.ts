@@ -20,14 +20,14 @@ const options = (
     ...change,
 });
 
-function plan(facts: DisruptionFacts, given = options()): RunPlan {
-    const planned = checkedReboot(facts, given);
+function plan(facts: DisruptionFacts, rebootOptions = options()): RunPlan {
+    const planned = checkedReboot(facts, rebootOptions);
     assert.ok(planned.kind === "plan", planned.kind === "refused" ? planned.blockers.join("\n") : "");
     return planned.plan;
 }
 
-const steps = (facts: DisruptionFacts, given = options()) =>
-    plan(facts, given).steps.map(({ hosts }) => hosts.join("+"));
+const steps = (facts: DisruptionFacts, rebootOptions = options()) =>
+    plan(facts, rebootOptions).steps.map(({ hosts }) => hosts.join("+"));
 
 describe("the plan of a rolling reboot", () => {
     it("has workers, then control planes with etcd's leader last, then load balancers with the VIP's owner last", () => {
@@ -69,15 +69,23 @@ describe("the plan of a rolling reboot", () => {
     });
 
     it("batches workers where allowed, but never control planes or load balancers", () => {
-        const given = options({ maxParallelWorkers: 2 });
-        assert.deepEqual(steps(sampleDisruptionFacts(), given), ["w1+w2", "w3", "cp1", "cp3", "cp2", "lb2", "lb1"]);
+        const rebootOptions = options({ maxParallelWorkers: 2 });
+        assert.deepEqual(steps(sampleDisruptionFacts(), rebootOptions), [
+            "w1+w2",
+            "w3",
+            "cp1",
+            "cp3",
+            "cp2",
+            "lb2",
+            "lb1",
+        ]);
     });
 
     it("does not batch workers if a PDB forbids evicting their pods together", () => {
         const pods = [samplePod("w1", "a"), samplePod("w2", "b"), samplePod("w3", "c", { owner: "Deployment/other" })];
         const budgets = [{ namespace: "shop", name: "shop", disruptionsAllowed: 1, pods: ["a", "b"] }];
-        const given = options({ maxParallelWorkers: 3 }, { roles: ["worker"] });
-        assert.deepEqual(steps(sampleDisruptionFacts({ pods, budgets }), given), ["w1", "w2+w3"]);
+        const rebootOptions = options({ maxParallelWorkers: 3 }, { roles: ["worker"] });
+        assert.deepEqual(steps(sampleDisruptionFacts({ pods, budgets }), rebootOptions), ["w1", "w2+w3"]);
     });
 
     it("does not batch workers if the others lack capacity for the pods of both", () => {
@@ -85,14 +93,14 @@ describe("the plan of a rolling reboot", () => {
             ...pod,
             requests: { cpu: 1000, memory: 0 },
         }));
-        const given = options({ maxParallelWorkers: 3 }, { hosts: ["w1", "w2"] });
-        assert.deepEqual(steps(sampleDisruptionFacts({ pods }), given), ["w1", "w2"]);
+        const rebootOptions = options({ maxParallelWorkers: 3 }, { hosts: ["w1", "w2"] });
+        assert.deepEqual(steps(sampleDisruptionFacts({ pods }), rebootOptions), ["w1", "w2"]);
     });
 
     it("never batches all workers while there are pods that cannot run on control planes", () => {
         const pods = ["w1", "w2", "w3"].map((node) => samplePod(node, `pod-${node}`));
-        const given = options({ maxParallelWorkers: 3 }, { roles: ["worker"] });
-        assert.deepEqual(steps(sampleDisruptionFacts({ pods }), given), ["w1+w2", "w3"]);
+        const rebootOptions = options({ maxParallelWorkers: 3 }, { roles: ["worker"] });
+        assert.deepEqual(steps(sampleDisruptionFacts({ pods }), rebootOptions), ["w1+w2", "w3"]);
     });
 
     it("counts the capacity of control planes that are schedulable", () => {
@@ -104,9 +112,9 @@ describe("the plan of a rolling reboot", () => {
                 ),
                 pods: [samplePod("w1", "a"), samplePod("cp1", "b")],
             });
-        const given = options({}, { hosts: ["w1", "cp1"] });
-        assert.deepEqual(steps(facts(false), given), ["w1", "cp1"]);
-        assert.equal(checkedReboot(facts(true), given).kind, "refused");
+        const rebootOptions = options({}, { hosts: ["w1", "cp1"] });
+        assert.deepEqual(steps(facts(false), rebootOptions), ["w1", "cp1"]);
+        assert.equal(checkedReboot(facts(true), rebootOptions).kind, "refused");
     });
 
     it("skips hosts with blocked pods under the skip policy, and reports them", () => {
@@ -145,10 +153,10 @@ describe("the plan of a rolling reboot", () => {
                 fc.integer({ min: 1, max: 10 }),
                 (workers, maxParallelWorkers) => {
                     const facts = manyWorkers(workers);
-                    const made = plan(facts, options({ maxParallelWorkers }));
+                    const result = plan(facts, options({ maxParallelWorkers }));
                     const names = facts.inventory.hosts.map(({ name }) => name);
-                    assert.deepEqual(plannedHosts(made).toSorted(), names.toSorted());
-                    for (const { role, hosts } of made.steps) {
+                    assert.deepEqual(plannedHosts(result).toSorted(), names.toSorted());
+                    for (const { role, hosts } of result.steps) {
                         assert.ok(hosts.length <= (role === "worker" ? maxParallelWorkers : 1));
                         assert.deepEqual(oneIngress.findings({ ...facts, runId: "", goingDown: hosts }), []);
                     }

@@ -10,18 +10,18 @@ import { FakeHook } from "../../endpoints/hook/fakeHook";
 import { simCluster } from "../../cli/simExecution";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
-import { quietWorld } from "../../engine/simulation/world";
+import { idleWorld } from "../../engine/simulation/world";
 import { REBOOT_W1 } from "./sampleRebootOptions";
 import { openHookControl } from "../../../../fakes/endpoint";
 
 describe("a reboot behind an external load balancer", () => {
-    let folder: string;
-    beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "state-"))));
-    afterEach(() => rmSync(folder, { recursive: true }));
+    let directory: string;
+    beforeEach(() => (directory = mkdtempSync(join(tmpdir(), "state-"))));
+    afterEach(() => rmSync(directory, { recursive: true }));
 
     /** The simulated load balancers follow the hook's commands, so that the simulation checks them. */
     function setUp(program: string) {
-        const world = quietWorld(sampleInventory());
+        const world = idleWorld(sampleInventory());
         const ports = simPorts(world, random(1), () => undefined);
         const { balancers, clock } = ports;
         const fake = new FakeHook((verb, backend, host) =>
@@ -31,7 +31,7 @@ describe("a reboot behind an external load balancer", () => {
         );
         const inventory = inventoryWithHook(program);
         const hooked = { ...ports, balancers: openHookControl(inventory.balancerHook!, { clock, call: fake.call }) };
-        const { io } = fakeIo({ environment: { XDG_STATE_HOME: folder } });
+        const { io } = fakeIo({ environment: { XDG_STATE_HOME: directory } });
         const reboot = () =>
             rebootCluster({ ...simCluster(world, hooked), inventory }, { ...REBOOT_W1, host: ["cp1"] }, io);
         return { world, fake, reboot };
@@ -43,22 +43,22 @@ describe("a reboot behind an external load balancer", () => {
         assert.equal(world.hosts.get("cp1")!.boots, 1);
         assert.deepEqual(world.violations, []);
         assert.deepEqual(
-            [...new Set(fake.told)],
+            [...new Set(fake.changes)],
             ["drain ingress-http/cp1", "drain k8s-api/cp1", "ready k8s-api/cp1", "ready ingress-http/cp1"],
         );
     });
 
     it("is refused before anything is changed when the hook is missing or not executable", async () => {
         for (const [program, why] of [
-            [join(folder, "nothing"), /nothing is missing on this machine; install an executable there, or remove/],
+            [join(directory, "nothing"), /nothing is missing on this machine; install an executable there, or remove/],
             [__filename, /is not executable on this machine/],
-            [folder, /is not a file on this machine/],
+            [directory, /is not a file on this machine/],
         ] as const) {
             const { world, fake, reboot } = setUp(program);
             const error: unknown = await reboot().catch((thrown: unknown) => thrown);
             assert.equal(exitCodeOf(error), EXIT.unhealthy);
             assert.match(String(error), why);
-            assert.deepEqual([world.lease, fake.told], [undefined, []]);
+            assert.deepEqual([world.lease, fake.changes], [undefined, []]);
         }
     });
 });

@@ -16,20 +16,20 @@ import { CLEAN_PACKAGES } from "../../../../fakes/sampleReleases";
 import { simCluster } from "../../cli/simExecution";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
-import { quietWorld } from "../../engine/simulation/world";
+import { idleWorld } from "../../engine/simulation/world";
 import { REBOOT_W1 } from "./sampleRebootOptions";
 
 describe("a reboot from start to finish", () => {
-    let folder: string;
-    beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "state-"))));
-    afterEach(() => rmSync(folder, { recursive: true }));
+    let directory: string;
+    beforeEach(() => (directory = mkdtempSync(join(tmpdir(), "state-"))));
+    afterEach(() => rmSync(directory, { recursive: true }));
 
     function setUp() {
-        const world = quietWorld(sampleInventory());
+        const world = idleWorld(sampleInventory());
         const ports = simPorts(world, random(1), () => undefined);
         let interrupt: () => void = () => assert.fail("nobody listens to signals");
         const change: Partial<Io> = {
-            environment: { XDG_STATE_HOME: folder },
+            environment: { XDG_STATE_HOME: directory },
             onInterrupt: (stop) => (interrupt = stop),
         };
         const { io, printed } = fakeIo(change);
@@ -129,9 +129,9 @@ describe("a reboot from start to finish", () => {
 
     it("refuses to start while pulumi up is running on a serving host, even between two steps", async () => {
         const { world, ports, reboot } = setUp();
-        const begin = world.now;
+        const startedAt = world.now;
         ports.hosts.stepUnderWay = (name) =>
-            Promise.resolve(name === "cp2" && world.now >= begin + 500 ? "member" : "");
+            Promise.resolve(name === "cp2" && world.now >= startedAt + 500 ? "member" : "");
         const error: unknown = await reboot().catch((thrown: unknown) => thrown);
         assert.match(
             String(error),
@@ -143,7 +143,7 @@ describe("a reboot from start to finish", () => {
 
     it("refuses to start if it cannot write its journal, before it takes the lock", async () => {
         const { world, reboot } = setUp();
-        writeFileSync(join(folder, "quorate"), "a file where the folder should be");
+        writeFileSync(join(directory, "quorate"), "a file where the folder should be");
         await assert.rejects(reboot(), /runs cannot be stored there: .*; set XDG_STATE_HOME to a persistent/);
         assert.equal(world.lease, undefined);
     });
@@ -162,30 +162,30 @@ describe("a reboot from start to finish", () => {
 
     describe("at a terminal", () => {
         /** Records each prompt with its plan, and answers it. */
-        function answering(answer: (asked: number) => string) {
+        function withPrompt(answer: (count: number) => string) {
             const run = setUp();
-            const questions: string[] = [];
+            const prompts: string[] = [];
             const ask = (question: string) => {
                 assert.equal(run.world.lease?.holder ?? "", "", "nobody is kept from the cluster");
-                return Promise.resolve(answer(questions.push(question)));
+                return Promise.resolve(answer(prompts.push(question)));
             };
             return {
                 ...run,
-                questions,
+                prompts,
                 reboot: (options: Partial<RebootRequest & RunOptions> = {}) => run.reboot(options, { ask }),
             };
         }
 
         it("shows its plan and starts after a yes", async () => {
-            const { world, reboot, questions } = answering(() => "yes");
+            const { world, reboot, prompts } = withPrompt(() => "yes");
             assert.equal(await reboot(), EXIT.ok);
-            assert.match(questions.join(""), /1\. w1 \(worker\)\n[^]*Continue\? Only "yes" is accepted: $/);
+            assert.match(prompts.join(""), /1\. w1 \(worker\)\n[^]*Continue\? Only "yes" is accepted: $/);
             assert.equal(world.hosts.get("w1")!.boots, 1);
         });
 
         it("changes nothing after any other answer", async () => {
             for (const answer of ["", "no", "w1"]) {
-                const { world, reboot, runs } = answering(() => answer);
+                const { world, reboot, runs } = withPrompt(() => answer);
                 const error: unknown = await reboot().catch((thrown: unknown) => thrown);
                 assert.equal(exitCodeOf(error), EXIT.interrupted);
                 assert.match(String(error), /the plan was not confirmed; nothing was changed/);
@@ -205,21 +205,21 @@ describe("a reboot from start to finish", () => {
         });
 
         it("does not prompt with --yes, or in a dry run", async () => {
-            const { reboot, questions } = answering(() => "no");
+            const { reboot, prompts } = withPrompt(() => "no");
             assert.equal(await reboot({ yes: true }), EXIT.ok);
             assert.equal(await reboot({ dryRun: true }), EXIT.ok);
-            assert.deepEqual(questions, []);
+            assert.deepEqual(prompts, []);
         });
 
         it("plans again after a slow answer, and prompts again if the plan has changed", async () => {
-            const run = answering((asked) => {
+            const run = withPrompt((count) => {
                 run.world.now += 3_600_000;
-                if (asked === 1) run.ports.hosts.rebootRequired = (host) => Promise.resolve(host === "w2");
-                return asked === 1 ? "yes" : "no";
+                if (count === 1) run.ports.hosts.rebootRequired = (host) => Promise.resolve(host === "w2");
+                return count === 1 ? "yes" : "no";
             });
             run.ports.hosts.rebootRequired = (host) => Promise.resolve(host === "w1");
             await assert.rejects(run.reboot({ host: [], onlyRequired: true }), /was not confirmed/);
-            assert.match(run.questions[1] ?? "", /1\. w2 \(worker\)/);
+            assert.match(run.prompts[1] ?? "", /1\. w2 \(worker\)/);
             assert.equal(run.world.hosts.get("w1")!.boots, 0);
         });
     });

@@ -9,7 +9,7 @@ import { fakeIo } from "../../../../fakes/fakeIo";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
-import { quietWorld } from "../../engine/simulation/world";
+import { idleWorld } from "../../engine/simulation/world";
 
 describe("quorate reconcile", () => {
     let state;
@@ -18,7 +18,7 @@ describe("quorate reconcile", () => {
 
     function setUp(...hosts) {
         const inventory = sampleInventory();
-        const world = quietWorld(inventory);
+        const world = idleWorld(inventory);
         const ports = simPorts(world, random(1), () => undefined);
         const drifted = new Set(hosts);
         const repaired: string[] = [];

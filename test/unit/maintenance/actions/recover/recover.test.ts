@@ -37,17 +37,17 @@ describe("quorate recover", () => {
     });
 
     /** A prompt that the operator confirms after this many seconds, during which the cluster changes. */
-    async function confirmedAfter(seconds: number, meanwhile: (world: EtcdWorld) => void) {
+    async function confirmedAfter(seconds: number, duringPrompt: (world: EtcdWorld) => void) {
         const world = new EtcdWorld();
         world.lose("cp2", "cp3");
-        let questions = 0;
+        let prompts = 0;
         const ask = async () => {
-            if (questions++ > 0) return "no";
+            if (prompts++ > 0) return "no";
             await world.clock.pause(seconds * 1000);
-            meanwhile(world);
+            duringPrompt(world);
             return "yes";
         };
-        return { world, ...(await world.run(recover, { io: { ask } })), questions };
+        return { world, ...(await world.run(recover, { io: { ask } })), prompts };
     }
 
     it("is refused when lost hosts have come back before the confirmation, since their writes would be lost", async () => {
@@ -60,9 +60,9 @@ describe("quorate recover", () => {
         const changed = await confirmedAfter(600, (world) =>
             Object.assign(world.host("cp2"), { isReachable: true, data: undefined }),
         );
-        assert.deepEqual([changed.code, changed.questions, changed.world.changes], [130, 2, []]);
+        assert.deepEqual([changed.code, changed.prompts, changed.world.changes], [130, 2, []]);
         const same = await confirmedAfter(600, () => undefined);
-        assert.deepEqual([same.code, same.questions, [...same.world.apiDrained]], [0, 1, ["cp2", "cp3"]]);
+        assert.deepEqual([same.code, same.prompts, [...same.world.apiDrained]], [0, 1, ["cp2", "cp3"]]);
         assert.deepEqual(same.world.apiLost, same.world.apiDrained);
     });
 

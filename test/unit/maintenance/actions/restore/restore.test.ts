@@ -8,10 +8,12 @@ import { restoreJob, undoRestoreJob } from "../../../../../maintenance/actions/r
 import { RemoteError, UnreachableError } from "../../../../../maintenance/adapters/ssh/remote";
 import { runIds, runsFolder } from "../../../../../maintenance/engine/journal/runFolder";
 import type { SshCluster } from "../../../../../maintenance/engine/session";
-import { type EtcdFate, EtcdWorld, failing, killAt, SNAPSHOT } from "../../engine/simulation/etcdWorld";
+import { type EtcdFaultPlan, EtcdWorld, failing, killAt, SNAPSHOT } from "../../engine/simulation/etcdWorld";
 
 const restore = (cluster: SshCluster) => restoreJob(cluster, SNAPSHOT, { identities: "key" });
-const signalAt = (change: RegExp): EtcdFate => ({ before: (title, signal) => void (change.test(title) && signal()) });
+const signalAt = (change: RegExp): EtcdFaultPlan => ({
+    before: (title, signal) => void (change.test(title) && signal()),
+});
 
 describe("a restore", () => {
     let world: EtcdWorld;

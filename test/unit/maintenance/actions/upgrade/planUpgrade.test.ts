@@ -10,7 +10,7 @@ import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { clusterObjects, stage } from "../../engine/simulation/simReleases";
 import { planIn } from "../../engine/simulation/simUpgrade";
-import { quietWorld } from "../../engine/simulation/world";
+import { idleWorld } from "../../engine/simulation/world";
 import { REBOOT_W1 } from "../reboot/sampleRebootOptions";
 
 const STACKED = sampleInventory();
@@ -23,7 +23,7 @@ const MINOR = { kubernetes: "1.36.3" };
  * single hosts, and `objects` for what etcd stores.
  */
 function worldOf({ to = {}, from = {}, on = {}, objects = from, inventory = STACKED, updates = [] }) {
-    const world = quietWorld(inventory);
+    const world = idleWorld(inventory);
     const releases = stage(world, { ...OLD_RELEASE, ...from }, { ...OLD_RELEASE, ...to });
     Object.assign(releases, clusterObjects(world, { ...OLD_RELEASE, ...objects }));
     for (const [name, change] of Object.entries(on)) {
@@ -221,8 +221,8 @@ describe("the plan of an upgrade", () => {
                 world,
                 simPorts(world, random(1), () => undefined),
             );
-            const asked = { ...REBOOT_W1, host: [], reboot: "required", snapshot: true, ...request };
-            return order((await upgradeJob(cluster, asked, fakeIo().io).plan(undefined, "run-1")).plan);
+            const upgradeOptions = { ...REBOOT_W1, host: [], reboot: "required", snapshot: true, ...request };
+            return order((await upgradeJob(cluster, upgradeOptions, fakeIo().io).plan(undefined, "run-1")).plan);
         };
 
         it("has the hosts of --host and --role", async () => {

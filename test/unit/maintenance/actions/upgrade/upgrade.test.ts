@@ -9,10 +9,10 @@ import { NEXT_MINOR, OLD_RELEASE } from "../../../../fakes/sampleReleases";
 import { stage } from "../../engine/simulation/simReleases";
 import { SETTINGS } from "../../engine/simulation/simSession";
 import { assertConsistent, hostsWith, planIn, upgradeOf } from "../../engine/simulation/simUpgrade";
-import { quietWorld } from "../../engine/simulation/world";
+import { idleWorld } from "../../engine/simulation/world";
 
 function staged(change: Partial<Release>) {
-    const world = quietWorld(sampleInventory());
+    const world = idleWorld(sampleInventory());
     return { world, ...stage(world, OLD_RELEASE, { ...OLD_RELEASE, ...change }) };
 }
 
@@ -153,15 +153,15 @@ describe("an upgrade", () => {
                     isRollback,
                     isPhase(`roll-out-${addon}`, "undone"),
                 ];
-                const fates = [
+                const faultPlans = [
                     ...[1, 2, 3, 4].map((killedAfterChange) => ({ killedAfterChange })),
                     ...entries.map((killedAfter) => ({ killedAfter })),
                 ];
-                for (const fate of fates) {
+                for (const faultPlan of faultPlans) {
                     const { world, images } = withBroken(addon);
                     const upgrade = await upgradeOf(world);
                     await assert.rejects(upgrade.run({ killedAfter: isPhase(`roll-out-${addon}`, "started") }));
-                    await assert.rejects(upgrade.run(fate));
+                    await assert.rejects(upgrade.run(faultPlan));
                     await upgrade[next]();
                     assertConsistent(world);
                     assert.equal(images[addon], addonImage(OLD_RELEASE, addon));

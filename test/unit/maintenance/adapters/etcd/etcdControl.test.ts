@@ -19,25 +19,25 @@ const members = inventory.etcd.members.map(({ name, peerUrl, clientUrl }) => ({
 /** Three members. A query to a host that is down throws. */
 class FakeEtcd implements Etcd {
     leader = "id-cp1";
-    readonly asked: string[] = [];
-    sick = "";
+    readonly requests: string[] = [];
+    slowMember = "";
     down: readonly string[] = [];
 
     members(on: RemoteHost) {
-        this.asked.push(on.name);
+        this.requests.push(on.name);
         if (this.down.includes(on.name)) return Promise.reject(new UnreachableError(on.name, "no SSH"));
         return Promise.resolve(members);
     }
     status(on: RemoteHost) {
-        if (on.name === this.sick) return Promise.reject(new Error("too slow"));
+        if (on.name === this.slowMember) return Promise.reject(new Error("too slow"));
         return Promise.resolve(sampleStatus(on.name, { id: `id-${on.name}`, leaderId: this.leader }));
     }
     health() {
         return Promise.reject(new Error("all members are asked by one command"));
     }
     healthAt(_on: RemoteHost, clientUrls: readonly string[]) {
-        const sick = members.find(({ name }) => name === this.sick)?.clientUrls[0];
-        const answer = (url: string) => ({ healthy: url !== sick, reason: url === sick ? "too slow" : "" });
+        const unhealthy = members.find(({ name }) => name === this.slowMember)?.clientUrls[0];
+        const answer = (url: string) => ({ healthy: url !== unhealthy, reason: url === unhealthy ? "too slow" : "" });
         return Promise.resolve(new Map(clientUrls.map((url) => [url, answer(url)])));
     }
     alarms() {
@@ -45,7 +45,7 @@ class FakeEtcd implements Etcd {
     }
     moveLeader(_on: RemoteHost, { clientUrls, to }: MoveLeaderOptions) {
         const isSick = members.some(
-            ({ name, clientUrls: [url = ""] }) => name === this.sick && clientUrls.includes(url),
+            ({ name, clientUrls: [url = ""] }) => name === this.slowMember && clientUrls.includes(url),
         );
         if (isSick) return Promise.reject(new Error("etcdctl gives up at a member that is silent"));
         this.leader = to;
@@ -64,7 +64,7 @@ describe("controlling etcd", () => {
 
     it("names members, leader and alarms by their hosts", async () => {
         const etcd = new FakeEtcd();
-        etcd.sick = "cp2";
+        etcd.slowMember = "cp2";
         const { members: seen, leader, alarms } = await open(etcd).view();
         assert.deepEqual(
             seen.map(({ host, unhealthy }) => [host, unhealthy]),
@@ -87,7 +87,7 @@ describe("controlling etcd", () => {
 
     it("transfers leadership to a reachable voter", async () => {
         const etcd = new FakeEtcd();
-        etcd.sick = "cp2";
+        etcd.slowMember = "cp2";
         await open(etcd).moveLeaderAway("cp1");
         assert.equal(etcd.leader, "id-cp3");
     });
@@ -100,7 +100,7 @@ describe("controlling etcd", () => {
 
     it("learns the leader from other members, and reports why a transfer fails", async () => {
         const etcd = new FakeEtcd();
-        etcd.sick = "cp1";
+        etcd.slowMember = "cp1";
         await open(etcd).moveLeaderAway("cp2");
         await assert.rejects(
             open(etcd).moveLeaderAway("cp1"),

@@ -27,7 +27,7 @@ describe("finding etcd's leader", () => {
         assert.equal(await ask(), "cp2");
         assert.equal(await ask(), "cp2");
         assert.equal(await ask(), "cp2");
-        const commands = remote.asked.map(({ command }) => (command.includes("member list") ? "names" : "status"));
+        const commands = remote.requests.map(({ command }) => (command.includes("member list") ? "names" : "status"));
         assert.deepEqual(commands, ["status", "names", "status", "status"]);
     });
 
@@ -36,7 +36,7 @@ describe("finding etcd's leader", () => {
         await ask();
         await ask();
         assert.deepEqual(
-            remote.asked.map(({ host }) => host),
+            remote.requests.map(({ host }) => host),
             ["cp1", "cp2", "cp2", "cp2"],
         );
     });

@@ -56,9 +56,9 @@ describe("etcdctl's output", () => {
 
     it("reads health with its reason", () => {
         const healthy = `[{"endpoint":"http://127.0.0.1:13791","health":true,"took":"3.880993ms"}]`;
-        const sick = `[{"endpoint":"http://127.0.0.1:13792","health":false,"took":"2.001094583s","error":"context deadline exceeded"}]`;
+        const unhealthy = `[{"endpoint":"http://127.0.0.1:13792","health":false,"took":"2.001094583s","error":"context deadline exceeded"}]`;
         assert.deepEqual(parseEndpointHealth(healthy), { healthy: true, reason: "" });
-        assert.deepEqual(parseEndpointHealth(sick), { healthy: false, reason: "context deadline exceeded" });
+        assert.deepEqual(parseEndpointHealth(unhealthy), { healthy: false, reason: "context deadline exceeded" });
     });
 
     it("counts a member that reports an alarm as responding", () => {

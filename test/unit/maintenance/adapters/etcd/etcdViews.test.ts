@@ -4,18 +4,18 @@ import { EtcdViews } from "../../../../../maintenance/adapters/etcd/etcdViews";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 
 function viewsWith(respond: (host: string) => Promise<never[]>) {
-    const asked: string[] = [];
-    const members = ({ name }: { name: string }) => (asked.push(name), respond(name));
-    return { asked, views: new EtcdViews({ members } as unknown as Etcd, sampleInventory()) };
+    const queried: string[] = [];
+    const members = ({ name }: { name: string }) => (queried.push(name), respond(name));
+    return { queried, views: new EtcdViews({ members } as unknown as Etcd, sampleInventory()) };
 }
 
 describe("listing etcd members", function () {
     this.timeout(10_000);
 
     it("queries one host while it responds", async () => {
-        const { views, asked } = viewsWith(async () => []);
+        const { views, queried } = viewsWith(async () => []);
         assert.equal((await views.list("cp1")).on.name, "cp2");
-        assert.deepEqual(asked, ["cp2"]);
+        assert.deepEqual(queried, ["cp2"]);
     });
 
     it("does not wait for unreachable hosts once another one responds", async () => {

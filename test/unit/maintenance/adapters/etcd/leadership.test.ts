@@ -3,7 +3,7 @@ import { leadershipOf, memberStatuses } from "../../../../../maintenance/adapter
 import type { EtcdStatus } from "../../../../../maintenance/cluster/etcd";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 
-const said = (id: string, leaderId: string | undefined, raftIndex: number, learner = false): EtcdStatus => ({
+const memberStatus = (id: string, leaderId: string | undefined, raftIndex: number, learner = false): EtcdStatus => ({
     ...{ id, leaderId, raftIndex, learner, revision: 1, version: "3.6.10", errors: [] },
     ...{ databaseBytes: 0, databaseBytesInUse: 0, databaseQuotaBytes: 0 },
 });
@@ -19,20 +19,27 @@ async function leadership(answers: Readonly<Record<string, EtcdStatus>>) {
 
 describe("etcd's leadership, from each member's own status", () => {
     it("lists the candidates, the one with the newest data first", async () => {
-        assert.deepEqual(await leadership({ cp1: said("a", "a", 9), cp2: said("b", "a", 7), cp3: said("c", "a", 8) }), {
-            leader: "cp1",
-            successors: ["cp3", "cp2"],
-        });
+        assert.deepEqual(
+            await leadership({
+                cp1: memberStatus("a", "a", 9),
+                cp2: memberStatus("b", "a", 7),
+                cp3: memberStatus("c", "a", 8),
+            }),
+            {
+                leader: "cp1",
+                successors: ["cp3", "cp2"],
+            },
+        );
     });
 
     it("excludes members that are unreachable, are learners or have no leader", async () => {
-        const two = { cp1: said("a", "a", 9), cp2: said("b", "a", 9, true) };
+        const two = { cp1: memberStatus("a", "a", 9), cp2: memberStatus("b", "a", 9, true) };
         assert.deepEqual(await leadership(two), { leader: "cp1", successors: [] });
-        const cutOff = { cp1: said("a", "a", 9), cp2: said("b", undefined, 9) };
+        const cutOff = { cp1: memberStatus("a", "a", 9), cp2: memberStatus("b", undefined, 9) };
         assert.deepEqual(await leadership(cutOff), { leader: "cp1", successors: [] });
     });
 
     it("has no leader while no member reports itself as the leader", async () => {
-        assert.equal((await leadership({ cp2: said("b", "a", 9) })).leader, undefined);
+        assert.equal((await leadership({ cp2: memberStatus("b", "a", 9) })).leader, undefined);
     });
 });

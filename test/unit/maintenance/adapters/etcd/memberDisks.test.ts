@@ -12,7 +12,7 @@ const metrics = (buckets: readonly number[], sum: number) =>
         `etcd_disk_wal_fsync_duration_seconds_sum ${sum}`,
         `etcd_disk_wal_fsync_duration_seconds_count ${buckets.at(-1) ?? 0}`,
     ].join("\n");
-const answer = (...looks: readonly string[]) => ["room  1000 4000", ...looks].join("\nlook\n");
+const answer = (...readings: readonly string[]) => ["room  1000 4000", ...readings].join("\nlook\n");
 
 describe("the disk of an etcd member", () => {
     it("has its free space, its usual write latency and its current one", () => {

@@ -5,7 +5,7 @@ import { CERTIFICATE_FILES, CERTIFICATE_FOLDER } from "../../../../../steps/load
 import { DetachedHost } from "../../../../fakes/detachedHost";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { inventoryWithPound } from "../../../../fakes/sampleCluster";
-import { testAuthority, type TestAuthority } from "../../../../fakes/testCertificates";
+import { testCa, type TestCa } from "../../../../fakes/testCertificates";
 import { bashHost } from "../../../steps/bashHost";
 import { bashRemote } from "../bashRemote";
 
@@ -15,7 +15,7 @@ const IN_A_YEAR = new Date(Date.now() + 365 * 86_400_000);
 /** One directory serves as both the signing control plane and the load balancer. */
 describe("new certificates of a load balancer that terminates TLS", () => {
     const host = bashHost();
-    let authorities: Readonly<Record<"ca" | "front-proxy-ca", TestAuthority>>;
+    let authorities: Readonly<Record<"ca" | "front-proxy-ca", TestCa>>;
     const open = () => {
         const api = { call: () => Promise.reject(new Error("nobody asks the API")) };
         const options = { inventory: inventoryWithPound(), api, clock: fakeClock() };
@@ -24,7 +24,7 @@ describe("new certificates of a load balancer that terminates TLS", () => {
     const files = () => [host().read(CERTIFICATE_FILES.endpoint), host().read(CERTIFICATE_FILES.frontProxyClient)];
 
     beforeEach(() => {
-        authorities = { ca: testAuthority(), "front-proxy-ca": testAuthority() };
+        authorities = { ca: testCa(), "front-proxy-ca": testCa() };
         for (const [name, { pem, key }] of Object.entries(authorities)) {
             host().write(`${PKI}/${name}.crt`, pem);
             host().write(`${PKI}/${name}.key`, key);
@@ -42,12 +42,12 @@ describe("new certificates of a load balancer that terminates TLS", () => {
         assert.deepEqual(host().calls(), []);
         await open().renewBalancer("lb1");
         const [endpoint = "", client = ""] = files();
-        for (const [text, authority] of [
+        for (const [text, ca] of [
             [endpoint, authorities.ca],
             [client, authorities["front-proxy-ca"]],
         ] as const) {
             const certificate = new X509Certificate(text);
-            assert.ok(certificate.verify(new X509Certificate(authority.pem).publicKey));
+            assert.ok(certificate.verify(new X509Certificate(ca.pem).publicKey));
             assert.ok(certificate.checkPrivateKey(createPrivateKey(text)));
         }
         assert.equal(new X509Certificate(endpoint).checkIP("10.89.0.10"), "10.89.0.10");

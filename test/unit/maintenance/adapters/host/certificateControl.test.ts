@@ -6,7 +6,7 @@ import { ApiError, type ApiCaller } from "../../../../../maintenance/adapters/ku
 import { DetachedHost } from "../../../../fakes/detachedHost";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { inventoryWithExternalEtcd, sampleInventory } from "../../../../fakes/sampleCluster";
-import { testAuthority, type TestAuthority } from "../../../../fakes/testCertificates";
+import { testCa, type TestCa } from "../../../../fakes/testCertificates";
 import { bashHost, type BashHost } from "../../../steps/bashHost";
 import { bashRemote } from "../bashRemote";
 
@@ -48,13 +48,13 @@ class Signer {
 }
 
 /** Writes the CA files that kubeadm keeps on a control plane. */
-function writeAuthorities(host: BashHost): TestAuthority {
-    const authority = testAuthority();
+function writeAuthorities(host: BashHost): TestCa {
+    const ca = testCa();
     for (const name of ["ca", "etcd/ca", "front-proxy-ca"]) {
-        host.write(`/etc/kubernetes/pki/${name}.key`, authority.key);
-        host.write(`/etc/kubernetes/pki/${name}.crt`, authority.pem);
+        host.write(`/etc/kubernetes/pki/${name}.key`, ca.key);
+        host.write(`/etc/kubernetes/pki/${name}.crt`, ca.pem);
     }
-    return authority;
+    return ca;
 }
 
 describe("a kubelet's new certificate", () => {
@@ -147,14 +147,14 @@ describe("a kubelet's new certificate", () => {
     });
 
     it("is signed by a control plane itself, with no API", async () => {
-        const authority = writeAuthorities(host());
+        const ca = writeAuthorities(host());
         const signer = new Signer();
         await open(signer).prepare("cp1");
         assert.deepEqual(signer.done, []);
         host().fake("systemctl", '[ "$1" != is-active ]');
         await open(signer).renewKubelet("cp1");
         const certificate = new X509Certificate(host().read(CURRENT));
-        assert.ok(certificate.verify(new X509Certificate(authority.pem).publicKey));
+        assert.ok(certificate.verify(new X509Certificate(ca.pem).publicKey));
         assert.equal(certificate.subject, "O=system:nodes\nCN=system:node:cp1");
         assert.deepEqual(certificate.keyUsage, ["1.3.6.1.5.5.7.3.2"]);
         assert.ok(certificate.checkPrivateKey(createPrivateKey(host().read(CURRENT))));

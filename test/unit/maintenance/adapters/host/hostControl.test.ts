@@ -97,7 +97,7 @@ describe("hosts over SSH", () => {
         const remote = new FakeRemote({ "systemd-run": {} });
         assert.equal(await open(remote).reboot("w1"), true);
         assert.match(
-            remote.asked[0]?.command ?? "",
+            remote.requests[0]?.command ?? "",
             /^verb='?reboot'?$[^]*^systemd-run .*--no-block .* systemctl "\$verb"$/m,
         );
     });
@@ -119,7 +119,7 @@ describe("hosts over SSH", () => {
         await open(detached).stopApiServer("cp1", { withIngress: true });
         await open(detached).startApiServer("cp1");
         assert.deepEqual(detached.units, ["quorate-stop-api-server", "quorate-start-api-server"]);
-        assert.equal(inner.asked.length, 2);
+        assert.equal(inner.requests.length, 2);
     });
 
     it("reports its last observation if the host dies while the API server stops or starts", async () => {
@@ -149,7 +149,7 @@ describe("hosts over SSH", () => {
             pod("other-port", { hostNetwork: true, containers: container({ containerPort: 10249 }) }),
         ];
         await open(new DetachedHost(inner), pods).stopApiServer("cp1", { withIngress: true });
-        assert.match(inner.asked[0]?.command ?? "", /^ingress_pods=\(by-host-port in-host-network\)$/m);
+        assert.match(inner.requests[0]?.command ?? "", /^ingress_pods=\(by-host-port in-host-network\)$/m);
     });
 
     it("rejects a host that is not in the inventory", async () => {
@@ -162,7 +162,7 @@ describe("the start and the stop of an API server", () => {
 
     it("stop each other first, because an abort after a killed run may find the other in progress", async () => {
         const programs = { systemctl: "", "systemd-run": "", pkill: "", pgrep: "exit 1", curl: "echo 200" };
-        for (const [name, says] of Object.entries(programs)) host().fake(name, says);
+        for (const [name, script] of Object.entries(programs)) host().fake(name, script);
         const hosts = open(new DetachedHost(bashRemote(host)));
         await hosts.stopApiServer("cp1", { withIngress: true });
         await hosts.startApiServer("cp1");

@@ -7,7 +7,7 @@ import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
 import { DetachedHost, type Fault } from "../../../../fakes/detachedHost";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { FakeRemote, type Script } from "../../../../fakes/fakeRemote";
-import { testAuthority } from "../../../../fakes/testCertificates";
+import { testCa } from "../../../../fakes/testCertificates";
 import { LeaveCluster } from "../../../../fakes/leaveCluster";
 import { haproxyServers } from "../../../../../maintenance/endpoints/haproxy/runtimeSocket";
 
@@ -25,7 +25,7 @@ describe("etcd over SSH", () => {
         const hosts = remote({ "member list": { stdout: `{"members":[]}` } });
         await openEtcd(hosts).members(cp1, { consistent: true });
         assert.equal(
-            hosts.asked[0]?.command,
+            hosts.requests[0]?.command,
             "etcdctl --endpoints=https://127.0.0.1:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt " +
                 "--cert=/etc/kubernetes/pki/etcd/healthcheck-client.crt --key=/etc/kubernetes/pki/etcd/healthcheck-client.key " +
                 "--dial-timeout=2s --command-timeout=3s member list -w json",
@@ -41,9 +41,9 @@ describe("etcd over SSH", () => {
     });
 
     it("reads the health that comes with exit status 1", async () => {
-        const sick = `[{"endpoint":"https://127.0.0.1:2379","health":false,"took":"2s","error":"context deadline exceeded"}]\n`;
+        const unhealthy = `[{"endpoint":"https://127.0.0.1:2379","health":false,"took":"2s","error":"context deadline exceeded"}]\n`;
         const health = await openEtcd(
-            remote({ "endpoint health": { code: 1, stdout: sick, stderr: "Error: unhealthy cluster" } }),
+            remote({ "endpoint health": { code: 1, stdout: unhealthy, stderr: "Error: unhealthy cluster" } }),
         ).health(cp1);
         assert.deepEqual(health, { healthy: false, reason: "context deadline exceeded" });
     });
@@ -79,10 +79,10 @@ describe("etcd over SSH", () => {
             openEtcd(hosts).moveLeader(cp1, options),
             /cp1: etcdctl move-leader failed with exit status 1/,
         );
-        assert.deepEqual([hosts.asked.at(-1)?.host, hosts.asked.at(-1)?.command], ["cp1", "kill -CONT 12"]);
+        assert.deepEqual([hosts.requests.at(-1)?.host, hosts.requests.at(-1)?.command], ["cp1", "kill -CONT 12"]);
         const none = remote({ pgrep: { code: 1 }, "move-leader": {} });
         await openEtcd(none).moveLeader(cp1, { ...options, writers: [cp1] });
-        assert.equal(none.asked.length, 2);
+        assert.equal(none.requests.length, 2);
     });
 });
 
@@ -93,7 +93,7 @@ describe("HAProxy over SSH", () => {
         });
         assert.deepEqual(await haproxyServers(hosts, { host: lb1, adminSocket: "/run/haproxy/admin.sock" }), []);
         assert.deepEqual(
-            hosts.asked.map(({ command, stdin }) => [command, stdin]),
+            hosts.requests.map(({ command, stdin }) => [command, stdin]),
             [[adminScript("/run/haproxy/admin.sock"), "show servers state; show stat\n"]],
         );
     });
@@ -102,11 +102,11 @@ describe("HAProxy over SSH", () => {
 describe("certificates over SSH", () => {
     it("come from one command that leaves private keys on the host", async () => {
         const hosts = remote({
-            "BEGIN CERTIFICATE": { stdout: `file /etc/kubernetes/pki/ca.crt\n${testAuthority().pem}` },
+            "BEGIN CERTIFICATE": { stdout: `file /etc/kubernetes/pki/ca.crt\n${testCa().pem}` },
         });
         assert.equal((await readCertificateFiles(hosts, cp1)).length, 1);
-        assert.equal(hosts.asked.length, 1);
-        assert.doesNotMatch(hosts.asked[0]?.command ?? "", /PRIVATE|\bcat\b|client-key-data/);
+        assert.equal(hosts.requests.length, 1);
+        assert.doesNotMatch(hosts.requests[0]?.command ?? "", /PRIVATE|\bcat\b|client-key-data/);
     });
 });
 

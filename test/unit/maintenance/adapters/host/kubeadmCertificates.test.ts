@@ -9,7 +9,7 @@ import { installKubeletScript } from "../../../../../steps/certificates/certific
 import { DetachedHost } from "../../../../fakes/detachedHost";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { kubeadmInventory } from "../../../../fakes/kubeadmCluster";
-import { testAuthority, type TestAuthority } from "../../../../fakes/testCertificates";
+import { testCa, type TestCa } from "../../../../fakes/testCertificates";
 import { bashHost } from "../../../steps/bashHost";
 import { bashRemote } from "../bashRemote";
 
@@ -20,17 +20,17 @@ const UNIT = { pkiDirectory: PKI, etcdUnit: "etcd", etcdCaFile: "/etc/ssl/etcd/s
 
 describe("the certificates of another installer's host", () => {
     const host = bashHost();
-    let authority: TestAuthority;
-    before(() => (authority = testAuthority()));
+    let ca: TestCa;
+    before(() => (ca = testCa()));
 
     beforeEach(() => {
         for (const name of ["ca", "front-proxy-ca", "etcd/ca", "apiserver", "apiserver-etcd-client", "etcd/peer"]) {
-            host().write(`${PKI}/${name}.crt`, authority.pem);
-            host().write(`${PKI}/${name}.key`, authority.key);
+            host().write(`${PKI}/${name}.crt`, ca.pem);
+            host().write(`${PKI}/${name}.key`, ca.key);
         }
         symlinkSync(host().at(PKI), host().at("/etc/kubernetes/pki"));
         for (const name of ["kubelet-client-current.pem", "kubelet-server-current.pem", "kubelet.crt"])
-            host().write(`${KUBELET}/${name}`, authority.pem);
+            host().write(`${KUBELET}/${name}`, ca.pem);
         const kubeconfig = `    server: https://localhost:6443\n    client-certificate: ${KUBELET}/kubelet-client-current.pem\n`;
         host().write("/etc/kubernetes/kubelet.conf", kubeconfig);
         for (const name of ["etcd", "kube-apiserver"]) host().write(`/etc/kubernetes/manifests/${name}.yaml`, "");
@@ -58,8 +58,8 @@ describe("the certificates of another installer's host", () => {
     const configuration = () => parseAllDocuments(host().read("/run/quorate-kubeadm.yaml"))[1].toJS();
 
     it("are listed once each, Kubespray's for etcd included, and without a key", async () => {
-        for (const name of ["ca", "member-cp1"]) host().write(`/etc/ssl/etcd/ssl/${name}.pem`, authority.pem);
-        host().write("/etc/ssl/etcd/ssl/ca-key.pem", authority.key);
+        for (const name of ["ca", "member-cp1"]) host().write(`/etc/ssl/etcd/ssl/${name}.pem`, ca.pem);
+        host().write("/etc/ssl/etcd/ssl/ca-key.pem", ca.key);
         const paths = (await open(UNIT).onHost("cp1")).map(({ path }) => path);
         assert.deepEqual(
             paths.filter((path) => !path.startsWith(PKI) && !path.startsWith(KUBELET)),

@@ -81,13 +81,14 @@ describe("a control plane whose kubelet is stopped without a drain", () => {
         it(`is ${isKept ? "" : "not "}kept Ready in the sequence ${sequence} of ${action.name}`, async () => {
             const { scope } = new RebootingHost("cp1");
             scope.settings.upgrade = { hosts: { cp1: {} } };
-            const asked: boolean[] = [];
-            scope.ports.hosts.stopApiServer = async (_, { keepsNodeReady = false }) => void asked.push(keepsNodeReady);
+            const keptReady: boolean[] = [];
+            scope.ports.hosts.stopApiServer = async (_, { keepsNodeReady = false }) =>
+                void keptReady.push(keepsNodeReady);
             await action.sequences[sequence].away
                 .flat()
                 .find(({ name }) => name === "stop-api-server")
                 .run(scope);
-            assert.deepEqual(asked, [isKept]);
+            assert.deepEqual(keptReady, [isKept]);
         });
 
     it("is kept Ready by a rollback that restarts the control plane, and by no other", async () => {
@@ -96,7 +97,7 @@ describe("a control plane whose kubelet is stopped without a drain", () => {
         for (const restarts of [["kubelet", "control-plane"], []])
             await releases.rollBack("cp1", "run-1", restarts, () => undefined);
         assert.deepEqual(
-            remote.asked.map(({ command }) => command.includes("renew_node_lease")),
+            remote.requests.map(({ command }) => command.includes("renew_node_lease")),
             [true, false],
         );
     });

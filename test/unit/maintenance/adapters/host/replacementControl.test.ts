@@ -12,8 +12,8 @@ describe("the disk of a member that has lost its data", () => {
     const remote: Remote = {
         exec({ name }, command) {
             if (name !== "cp2") return Promise.resolve({ code: 0, stdout: status, stderr: "" });
-            const { code, ...said } = host().run(command);
-            return Promise.resolve({ code: code ?? 255, ...said });
+            const { code, ...output } = host().run(command);
+            return Promise.resolve({ code: code ?? 255, ...output });
         },
         close: () => undefined,
     };

@@ -19,16 +19,16 @@ describe("nodes that are not in the snapshot", () => {
             clock: systemClock,
             timeout: Duration.seconds(1),
         };
-        const told: string[] = [];
-        await openRestoreControl(remote, options).restoreNodes("cp1", "0a", unknown, (line) => told.push(line));
-        return { asked: remote.asked, told: told.join("\n") };
+        const reported: string[] = [];
+        await openRestoreControl(remote, options).restoreNodes("cp1", "0a", unknown, (line) => reported.push(line));
+        return { requests: remote.requests, reported: reported.join("\n") };
     }
 
     it("block nothing when their hosts are off", async () => {
         const answers = { "restore-nodes": { stdout: "absent w1 zone=z1\n" } };
-        const { asked, told } = await restore(answers, ["w1", "w2"], ["w1"]);
-        assert.match(asked.at(-1)?.command ?? "", /^beginning=\('?w2'?\)\nsilent=\('?w1'?\)$/m);
-        assert.match(told, /^w1: cannot connect to SSH.*\nw1 registers when its kubelet starts; .*again: zone=z1$/);
+        const { requests, reported } = await restore(answers, ["w1", "w2"], ["w1"]);
+        assert.match(requests.at(-1)?.command ?? "", /^beginning=\('?w2'?\)\nsilent=\('?w1'?\)$/m);
+        assert.match(reported, /^w1: cannot connect to SSH.*\nw1 registers when its kubelet starts; .*again: zone=z1$/);
     });
 
     it("are recreated before their kubelets restart, and get their pod network checked afterwards", async () => {
@@ -37,9 +37,9 @@ describe("nodes that are not in the snapshot", () => {
             "restore-nodes": { stdout: "network w1 10.244.7.0/24\nnetwork stranger 10.244.8.0/24\n" },
             "pod-network": { stdout: "rebuilt\n" },
         };
-        const { asked, told } = await restore(answers, ["w1"]);
+        const { requests, reported } = await restore(answers, ["w1"]);
         assert.deepEqual(
-            asked.map(({ host, command }) => `${host} ${command.split("\n")[0]}`),
+            requests.map(({ host, command }) => `${host} ${command.split("\n")[0]}`),
             [
                 "cp1 # quorate: recreate-nodes",
                 "w1 systemctl restart kubelet",
@@ -48,20 +48,23 @@ describe("nodes that are not in the snapshot", () => {
                 "w1 # quorate: pod-network",
             ],
         );
-        assert.equal(told, "w1: pod network rebuilt for its new subnet 10.244.7.0/24");
+        assert.equal(reported, "w1: pod network rebuilt for its new subnet 10.244.7.0/24");
     });
 
     it("do not wait for flannel if the CNI plugin is the operator's", async () => {
         const answers = { "restore-nodes": { stdout: "network w1 10.244.7.0/24\n" } };
-        const { asked, told } = await restore(answers, [], [], [], { ...sampleInventory().network, mode: "none" });
-        assert.ok(asked.every(({ host }) => host === "cp1"));
-        assert.match(told, /restart the pods of your CNI plugin on w1$/);
+        const { requests, reported } = await restore(answers, [], [], [], {
+            ...sampleInventory().network,
+            mode: "none",
+        });
+        assert.ok(requests.every(({ host }) => host === "cp1"));
+        assert.match(reported, /restart the pods of your CNI plugin on w1$/);
     });
 
     it("are not contacted while they are out of service", async () => {
         const answers = { "restore-nodes": { stdout: "network w1 10.244.7.0/24\n" }, "pod-network": {} };
-        const { asked, told } = await restore(answers, ["w1"], [], ["w1"]);
-        assert.ok(asked.every(({ host }) => host === "cp1"));
-        assert.match(told, /^w1 is out of service; skipped/);
+        const { requests, reported } = await restore(answers, ["w1"], [], ["w1"]);
+        assert.ok(requests.every(({ host }) => host === "cp1"));
+        assert.match(reported, /^w1 is out of service; skipped/);
     });
 });

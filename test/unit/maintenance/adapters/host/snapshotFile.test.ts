@@ -58,7 +58,7 @@ describe("quorate snapshot verify --file", () => {
                 verify(bundle),
                 (error) => error instanceof ConfigError && expected.test(error.message),
             );
-            assert.deepEqual(remote.asked, []);
+            assert.deepEqual(remote.requests, []);
         });
 
     it("refuses a directory, and a name next to the file", async () => {

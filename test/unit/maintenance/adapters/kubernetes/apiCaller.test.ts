@@ -4,20 +4,18 @@ import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/k
 import { openRunLease } from "../../../../../maintenance/adapters/kubernetes/runRecords";
 import { Duration } from "../../../../../model/duration";
 import { startApiServer } from "../../../../fakes/apiServer";
-import { testAuthority } from "../../../../fakes/testCertificates";
+import { testCa } from "../../../../fakes/testCertificates";
 
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 
 describe("a kubeconfig that the API refuses", () => {
     const refusalOf = async (notAfter: Date) => {
-        const authority = testAuthority();
+        const ca = testCa();
         const path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/quorate-maintenance";
-        const server = await startApiServer(authority, { [path]: { status: 401, body: { message: "Unauthorized" } } });
-        const { cert, key } = authority.issue("127.0.0.1", notAfter);
+        const server = await startApiServer(ca, { [path]: { status: 401, body: { message: "Unauthorized" } } });
+        const { cert, key } = ca.issue("127.0.0.1", notAfter);
         const text = JSON.stringify({
-            clusters: [
-                { name: "c", cluster: { server: server.url, "certificate-authority-data": base64(authority.pem) } },
-            ],
+            clusters: [{ name: "c", cluster: { server: server.url, "certificate-authority-data": base64(ca.pem) } }],
             users: [{ name: "u", user: { "client-certificate-data": base64(cert), "client-key-data": base64(key) } }],
             contexts: [{ name: "x", context: { cluster: "c", user: "u" } }],
             "current-context": "x",

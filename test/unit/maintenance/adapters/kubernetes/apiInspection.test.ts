@@ -4,8 +4,8 @@ import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/k
 import { openRunLease } from "../../../../../maintenance/adapters/kubernetes/runRecords";
 import { sandboxFailures } from "../../../../../maintenance/adapters/kubernetes/sandboxFailures";
 import { Duration } from "../../../../../model/duration";
-import { startApiServer, type Answers, type TestApiServer } from "../../../../fakes/apiServer";
-import { testAuthority, type TestAuthority } from "../../../../fakes/testCertificates";
+import { startApiServer, type Responses, type TestApiServer } from "../../../../fakes/apiServer";
+import { testCa, type TestCa } from "../../../../fakes/testCertificates";
 
 const LEASE = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/quorate-maintenance";
 
@@ -22,12 +22,12 @@ const event = (uid: string, lastTimestamp = "2026-11-21T11:59:00Z") => ({
 });
 
 describe("inspecting the API", () => {
-    let authority: TestAuthority;
+    let ca: TestCa;
     let server: TestApiServer;
 
-    async function open(answers: Answers) {
-        server = await startApiServer(authority, answers);
-        const cluster = { server: server.url, "certificate-authority-data": btoa(authority.pem) };
+    async function open(answers: Responses) {
+        server = await startApiServer(ca, answers);
+        const cluster = { server: server.url, "certificate-authority-data": btoa(ca.pem) };
         const text = JSON.stringify({
             apiVersion: "v1",
             kind: "Config",
@@ -39,7 +39,7 @@ describe("inspecting the API", () => {
         return openServerCaller(readKubeconfig({ subject: "test", text }), server.url, Duration.seconds(20));
     }
 
-    before(() => void (authority = testAuthority()));
+    before(() => void (ca = testCa()));
     afterEach(() => server.close());
 
     it("finds pods whose sandbox fails, not those that wait for a volume or an image or have their own runtime", async () => {

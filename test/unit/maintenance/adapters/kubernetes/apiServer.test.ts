@@ -4,14 +4,14 @@ import { dialDirectly } from "../../../../../maintenance/adapters/kubernetes/dia
 import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/kubeconfig";
 import { Duration } from "../../../../../model/duration";
 import { startApiServer, type TestApiServer } from "../../../../fakes/apiServer";
-import { testAuthority, type TestAuthority } from "../../../../fakes/testCertificates";
+import { testCa, type TestCa } from "../../../../fakes/testCertificates";
 
 const TIMEOUT = Duration.seconds(20);
 const SHORT = Duration.milliseconds(400);
 const IN_AN_HOUR = new Date(Math.floor(Date.now() / 1000) * 1000 + 3600_000);
 
 describe("checking an API server's /readyz", () => {
-    let authority: TestAuthority;
+    let ca: TestCa;
     const servers: TestApiServer[] = [];
 
     const start = async (...args: Parameters<typeof startApiServer>) => {
@@ -21,18 +21,14 @@ describe("checking an API server's /readyz", () => {
     };
 
     before(() => {
-        authority = testAuthority();
+        ca = testCa();
     });
 
     afterEach(() => Promise.all(servers.splice(0).map((server) => server.close())));
 
     it("returns status, body, latency and the certificate's expiry", async () => {
-        const path = await start(authority, { "/readyz": { body: "ok" } }, IN_AN_HOUR);
-        const readiness = await readReadiness(
-            { certificateAuthority: authority.pem, dial: dialDirectly },
-            TIMEOUT,
-            path,
-        );
+        const path = await start(ca, { "/readyz": { body: "ok" } }, IN_AN_HOUR);
+        const readiness = await readReadiness({ certificateAuthority: ca.pem, dial: dialDirectly }, TIMEOUT, path);
         assert.equal(readiness.status, 200);
         assert.equal(readiness.answer, "ok");
         assert.equal(readiness.certificateProblem, "");
@@ -41,14 +37,14 @@ describe("checking an API server's /readyz", () => {
     });
 
     it("sends credentials only after a refusal, and only to a server with the right certificate", async () => {
-        const path = await start(authority, { "/readyz": { status: 401, body: "Unauthorized" } });
+        const path = await start(ca, { "/readyz": { status: 401, body: "Unauthorized" } });
         const text = JSON.stringify({
             "current-context": "a",
             contexts: [{ name: "a", context: { cluster: "a", user: "a" } }],
             clusters: [
                 {
                     name: "a",
-                    cluster: { server: "https://127.0.0.1:1", "certificate-authority-data": btoa(authority.pem) },
+                    cluster: { server: "https://127.0.0.1:1", "certificate-authority-data": btoa(ca.pem) },
                 },
             ],
             users: [{ name: "a", user: { token: "secret" } }],
@@ -62,18 +58,14 @@ describe("checking an API server's /readyz", () => {
 
     it("reports the failing checks", async () => {
         const body = "[+]ping ok\n[-]etcd failed\n[+]log ok\nreadyz check failed\n";
-        const path = await start(authority, { "/readyz": { status: 500, body } });
-        const readiness = await readReadiness(
-            { certificateAuthority: authority.pem, dial: dialDirectly },
-            TIMEOUT,
-            path,
-        );
+        const path = await start(ca, { "/readyz": { status: 500, body } });
+        const readiness = await readReadiness({ certificateAuthority: ca.pem, dial: dialDirectly }, TIMEOUT, path);
         assert.deepEqual([readiness.status, readiness.answer], [500, "[-]etcd failed"]);
     });
 
     it("names a certificate from another CA", async () => {
-        const path = await start(authority, { "/readyz": { body: "ok" } });
-        const other = testAuthority();
+        const path = await start(ca, { "/readyz": { body: "ok" } });
+        const other = testCa();
         const { certificateProblem } = await readReadiness(
             { certificateAuthority: other.pem, dial: dialDirectly },
             TIMEOUT,
@@ -83,20 +75,16 @@ describe("checking an API server's /readyz", () => {
     });
 
     it("names an expired certificate, and still returns its expiry", async () => {
-        const path = await start(authority, { "/readyz": { body: "ok" } }, new Date("2020-01-01T00:00:00Z"));
-        const readiness = await readReadiness(
-            { certificateAuthority: authority.pem, dial: dialDirectly },
-            TIMEOUT,
-            path,
-        );
+        const path = await start(ca, { "/readyz": { body: "ok" } }, new Date("2020-01-01T00:00:00Z"));
+        const readiness = await readReadiness({ certificateAuthority: ca.pem, dial: dialDirectly }, TIMEOUT, path);
         assert.match(readiness.certificateProblem, /CERT_HAS_EXPIRED/);
         assert.deepEqual(readiness.certificateNotAfter, new Date("2020-01-01T00:00:00Z"));
     });
 
     it("names a certificate that lacks the endpoint's address", async () => {
-        const path = await start(authority, { "/readyz": { body: "ok" } });
+        const path = await start(ca, { "/readyz": { body: "ok" } });
         const { certificateProblem } = await readReadiness(
-            { certificateAuthority: authority.pem, dial: dialDirectly },
+            { certificateAuthority: ca.pem, dial: dialDirectly },
             TIMEOUT,
             {
                 ...path,
@@ -108,10 +96,10 @@ describe("checking an API server's /readyz", () => {
 
     it("accepts a certificate for the endpoint through an address that it lacks, such as a load balancer's", async () => {
         const path = await start(
-            { ...authority, issue: (_, end) => authority.issue("192.0.2.10", end) },
+            { ...ca, issue: (_, end) => ca.issue("192.0.2.10", end) },
             { "/readyz": { body: "ok" } },
         );
-        const readiness = await readReadiness({ certificateAuthority: authority.pem, dial: dialDirectly }, TIMEOUT, {
+        const readiness = await readReadiness({ certificateAuthority: ca.pem, dial: dialDirectly }, TIMEOUT, {
             ...path,
             identity: "192.0.2.10",
         });
@@ -119,9 +107,9 @@ describe("checking an API server's /readyz", () => {
     });
 
     it("gives up on a server that hangs", async () => {
-        const path = await start(authority, {});
+        const path = await start(ca, {});
         await assert.rejects(
-            readReadiness({ certificateAuthority: authority.pem, dial: dialDirectly }, SHORT, path),
+            readReadiness({ certificateAuthority: ca.pem, dial: dialDirectly }, SHORT, path),
             /no response within 400ms/,
         );
     });
@@ -129,7 +117,7 @@ describe("checking an API server's /readyz", () => {
     it("fails immediately on a closed port", async () => {
         const path = { address: "127.0.0.1", port: 1, identity: "127.0.0.1" };
         await assert.rejects(
-            readReadiness({ certificateAuthority: authority.pem, dial: dialDirectly }, TIMEOUT, path),
+            readReadiness({ certificateAuthority: ca.pem, dial: dialDirectly }, TIMEOUT, path),
             /ECONNREFUSED/,
         );
     });

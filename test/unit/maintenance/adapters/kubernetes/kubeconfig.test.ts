@@ -9,7 +9,7 @@ import { openApiCaller } from "../../../../../maintenance/adapters/kubernetes/ap
 import { readJson } from "../../../../../maintenance/adapters/kubernetes/apiRead";
 import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/kubeconfig";
 import { Duration } from "../../../../../model/duration";
-import { testAuthority } from "../../../../fakes/testCertificates";
+import { testCa } from "../../../../fakes/testCertificates";
 
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 
@@ -20,7 +20,7 @@ describe("the credentials of a kubeconfig", () => {
     let identity: { cert: string; key: string };
 
     before(async () => {
-        const authority = testAuthority();
+        const authority = testCa();
         ca = authority.pem;
         identity = authority.issue("127.0.0.1,DNS:kubernetes", new Date(Date.now() + 3_600_000));
         directory = mkdtempSync(join(tmpdir(), "quorate-kubeconfig-"));

@@ -5,11 +5,11 @@ import { openClusterPorts } from "../../../../../maintenance/ports/openClusterPo
 import { kubernetesFacts } from "../../../../../maintenance/facts/gatherFacts";
 import { ConfigError } from "../../../../../model/configError";
 import { Duration } from "../../../../../model/duration";
-import { startApiServer, type Answers, type TestApiServer } from "../../../../fakes/apiServer";
+import { startApiServer, type Responses, type TestApiServer } from "../../../../fakes/apiServer";
 import veleroAnswers from "../../../../fakes/veleroAnswers.json";
 import { FakeRemote } from "../../../../fakes/fakeRemote";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
-import { testAuthority, type TestAuthority } from "../../../../fakes/testCertificates";
+import { testCa, type TestCa } from "../../../../fakes/testCertificates";
 
 const TIMEOUT = Duration.seconds(20);
 const SHORT = Duration.milliseconds(600);
@@ -38,7 +38,7 @@ const lease = (name: string, holderIdentity: string) => ({
     spec: { holderIdentity, renewTime: "2026-11-21T11:59:58.000000Z", leaseDurationSeconds: 15 },
 });
 
-const ANSWERS: Answers = {
+const ANSWERS: Responses = {
     "/version": { body: { major: "1", minor: "36", gitVersion: "v1.36.3" } },
     "/api/v1/nodes": {
         body: { items: [{ metadata: { name: "w1" }, status: { conditions: [{ type: "Ready", status: "True" }] } }] },
@@ -77,10 +77,10 @@ function openKubernetes(access, timeout, outOfService = []) {
 }
 
 describe("the Kubernetes port", () => {
-    let authority: TestAuthority;
+    let authority: TestCa;
     const servers: TestApiServer[] = [];
 
-    const start = async (answers: Answers) => {
+    const start = async (answers: Responses) => {
         const server = await startApiServer(authority, answers);
         servers.push(server);
         return server;
@@ -89,7 +89,7 @@ describe("the Kubernetes port", () => {
         openKubernetes(readKubeconfig({ subject: "test", text: kubeconfig(ca) }), timeout);
 
     before(() => {
-        authority = testAuthority();
+        authority = testCa();
     });
 
     afterEach(() => Promise.all(servers.splice(0).map((server) => server.close())));
@@ -141,8 +141,8 @@ describe("the Kubernetes port", () => {
         });
         const [schedule, ...others] = (await open().facts(server.url)).backupSchedules;
         assert.deepEqual(others, []);
-        const { last, ...said } = schedule!;
-        assert.deepEqual(said, {
+        const { last, ...rest } = schedule!;
+        assert.deepEqual(rest, {
             namespace: "kube-system",
             name: "velero",
             schedule: "* * * * *",
@@ -176,20 +176,20 @@ describe("the Kubernetes port", () => {
 
     it("rejects a server with a certificate from another CA", async () => {
         const server = await start(ANSWERS);
-        await assert.rejects(open(testAuthority().pem).version(server.url), /certificate/);
+        await assert.rejects(open(testCa().pem).version(server.url), /certificate/);
         assert.deepEqual(server.authorizations, []);
     });
 });
 
 describe("a kubeconfig", () => {
     it("gives the address and the CA", async () => {
-        const { pem } = testAuthority();
+        const { pem } = testCa();
         const access = readKubeconfig({ subject: "test", text: kubeconfig(pem) });
         assert.equal(access.server, "https://192.0.2.1:6443");
         assert.equal(access.certificateAuthority, pem);
     });
 
-    for (const [what, text, says] of [
+    for (const [what, text, expected] of [
         ["is no kubeconfig", "::: nonsense", /test: 1 problem/],
         ["has no cluster", "{}", /current-context: names no cluster|is no kubeconfig/],
         ["has no CA", kubeconfig(undefined), /clusters\.c: has no certificate-authority-data/],
@@ -199,7 +199,7 @@ describe("a kubeconfig", () => {
                 () => readKubeconfig({ subject: "test", text }),
                 (error: Error) => {
                     assert.ok(error instanceof ConfigError, error.stack);
-                    assert.match(error.message, says);
+                    assert.match(error.message, expected);
                     return true;
                 },
             );

@@ -5,7 +5,7 @@ import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/k
 import { startOverload } from "../../../../../maintenance/adapters/kubernetes/overload";
 import { Duration } from "../../../../../model/duration";
 import { kubeconfigOf, startApiServer } from "../../../../fakes/apiServer";
-import { testAuthority } from "../../../../fakes/testCertificates";
+import { testCa } from "../../../../fakes/testCertificates";
 
 describe("an overload of an API server on loopback @slow", function () {
     this.timeout(120_000);
@@ -13,9 +13,9 @@ describe("an overload of an API server on loopback @slow", function () {
     afterEach(() => server.close());
 
     async function overload(answer, lifetime: string) {
-        const authority = testAuthority();
-        server = await startApiServer(authority, { "/api/v1/pods": answer });
-        const access = readKubeconfig({ subject: "test", text: kubeconfigOf(server.url, authority.pem) });
+        const ca = testCa();
+        server = await startApiServer(ca, { "/api/v1/pods": answer });
+        const access = readKubeconfig({ subject: "test", text: kubeconfigOf(server.url, ca.pem) });
         return startOverload(openServerCaller(access, server.url, Duration.seconds(60)), Duration.parse(lifetime));
     }
 

@@ -10,10 +10,10 @@ const pod = (name: string, nodeName: string, namespace = "shop") => ({
 
 describe("shared reads", () => {
     let pods = [pod("a", "w1")];
-    let asked: string[] = [];
+    let requests: string[] = [];
     let failures = 0;
     const answer = (resource: string, where: ListFilter = {}) => {
-        asked.push([resource, ...Object.values(where)].join(" "));
+        requests.push([resource, ...Object.values(where)].join(" "));
         return failures-- > 0 ? Promise.reject(new Error("no answer")) : Promise.resolve(pods);
     };
     const fresh = {
@@ -24,7 +24,7 @@ describe("shared reads", () => {
 
     beforeEach(() => {
         pods = [pod("a", "w1"), pod("b", "w1"), pod("b", "w2", "other"), pod("c", "w2")];
-        asked = [];
+        requests = [];
         failures = 0;
     });
 
@@ -43,7 +43,7 @@ describe("shared reads", () => {
         assert.deepEqual(found.map(namesOf), ["a b b c", "b c", "b", "b", ""]);
         assert.equal((await reads.read("v1/pods", "b", "other"))?.spec?.nodeName, "w2");
         assert.equal(await reads.read("v1/pods", "b", "nowhere"), undefined);
-        assert.deepEqual(asked, ["v1/pods"]);
+        assert.deepEqual(requests, ["v1/pods"]);
     });
 
     it("list again if the list is stale or failed", async () => {
@@ -65,13 +65,13 @@ describe("shared reads", () => {
         const found = await Promise.all([slices("shop"), slices("other"), slices("shop")]);
         assert.deepEqual(found.map(namesOf), ["a b c", "b", "a b c"]);
         assert.deepEqual(
-            asked,
+            requests,
             ["shop", "other"].map((one) => `discovery.k8s.io/v1/endpointslices ${one}`),
         );
     });
 
     it("get a single ReplicaSet by name, instead of listing thousands of old ones", async () => {
         await sharedReads(fresh, fakeClock()).read("apps/v1/replicasets", "a", "shop");
-        assert.deepEqual(asked, ["apps/v1/replicasets a"]);
+        assert.deepEqual(requests, ["apps/v1/replicasets a"]);
     });
 });

@@ -5,23 +5,23 @@ import { removedApisInUse } from "../../../../../maintenance/adapters/kubernetes
 import { webhooksWithoutBackend } from "../../../../../maintenance/adapters/kubernetes/webhookBackends";
 import { Duration } from "../../../../../model/duration";
 import { Version } from "../../../../../model/version";
-import { startApiServer, type Answers, type TestApiServer } from "../../../../fakes/apiServer";
-import { testAuthority, type TestAuthority } from "../../../../fakes/testCertificates";
+import { startApiServer, type Responses, type TestApiServer } from "../../../../fakes/apiServer";
+import { testCa, type TestCa } from "../../../../fakes/testCertificates";
 
 const MISSING = { status: 404, body: { message: "not found" } };
 const FORBIDDEN = { status: 403, body: { message: "forbidden" } };
 const list = (...items: object[]) => ({ body: { items } });
 
 describe("preflight findings for an upgrade", () => {
-    let authority: TestAuthority;
+    let ca: TestCa;
     const servers: TestApiServer[] = [];
 
     /** An API client for a new fake server, which returns 404 for all other paths. */
-    async function open(answers: Answers) {
+    async function open(answers: Responses) {
         const orMissing = new Proxy(answers, { get: (known, path: string) => known[path] ?? MISSING });
-        const server = await startApiServer(authority, orMissing);
+        const server = await startApiServer(ca, orMissing);
         servers.push(server);
-        const cluster = { server: server.url, "certificate-authority-data": btoa(authority.pem) };
+        const cluster = { server: server.url, "certificate-authority-data": btoa(ca.pem) };
         const text = JSON.stringify({
             clusters: [{ name: "c", cluster }],
             users: [{ name: "u", user: { token: "t0ken" } }],
@@ -31,7 +31,7 @@ describe("preflight findings for an upgrade", () => {
         return openApiCaller(readKubeconfig({ subject: "test", text }), [server.url], Duration.seconds(60));
     }
 
-    before(() => void (authority = testAuthority()));
+    before(() => void (ca = testCa()));
     afterEach(() => Promise.all(servers.splice(0).map((server) => server.close())));
 
     describe("removed APIs", () => {

@@ -4,7 +4,7 @@ import { whyIngressInconclusive, ingressCheck } from "../../../../../maintenance
 import { drainSettings } from "../../../../../maintenance/rolling/draining";
 import { FakeRemote } from "../../../../fakes/fakeRemote";
 import { inventoryWithHook, sampleInventory } from "../../../../fakes/sampleCluster";
-import { testAuthority } from "../../../../fakes/testCertificates";
+import { testCa } from "../../../../fakes/testCertificates";
 import { apiWith, LOCAL_SHELL, Proxies, SILENCE, type Routes } from "./ingressProxies";
 
 /** An ingress controller that has loaded no routes yet (TRAPS 63). */
@@ -46,9 +46,9 @@ describe("the ingress check of a host, without a given route @slow", () => {
     it("reports each port that fails, so that a dead one does not hide another", async () => {
         const backendOf = async (cp1: Routes, cp2: Routes) =>
             (await between({ cp1, cp2 }).inventory()).loadBalancers[0].backends[0];
-        const silent = () => SILENCE;
+        const unresponsive = () => SILENCE;
         const backends = [
-            await backendOf(silent, silent),
+            await backendOf(unresponsive, unresponsive),
             await backendOf(LOADED, LOADED),
             await backendOf(LOADED, EMPTY),
         ];
@@ -64,10 +64,10 @@ describe("the ingress check of a host, without a given route @slow", () => {
 
     it("passes for a controller with the same routes that responds 20 times in a row", async () => {
         const both = between({ cp1: LOADED, cp2: LOADED });
-        const proof = await both.prove(WEB);
-        assert.deepEqual(proof, { passed: true, seen: "http://web.test/api responded 20 times in a row" });
+        const result = await both.prove(WEB);
+        assert.deepEqual(result, { passed: true, seen: "http://web.test/api responded 20 times in a row" });
         assert.deepEqual(
-            both.asked.filter((line) => line.startsWith("cp2")),
+            both.requests.filter((line) => line.startsWith("cp2")),
             Array<string>(20).fill("cp2 /api"),
         );
     });
@@ -115,9 +115,18 @@ describe("the ingress check of a host, without a given route @slow", () => {
         const both = between({ cp1: EMPTY, cp2: EMPTY });
         const many = Array.from({ length: 15 }, (_, index) => ingress("same.test", `/a${index}`, `/b${index}`));
         await both.prove([...many, ...many]);
-        const asked = both.asked.filter((line) => line.startsWith("cp1")).map((line) => line.slice("cp1 ".length));
-        const wanted = [...Array.from({ length: 15 }, (_, index) => `/a${index}`), "/b0", "/b1", "/b2", "/b3", "/b4"];
-        assert.deepEqual(asked, ["/", ...wanted]);
+        const requested = both.requests
+            .filter((line) => line.startsWith("cp1"))
+            .map((line) => line.slice("cp1 ".length));
+        const expectedPaths = [
+            ...Array.from({ length: 15 }, (_, index) => `/a${index}`),
+            "/b0",
+            "/b1",
+            "/b2",
+            "/b3",
+            "/b4",
+        ];
+        assert.deepEqual(requested, ["/", ...expectedPaths]);
     });
 
     it("distinguishes routes without a host from the default 404", async () => {
@@ -150,10 +159,10 @@ describe("the ingress check of a host, without a given route @slow", () => {
     });
 
     it("requires a status below 400 while the other host is unreachable", async () => {
-        const silent: Routes = () => SILENCE;
-        const booted = await between({ cp1: silent, cp2: EMPTY }).prove(WEB);
+        const unresponsive: Routes = () => SILENCE;
+        const booted = await between({ cp1: unresponsive, cp2: EMPTY }).prove(WEB);
         assert.deepEqual([booted.passed, /returns 404$/.test(booted.seen)], [false, true]);
-        assert.equal((await between({ cp1: silent, cp2: () => 200 }).prove(WEB)).passed, true);
+        assert.equal((await between({ cp1: unresponsive, cp2: () => 200 }).prove(WEB)).passed, true);
     });
 
     it("is inconclusive if the only route is too slow through the other host", async () => {
@@ -185,7 +194,7 @@ describe("the ingress check of a host, without a given route @slow", () => {
     });
 
     it("sends the host name (SNI) if the controller terminates TLS", async () => {
-        const tls = testAuthority().issue("127.0.0.1", new Date(Date.now() + 86_400_000));
+        const tls = testCa().issue("127.0.0.1", new Date(Date.now() + 86_400_000));
         const routes: Routes = (host) => (host === "second.test" ? 200 : 404);
         const both = between({ cp1: routes, cp2: routes }, tls);
         const { seen } = await both.prove([ingress("first.test", "/"), ingress("second.test", "/")]);
@@ -214,7 +223,7 @@ describe("the ingress check of a host, without a given route @slow", () => {
         const remote = new FakeRemote({ curl: { stdout: "proven http://web.test/api\n" } }, ["cp1"]);
         assert.equal((await ingressCheck(remote, options, "cp2")).passed, true);
         assert.deepEqual(
-            remote.asked.map(({ host }) => host),
+            remote.requests.map(({ host }) => host),
             ["cp1", "cp3"],
         );
         await assert.rejects(
@@ -228,7 +237,7 @@ describe("the ingress check of a host, without a given route @slow", () => {
         const options = { inventory: await proxies.inventory(), api: apiWith(WEB) };
         const exec = (host, script) => LOCAL_SHELL.exec(host, host.name.startsWith("lb") ? `PATH=\n${script}` : script);
         const { passed, seen } = await ingressCheck({ exec }, options, "cp2");
-        assert.ok(passed && proxies.asked.includes("cp2 /api"), seen);
+        assert.ok(passed && proxies.requests.includes("cp2 /api"), seen);
     });
 
     it("compares with the other host even when slow routes of another port have used up the search time", async () => {
@@ -248,12 +257,12 @@ describe("the ingress check of a host, without a given route @slow", () => {
         const FOREIGN = {
             httproutes: Array.from({ length: 25 }, (_, index) => httpRoute([`${index}.foreign.test`], [match("/")])),
         };
-        const prove = async (both: Proxies, api, hosts?) =>
+        const verify = async (both: Proxies, api, hosts?) =>
             ingressCheck(LOCAL_SHELL, { inventory: await both.inventory(hosts), api }, "cp2");
 
         it("passes only once the controller has loaded them", async () => {
-            assert.equal((await prove(between({ cp1: LOADED, cp2: EMPTY }), apiWith([], SHOP))).passed, false);
-            assert.deepEqual(await prove(between({ cp1: LOADED, cp2: LOADED }), apiWith([], SHOP)), {
+            assert.equal((await verify(between({ cp1: LOADED, cp2: EMPTY }), apiWith([], SHOP))).passed, false);
+            assert.deepEqual(await verify(between({ cp1: LOADED, cp2: LOADED }), apiWith([], SHOP)), {
                 passed: true,
                 seen: "http://shop.test/api responded 20 times in a row",
             });
@@ -267,7 +276,7 @@ describe("the ingress check of a host, without a given route @slow", () => {
                     httpRoute(undefined, [match("/api")], [{ namespace: "edge", name: "public", sectionName: "web" }]),
                 ],
             });
-            assert.match((await prove(between({ cp1: LOADED, cp2: LOADED }), api)).seen, /^http:..any.web.test.api /);
+            assert.match((await verify(between({ cp1: LOADED, cp2: LOADED }), api)).seen, /^http:..any.web.test.api /);
         });
 
         it("requests only what a plain GET matches", async () => {
@@ -279,23 +288,23 @@ describe("the ingress check of a host, without a given route @slow", () => {
                 match("/api", { method: "GET" }),
             ];
             const both = between({ cp1: LOADED, cp2: LOADED });
-            await prove(both, apiWith([], { httproutes: [httpRoute(["shop.test"], matches)] }));
-            assert.deepEqual(new Set(both.asked), new Set(["cp1 /", "cp1 /api", "cp2 /api"]));
+            await verify(both, apiWith([], { httproutes: [httpRoute(["shop.test"], matches)] }));
+            assert.deepEqual(new Set(both.requests), new Set(["cp1 /", "cp1 /api", "cp2 /api"]));
         });
 
         it("is not failed or weakened by the routes of a Gateway that is not behind the load balancers", async () => {
             const own: Routes = (host) => (host.endsWith("foreign.test") ? 404 : 200);
             const api = apiWith([], FOREIGN);
-            assert.ok((await prove(between({ cp1: EMPTY, cp2: EMPTY }), api)).passed);
-            assert.ok((await prove(between({ cp1: () => SILENCE, cp2: own }), api)).passed);
-            assert.ok((await prove(between({ cp1: own, cp2: own }), api, ["cp2"])).passed);
-            assert.ok(!(await prove(between({ cp1: LOADED, cp2: EMPTY }), apiWith(WEB, FOREIGN))).passed);
+            assert.ok((await verify(between({ cp1: EMPTY, cp2: EMPTY }), api)).passed);
+            assert.ok((await verify(between({ cp1: () => SILENCE, cp2: own }), api)).passed);
+            assert.ok((await verify(between({ cp1: own, cp2: own }), api, ["cp2"])).passed);
+            assert.ok(!(await verify(between({ cp1: LOADED, cp2: EMPTY }), apiWith(WEB, FOREIGN))).passed);
         });
 
         it("ignores HTTPRoutes if it may not list them, but not if the API fails", async () => {
             const both = between({ cp1: LOADED, cp2: LOADED });
-            assert.ok((await prove(both, apiWith(WEB, 403))).passed);
-            await assert.rejects(prove(both, apiWith([], 503)), /503/);
+            assert.ok((await verify(both, apiWith(WEB, 403))).passed);
+            await assert.rejects(verify(both, apiWith([], 503)), /503/);
         });
     });
 

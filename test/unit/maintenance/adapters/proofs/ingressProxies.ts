@@ -19,7 +19,7 @@ export type Routes = (host: string, path: string) => number;
 
 /** Two ingress hosts and a load balancer that probes them. cp1 has been up for a long time, and cp2 has just booted. */
 export class Proxies {
-    readonly asked: string[] = [];
+    readonly requests: string[] = [];
     private readonly servers: Server[] = [];
 
     /** @param tls whether they terminate TLS, and route by SNI */
@@ -62,7 +62,7 @@ export class Proxies {
     private async start(name: "cp1" | "cp2"): Promise<number> {
         const listener: RequestListener = ({ headers, url = "", socket }, response) => {
             const host = this.tls === undefined ? headers.host : (socket as TLSSocket).servername;
-            this.asked.push(`${name} ${url}`);
+            this.requests.push(`${name} ${url}`);
             const status = this.routes[name](String(host), url);
             if (status === SILENCE) return void socket.destroy();
             response.statusCode = status;

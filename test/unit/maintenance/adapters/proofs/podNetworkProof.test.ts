@@ -23,7 +23,7 @@ interface Case {
     readonly isolated?: readonly string[];
 }
 
-async function prove({ pods = [inHostNetwork], dns, silent = "", isolated = [] }: Case) {
+async function verify({ pods = [inHostNetwork], dns, silent = "", isolated = [] }: Case) {
     const core = {
         listNetworkPolicyForAllNamespaces: () => ({
             items: isolated.map((namespace) => ({ metadata: { namespace } })),
@@ -42,27 +42,27 @@ async function prove({ pods = [inHostNetwork], dns, silent = "", isolated = [] }
 
 describe("the pod network check of a host", () => {
     it("passes when pods on other nodes and the cluster's DNS respond", async () => {
-        const { proof, remote } = await prove({ pods: [onW2], dns: "10.96.0.10" });
+        const { proof, remote } = await verify({ pods: [onW2], dns: "10.96.0.10" });
         assert.deepEqual(proof, { passed: true, seen: "1 pods on other nodes and DNS responded 5 times in a row" });
         assert.match(
-            remote.asked[0]?.command ?? "",
+            remote.requests[0]?.command ?? "",
             /^pods=\('shop\/shop-1 10\.244\.1\.7 8080'\)\ndns=10\.96\.0\.10$/m,
         );
     });
 
     it("passes on DNS alone, as in a new cluster, and on pods alone", async () => {
-        assert.deepEqual((await prove({ dns: "10.96.0.10" })).proof, {
+        assert.deepEqual((await verify({ dns: "10.96.0.10" })).proof, {
             passed: true,
             seen: "DNS responded 5 times in a row",
         });
-        assert.deepEqual((await prove({ pods: [onW2] })).proof, {
+        assert.deepEqual((await verify({ pods: [onW2] })).proof, {
             passed: true,
             seen: "1 pods on other nodes responded 5 times in a row",
         });
     });
 
     it("probes no pod that a NetworkPolicy may isolate", async () => {
-        const { proof } = await prove({ pods: [onW2], dns: "10.96.0.10", isolated: ["shop"] });
+        const { proof } = await verify({ pods: [onW2], dns: "10.96.0.10", isolated: ["shop"] });
         assert.equal(proof.seen, "DNS responded 5 times in a row");
     });
 
@@ -83,22 +83,22 @@ describe("the pod network check of a host", () => {
         };
         const probed = withProbePods(core);
         const call: ApiCaller["call"] = async (_api, request) => request(probed as never, {} as never);
-        const proof = await podNetworkCheck(
+        const result = await podNetworkCheck(
             new FakeRemote({ sandbox: {}, ask_all: {} }),
             sampleInventory(),
             { call },
             "w1",
         );
-        assert.deepEqual([proof.seen, read], ["8 pods on other nodes and DNS responded 5 times in a row", 3]);
+        assert.deepEqual([result.seen, read], ["8 pods on other nodes and DNS responded 5 times in a row", 3]);
     });
 
     it("fails if a target does not respond", async () => {
         const seen = "DNS at 10.96.0.10 does not resolve kubernetes.default.svc.cluster.local";
-        assert.deepEqual((await prove({ dns: "10.96.0.10", silent: `${seen}\n` })).proof, { passed: false, seen });
+        assert.deepEqual((await verify({ dns: "10.96.0.10", silent: `${seen}\n` })).proof, { passed: false, seen });
     });
 
     it("does not pass without any target, and reports what it needs", async () => {
-        const { proof } = await prove({});
+        const { proof } = await verify({});
         assert.equal(proof.passed, false);
         assert.match(proof.seen, /nothing to probe: no node other than w1 .* kube-system\/kube-dns/);
     });

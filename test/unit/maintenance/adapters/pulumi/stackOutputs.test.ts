@@ -19,7 +19,7 @@ describe("stack outputs", () => {
         }
     });
 
-    for (const [what, text, says] of [
+    for (const [what, text, expected] of [
         ["no JSON", "nope", /is not the JSON/],
         ["a list", "[]", /is not the JSON/],
         ["no inventory", "{}", /inventory: is missing; expected the outputs of a quorate cluster stack/],
@@ -32,37 +32,37 @@ describe("stack outputs", () => {
         it(`are refused when they are ${what}`, () => {
             assert.throws(
                 () => parseOutputs(text, "test"),
-                (error: Error) => error instanceof ConfigError && says.test(error.message),
+                (error: Error) => error instanceof ConfigError && expected.test(error.message),
             );
         });
     }
 });
 
 describe("reading outputs from Pulumi", () => {
-    let folder: string;
+    let directory: string;
     const path = process.env.PATH;
     const source = { kind: "stack", stack: "lab", cwd: "/project", showSecrets: true } as const;
 
     /** A program named pulumi, first on PATH, that logs its arguments. */
     const pulumi = (script: string) => {
-        writeFileSync(join(folder, "pulumi"), `#!/bin/sh\necho "$@" >> ${folder}/log\n${script}\n`);
-        chmodSync(join(folder, "pulumi"), 0o755);
-        process.env.PATH = `${folder}:${path}`;
+        writeFileSync(join(directory, "pulumi"), `#!/bin/sh\necho "$@" >> ${directory}/log\n${script}\n`);
+        chmodSync(join(directory, "pulumi"), 0o755);
+        process.env.PATH = `${directory}:${path}`;
     };
-    const calls = () => readFileSync(join(folder, "log"), "utf8").trim().split("\n");
+    const calls = () => readFileSync(join(directory, "log"), "utf8").trim().split("\n");
 
     beforeEach(() => {
-        folder = mkdtempSync(join(tmpdir(), "quorate-pulumi-"));
-        writeFileSync(join(folder, "outputs"), JSON.stringify({ inventory, kubeconfig: "k" }));
+        directory = mkdtempSync(join(tmpdir(), "quorate-pulumi-"));
+        writeFileSync(join(directory, "outputs"), JSON.stringify({ inventory, kubeconfig: "k" }));
     });
 
     afterEach(() => {
         process.env.PATH = path;
-        rmSync(folder, { recursive: true });
+        rmSync(directory, { recursive: true });
     });
 
     it("takes one call", async () => {
-        pulumi(`cat ${folder}/outputs`);
+        pulumi(`cat ${directory}/outputs`);
         assert.equal((await readStackOutputs(source)).kubeconfig, "k");
         assert.deepEqual(calls(), ["stack output --json --non-interactive --stack lab --cwd /project --show-secrets"]);
     });
@@ -74,8 +74,8 @@ describe("reading outputs from Pulumi", () => {
         });
         function state(outputs) {
             const resources = [{ type: "pulumi:pulumi:Stack" }, { type: "quorate:index:HaCluster", outputs }];
-            writeFileSync(join(folder, "state"), JSON.stringify({ version: 3, deployment: { resources } }));
-            pulumi(`if [ $2 = export ]; then cat ${folder}/state; else echo '{"inventory":"ansible"}'; fi`);
+            writeFileSync(join(directory, "state"), JSON.stringify({ version: 3, deployment: { resources } }));
+            pulumi(`if [ $2 = export ]; then cat ${directory}/state; else echo '{"inventory":"ansible"}'; fi`);
         }
 
         it("reads the component's outputs from the state", async () => {
@@ -94,7 +94,7 @@ describe("reading outputs from Pulumi", () => {
 
     it("continues without secrets that cannot be decrypted, and reports why and what to set", async () => {
         pulumi(
-            `case "$*" in *--show-secrets*) printf 'warning: there is a newer version\\nerror: passphrase must be set\\n' >&2; exit 255;; esac; echo '{"inventory":'$(cat ${folder}/outputs | sed 's/^{"inventory"://; s/,"kubeconfig":"k"}$//')'}'`,
+            `case "$*" in *--show-secrets*) printf 'warning: there is a newer version\\nerror: passphrase must be set\\n' >&2; exit 255;; esac; echo '{"inventory":'$(cat ${directory}/outputs | sed 's/^{"inventory"://; s/,"kubeconfig":"k"}$//')'}'`,
         );
         const outputs = await readStackOutputs(source);
         assert.equal(outputs.kubeconfig, undefined);
@@ -109,24 +109,24 @@ describe("reading outputs from Pulumi", () => {
         );
     });
 
-    for (const [what, says, next] of [
+    for (const [what, expected, next] of [
         ["there is no such stack", "no stack named 'lab' found", /`pulumi stack ls`/],
         ["nobody has logged in", "PULUMI_ACCESS_TOKEN must be set for login during", /`pulumi login`/],
         ["a kill has left a sidecar empty", "failed to load checkpoint: EOF", /run: find \.pulumi .* -delete$/],
         ["the folder is no project", "if you're using the --stack flag, pass the fully qualified name", /--cwd$/],
     ] as const) {
         it(`reports Pulumi's error when ${what}, and what to do`, async () => {
-            pulumi(`echo "error: ${says}" >&2; exit 255`);
+            pulumi(`echo "error: ${expected}" >&2; exit 255`);
             await assert.rejects(readStackOutputs(source), (error: Error) => {
                 assert.ok(error instanceof ConfigError);
-                assert.ok(error.message.includes(`pulumi in /project failed: error: ${says}; `), error.message);
+                assert.ok(error.message.includes(`pulumi in /project failed: error: ${expected}; `), error.message);
                 return next.test(error.message);
             });
         });
     }
 
     it("advises installing Pulumi if it is missing", async () => {
-        process.env.PATH = folder;
+        process.env.PATH = directory;
         await assert.rejects(
             readStackOutputs(source),
             /^ +pulumi: was not found; install Pulumi 3 and put it on the PATH, or pass --outputs FILE/m,

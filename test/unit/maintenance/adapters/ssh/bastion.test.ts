@@ -20,8 +20,8 @@ describe("the SSH port behind a bastion", () => {
             const through = open({ proxy });
             assert.equal((await through.exec(server.asHost("cp1"), "id")).code, 0);
             assert.equal(bastion.forwarded(), 1);
-            const stranger = open({ proxy: { ...proxy, hostKey: testKey().publicLine } });
-            await assert.rejects(stranger.exec(server.asHost("cp1"), "id"), HostKeyError);
+            const wrongKeyRemote = open({ proxy: { ...proxy, hostKey: testKey().publicLine } });
+            await assert.rejects(wrongKeyRemote.exec(server.asHost("cp1"), "id"), HostKeyError);
         } finally {
             await bastion.close();
         }
@@ -61,10 +61,10 @@ describe("the SSH port behind a bastion", () => {
         const bastion = await startSshServer({ clientKey, trouble: "silent target" });
         try {
             const proxy = { host: "127.0.0.1", port: bastion.port, user: "jump", hostKey: bastion.hostKey };
-            const asked = open({ proxy }).exec(server.asHost("cp1"), "id");
-            await bastion.asked;
+            const pending = open({ proxy }).exec(server.asHost("cp1"), "id");
+            await bastion.forwardRequested;
             bastion.dropConnections();
-            await assert.rejects(asked, BrokenConnectionError);
+            await assert.rejects(pending, BrokenConnectionError);
         } finally {
             await bastion.close();
         }

@@ -28,17 +28,17 @@ interface Case {
     readonly faults?: readonly Fault[];
     readonly takes?: number;
     readonly result?: Partial<ExecResult>;
-    readonly says?: string;
+    readonly fixedOutput?: string;
 }
 
 /** A host with faults, on which a step takes 20 s. */
-function host({ faults = [], takes = 20_000, result = SUCCESS, says }: Case) {
+function host({ faults = [], takes = 20_000, result = SUCCESS, fixedOutput }: Case) {
     const clock = fakeClock();
     const remote = new DetachedHost(new FakeRemote({ [step.script]: result }), {
         clock,
         takes,
         faults,
-        ...(says === undefined ? {} : { says }),
+        ...(fixedOutput === undefined ? {} : { fixedOutput }),
     });
     const reports: string[] = [];
     const report = (line: string) => void reports.push(line);
@@ -105,7 +105,7 @@ describe("a detached step (F50)", () => {
             [["before", "unreachable"], /was not started/],
         ] as const) {
             const { remote, clock, run } = host({ faults });
-            clock.pause = sleepingOnce(clock);
+            clock.pause = suspendingOnce(clock);
             if (typeof expected === "string") assert.equal(await run(), expected);
             else await assert.rejects(run(), expected);
             assert.equal(remote.ran.length, faults[0] === "during" ? 1 : 0);
@@ -147,14 +147,14 @@ describe("a detached step (F50)", () => {
         "killed\n": /doing it left no exit status: its unit was stopped or killed; run again/,
         "stopping\n": /the host started to shut down while doing it/,
     };
-    for (const [says, expected] of Object.entries(ends)) {
-        it(`reports its outcome when the host prints ${says.trim()}`, async () => {
-            await assert.rejects(host({ says }).run(), expected);
+    for (const [fixedOutput, expected] of Object.entries(ends)) {
+        it(`reports its outcome when the host prints ${fixedOutput.trim()}`, async () => {
+            await assert.rejects(host({ fixedOutput }).run(), expected);
         });
     }
 
     it("shows the host's output if it cannot be started", async () => {
-        const remote = answering({ code: 1, stdout: "", stderr: "its unit cannot be started: Access denied\n" });
+        const remote = hostReturning({ code: 1, stdout: "", stderr: "its unit cannot be started: Access denied\n" });
         await assert.rejects(runDetached(remote, cp1, step), (error: RemoteError) => {
             assert.equal(error.exit, 1);
             assert.match(error.message, /doing it as unit quorate-test failed .* 1:\nits unit .*Access denied$/);
@@ -165,9 +165,9 @@ describe("a detached step (F50)", () => {
     it("is not tried on a host that is down or has another identity", async () => {
         const down = new FakeRemote({}, ["cp1"]);
         await assert.rejects(runDetached(down, cp1, step), UnreachableError);
-        assert.equal(down.asked.length, 1);
-        const stranger = answering(new HostKeyError("cp1", "host key"));
-        await assert.rejects(runDetached(stranger, cp1, step), HostKeyError);
+        assert.equal(down.requests.length, 1);
+        const wrongKeyHost = hostReturning(new HostKeyError("cp1", "host key"));
+        await assert.rejects(runDetached(wrongKeyHost, cp1, step), HostKeyError);
     });
 
     it("starts over a new connection if the old one is broken", async () => {
@@ -194,19 +194,19 @@ describe("a detached step (F50)", () => {
         await fc.assert(
             fc.asyncProperty(cases, async ({ faults, takes, code }) => {
                 const { remote, run } = host({ faults, takes, result: { ...SUCCESS, code } });
-                const told = await run().catch((error: unknown) => error);
+                const error = await run().catch((error: unknown) => error);
                 assert.ok(remote.ran.length <= 1, `ran ${remote.ran.length} times`);
-                if (typeof told === "string") assert.deepEqual([told, code, remote.ran.length], ["done\n", 0, 1]);
-                else assert.ok(told instanceof RemoteError, String(told));
+                if (typeof error === "string") assert.deepEqual([error, code, remote.ran.length], ["done\n", 0, 1]);
+                else assert.ok(error instanceof RemoteError, String(error));
                 if (!faults.includes("reboot") && !faults.includes("away") && takes < 20_000)
-                    assert.equal(typeof told, code === 0 ? "string" : "object");
+                    assert.equal(typeof error, code === 0 ? "string" : "object");
             }),
         );
     });
 });
 
 /** A clock pause function. During the first pause, the wall clock advances by an hour. */
-function sleepingOnce(clock: FakeClock): FakeClock["pause"] {
+function suspendingOnce(clock: FakeClock): FakeClock["pause"] {
     const { pause } = clock;
     let hour = 3_600_000;
     return (milliseconds) => {
@@ -217,7 +217,7 @@ function sleepingOnce(clock: FakeClock): FakeClock["pause"] {
 }
 
 /** A host that returns its boot ID, and this result for every other command. */
-function answering(what: ExecResult | Error): Remote {
+function hostReturning(what: ExecResult | Error): Remote {
     return {
         async exec(_host, command) {
             if (command.startsWith("cat ")) return { code: 0, stdout: "boot-1\n", stderr: "" };

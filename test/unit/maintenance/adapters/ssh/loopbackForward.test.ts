@@ -8,7 +8,7 @@ import { startSshServer, testKey, type TestSshServer } from "../../../../fakes/s
 const clientKey = testKey();
 
 /** Sends text to a local port, and returns the response up to the close of the connection. */
-async function say(port: number, words: string): Promise<string> {
+async function exchange(port: number, words: string): Promise<string> {
     const socket = connect(port, "127.0.0.1");
     socket.write(words);
     return (await buffer(socket)).toString();
@@ -41,7 +41,7 @@ describe("a port forward to a host's loopback", () => {
 
     it("carries all connections in both directions over one SSH connection", async () => {
         const forward = await forwardTo((service.address() as AddressInfo).port);
-        const answers = await Promise.all(["one", "two", "three"].map((words) => say(forward.port, words)));
+        const answers = await Promise.all(["one", "two", "three"].map((words) => exchange(forward.port, words)));
         assert.deepEqual(answers, ["heard one", "heard two", "heard three"]);
         assert.deepEqual([host.connections(), host.forwarded()], [1, 3]);
         forward.close();
@@ -55,7 +55,7 @@ describe("a port forward to a host's loopback", () => {
             const remote = openSsh({ identity: { privateKey: clientKey.privateKey }, proxy });
             const target = { name: "cp1", address: "127.0.0.2", ssh: { ...ssh, address } };
             const forward = await openLoopbackForward(remote, target, (service.address() as AddressInfo).port);
-            assert.equal(await say(forward.port, "one"), "heard one");
+            assert.equal(await exchange(forward.port, "one"), "heard one");
             forward.close();
             remote.close();
         }
@@ -66,7 +66,7 @@ describe("a port forward to a host's loopback", () => {
         const { port } = service.address() as AddressInfo;
         await new Promise((resolve) => service.close(resolve));
         const forward = await forwardTo(port);
-        assert.equal(await say(forward.port, "hello").catch(() => ""), "");
+        assert.equal(await exchange(forward.port, "hello").catch(() => ""), "");
         forward.close();
     });
 });

@@ -29,9 +29,9 @@ describe("waiting scripts on a host where each command takes a second, and each 
     beforeEach(() => {
         host().write("/var/clock", "0");
         const clock = host().at("/var/clock");
-        for (const [name, says] of Object.entries(PROGRAMS)) {
+        for (const [name, script] of Object.entries(PROGRAMS)) {
             const takes = name === "sleep" ? 3 : 1;
-            host().fake(name, `echo $(($(cat "${clock}") + ${takes})) >"${clock}"\n${says}`);
+            host().fake(name, `echo $(($(cat "${clock}") + ${takes})) >"${clock}"\n${script}`);
         }
         host().fake("date", `cat "${clock}"`);
     });
@@ -39,9 +39,9 @@ describe("waiting scripts on a host where each command takes a second, and each 
     /** Gives up on a command that takes too long, as SSH does. */
     const remote: Remote = {
         async exec({ name }, command, { timeout } = {}) {
-            const began = seconds();
+            const startedAt = seconds();
             const { code, stdout, stderr } = host().run(command);
-            if (timeout !== undefined && seconds() - began > timeout.wholeSeconds)
+            if (timeout !== undefined && seconds() - startedAt > timeout.wholeSeconds)
                 throw new RemoteError(name, `timed out after ${timeout}`);
             return { code: code ?? 1, stdout, stderr };
         },
@@ -73,9 +73,9 @@ describe("waiting scripts on a host where each command takes a second, and each 
             [START_API_SERVER, 135, /^kube-apiserver is not ready 120 s after .*; \/readyz says 503$/m],
         ];
         for (const [script, limit, expected] of cases) {
-            const began = seconds();
+            const startedAt = seconds();
             assert.match(host().run(script).stderr, expected);
-            assert.ok(seconds() - began <= limit, `${seconds() - began} s`);
+            assert.ok(seconds() - startedAt <= limit, `${seconds() - startedAt} s`);
         }
     });
 });

@@ -24,10 +24,10 @@ import { clientKey, closingRemotes, LONG, SHORT } from "./closingRemotes";
 
 let dropConnections = () => undefined as void;
 /** The commands that the server has received. */
-let heard: string[] = [];
+let received: string[] = [];
 
 const answer: CommandHandler = async (command, channel, stdin) => {
-    heard.push(command);
+    received.push(command);
     if (command === "hang") return;
     if (command === "break") return dropConnections();
     if (command === "fail") return finish(channel, { stdout: "half", stderr: "one\ntwo\n", code: 3 });
@@ -61,7 +61,7 @@ describe("the SSH port", () => {
     beforeEach(async () => {
         server = await startSshServer({ clientKey, onCommand: answer });
         dropConnections = server.dropConnections;
-        heard = [];
+        received = [];
     });
 
     afterEach(() => server.close());
@@ -106,28 +106,30 @@ describe("the SSH port", () => {
     it("verifies the lock before each command of a fenced change, and sends none once it is lost", async () => {
         const remote = open();
         const host = server.asHost("cp1");
-        const look = () => (heard.length >= 2 ? Promise.reject(new Error("the lock was lost")) : Promise.resolve());
+        const verifyLock = () =>
+            received.length >= 2 ? Promise.reject(new Error("the lock was lost")) : Promise.resolve();
         const change = async () => {
             for (const command of ["one", "two", "fail"]) await remote.exec(host, command);
         };
-        await assert.rejects(fenced(look, change), /^Error: the lock was lost$/);
+        await assert.rejects(fenced(verifyLock, change), /^Error: the lock was lost$/);
         await remote.exec(host, "a question");
-        assert.deepEqual(heard, ["one", "two", "a question"]);
+        assert.deepEqual(received, ["one", "two", "a question"]);
     });
 
     it("sends no command when the lock is lost while its channel is opened", async () => {
         const remote = open();
         const host = server.asHost("cp1");
-        let looks = 0;
-        const look = () => (++looks > 1 ? Promise.reject(new Error("the lock was lost")) : Promise.resolve());
+        let lockChecks = 0;
+        const verifyLock = () =>
+            ++lockChecks > 1 ? Promise.reject(new Error("the lock was lost")) : Promise.resolve();
         await remote.exec(host, "a question");
         await assert.rejects(
-            fenced(look, () => remote.exec(host, "one")),
+            fenced(verifyLock, () => remote.exec(host, "one")),
             /^Error: the lock was lost$/,
         );
         await remote.exec(host, "another");
         assert.deepEqual(
-            heard.filter((command) => command !== ""),
+            received.filter((command) => command !== ""),
             ["a question", "another"],
         );
     });
@@ -144,8 +146,8 @@ describe("the SSH port", () => {
     });
 
     it("refuses a host whose key is not the pinned one, without trying to log in", async () => {
-        const stranger = server.asHost("cp1", { hostKey: testKey().publicLine });
-        await assert.rejects(open().exec(stranger, "id"), (error: Error) => {
+        const wrongKeyHost = server.asHost("cp1", { hostKey: testKey().publicLine });
+        await assert.rejects(open().exec(wrongKeyHost, "id"), (error: Error) => {
             assert.ok(error instanceof HostKeyError);
             assert.match(
                 error.message,
@@ -209,10 +211,10 @@ describe("the SSH port", () => {
     });
 
     it("gives up on a host that accepts connections but sends nothing", async () => {
-        const silent = await startSilentServer();
+        const silentServer = await startSilentServer();
         try {
             await assert.rejects(
-                open({ dialTimeout: SHORT }).exec(server.asHost("cp1", { port: silent.port }), "id"),
+                open({ dialTimeout: SHORT }).exec(server.asHost("cp1", { port: silentServer.port }), "id"),
                 (error: Error) => {
                     assert.ok(error instanceof UnreachableError);
                     assert.match(error.message, /no response within|Timed out/);
@@ -220,7 +222,7 @@ describe("the SSH port", () => {
                 },
             );
         } finally {
-            silent.close();
+            silentServer.close();
         }
     });
 

@@ -5,21 +5,21 @@ import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { sampleDisruptionFacts } from "./sampleDisruptionFacts";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
-import { quietWorld } from "../../engine/simulation/world";
+import { idleWorld } from "../../engine/simulation/world";
 
-const DOUBT = "cannot verify that the ingress controller has loaded its routes";
+const REASON = "cannot verify that the ingress controller has loaded its routes";
 
 describe("an ingress check that would be inconclusive", () => {
     const warnings = (hosts: readonly string[]) => {
         const selection = { hosts, roles: [], onlyRequired: false };
         const options = { selection, maxParallelWorkers: 1, policy: "block", surge: false, runId: "run-1" } as const;
-        const planned = checkedReboot(sampleDisruptionFacts({ whyIngressInconclusive: DOUBT }), options);
+        const planned = checkedReboot(sampleDisruptionFacts({ whyIngressInconclusive: REASON }), options);
         assert.ok(planned.kind === "plan");
         return planned.warnings;
     };
 
     it("is a warning in the plan, not a refusal", () => {
-        assert.deepEqual(warnings([]), [`the ingress verification will check no route: ${DOUBT}`]);
+        assert.deepEqual(warnings([]), [`the ingress verification will check no route: ${REASON}`]);
     });
 
     it("is not reported if no ingress host goes down", () => {
@@ -27,15 +27,15 @@ describe("an ingress check that would be inconclusive", () => {
     });
 
     it("is evaluated only before a plan, and a failed query counts as inconclusive", async () => {
-        const world = quietWorld(sampleInventory());
+        const world = idleWorld(sampleInventory());
         const ports = simPorts(world, random(1), () => undefined);
         const gather = (wanted = {}) =>
             gatherDisruptionFacts(world.inventory, ports, { drained: [], sentinelOf: [], underWay: [], ...wanted });
         const beforePlan = { report: () => undefined };
-        ports.hosts.whyIngressInconclusive = () => Promise.resolve(DOUBT);
+        ports.hosts.whyIngressInconclusive = () => Promise.resolve(REASON);
         const drained = ["cp1"];
         assert.equal((await gather({ drained })).whyIngressInconclusive, "");
-        assert.equal((await gather({ drained, beforePlan })).whyIngressInconclusive, DOUBT);
+        assert.equal((await gather({ drained, beforePlan })).whyIngressInconclusive, REASON);
         assert.equal(
             (await gather({ drained: ["w1"], beforePlan })).whyIngressInconclusive,
             "",

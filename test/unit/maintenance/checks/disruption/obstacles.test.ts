@@ -66,8 +66,8 @@ describe("the plan where pods cannot be moved", () => {
             budget: "shop/web",
             reason: "needs 3",
         }));
-        const alike = { node: "w2", isPermanent: true, why: "fits nowhere else", next: "move it" };
-        const obstacles = ["shop/d", "shop/e"].map((pod) => ({ pod, ...alike }));
+        const shared = { node: "w2", isPermanent: true, why: "fits nowhere else", next: "move it" };
+        const obstacles = ["shop/d", "shop/e"].map((pod) => ({ pod, ...shared }));
         assert.deepEqual(plan({ blocked, obstacles }, "block").blockers, [
             "PodDisruptionBudget shop/web blocks pod shop/a on w1 (needs 3) (also shop/b, shop/c): run more replicas, or let the PDB allow one disruption",
             "pod shop/d on w2 fits nowhere else (also shop/e): move it",
@@ -75,8 +75,8 @@ describe("the plan where pods cannot be moved", () => {
     });
 
     it("warns once of all pods of a DaemonSet", () => {
-        const alike = { isPermanent: false, why: "stays", next: "look", kin: "logs" };
-        const obstacles = ["w1", "w2", "w3"].map((node) => ({ pod: `shop/logs-${node}`, node, ...alike }));
+        const shared = { isPermanent: false, why: "stays", next: "look", kin: "logs" };
+        const obstacles = ["w1", "w2", "w3"].map((node) => ({ pod: `shop/logs-${node}`, node, ...shared }));
         const planned = plan({ obstacles }, "block");
         assert.ok(planned.kind === "plan");
         assert.deepEqual(planned.warnings, ["pod shop/logs-w1 on w1 stays (2 more alike): look"]);
@@ -96,14 +96,14 @@ describe("the plan where pods cannot be moved", () => {
         const large = samplePod("w1", "large", { requests: { cpu: 1900, memory: 0 } });
         const facts = { pods: [large, samplePod("w2", "small")] };
         const why = "pod shop/large of w1 fits onto no other node";
-        const told = [`${why}: add a worker, or lower its requests`];
-        assert.deepEqual(plan(facts, "block"), { kind: "refused", blockers: told });
+        const expected = [`${why}: add a worker, or lower its requests`];
+        assert.deepEqual(plan(facts, "block"), { kind: "refused", blockers: expected });
         const skipping = plan(facts, "skip");
         assert.ok(skipping.kind === "plan");
         assert.deepEqual([plannedHosts(skipping.plan), skipping.plan.skipped], [["w2", "w3"], [{ host: "w1", why }]]);
         const forced = plan(facts, "force");
         assert.ok(forced.kind === "plan");
-        assert.deepEqual([plannedHosts(forced.plan), forced.warnings], [["w1", "w2", "w3"], told]);
+        assert.deepEqual([plannedHosts(forced.plan), forced.warnings], [["w1", "w2", "w3"], expected]);
     });
 
     it("is refused, whatever the policy, when the kubeconfig may not evict", () => {
@@ -134,43 +134,43 @@ describe("the dry-run evictions before a plan", () => {
         pods: ["kept-1", "kept-2"],
     });
 
-    async function tried(
+    async function dryRunEvictions(
         isWatched: boolean,
         refuse: (pod: EvictablePod) => EvictionResult | undefined = () => undefined,
         budgets = [budget(1)],
     ) {
-        const asked: string[] = [];
+        const attempted: string[] = [];
         const ports = {
             pods: {
                 evictionsAreWatched: () => Promise.resolve(isWatched),
                 evict(pod: EvictablePod, { dryRun }: { readonly dryRun: boolean }) {
                     assert.ok(dryRun);
-                    asked.push(pod.name);
+                    attempted.push(pod.name);
                     return Promise.resolve(refuse(pod) ?? { kind: "evicted" });
                 },
             },
         } as unknown as ClusterPorts;
         const { blocked, forbidden } = await tryEvictions(pods, budgets, ports);
-        return { asked: asked.toSorted(), blocked: blocked.map(({ pod }) => pod.name).toSorted(), forbidden };
+        return { attempted: attempted.toSorted(), blocked: blocked.map(({ pod }) => pod.name).toSorted(), forbidden };
     }
 
     it("try one pod in each namespace", async () => {
-        assert.deepEqual((await tried(false)).asked, ["kept-1", "other-1"]);
+        assert.deepEqual((await dryRunEvictions(false)).attempted, ["kept-1", "other-1"]);
     });
 
     it("try all pods of an exhausted PDB, and one in each namespace", async () => {
         for (const isWatched of [false, true]) {
-            const { asked } = await tried(isWatched, undefined, [budget(0)]);
+            const { attempted } = await dryRunEvictions(isWatched, undefined, [budget(0)]);
             assert.deepEqual(
-                asked,
+                attempted,
                 ["kept-1", "kept-2", "other-1", "web-1", ...(isWatched ? ["api-1"] : [])].toSorted(),
             );
         }
     });
 
     it("try all pods that two PDBs select", async () => {
-        const { asked } = await tried(false, undefined, [budget(1), budget(1)]);
-        assert.deepEqual(asked, ["kept-1", "kept-2", "other-1", "web-1"]);
+        const { attempted } = await dryRunEvictions(false, undefined, [budget(1), budget(1)]);
+        assert.deepEqual(attempted, ["kept-1", "kept-2", "other-1", "web-1"]);
     });
 
     it("try the next pod if one was deleted since the listing", async () => {
@@ -178,20 +178,20 @@ describe("the dry-run evictions before a plan", () => {
             if (name === "kept-1") return { kind: "gone" };
             return name === "kept-2" ? { kind: "blocked", budget: "shop/kept", reason: "no" } : undefined;
         };
-        assert.deepEqual((await tried(false, refuse)).blocked, ["kept-2"]);
+        assert.deepEqual((await dryRunEvictions(false, refuse)).blocked, ["kept-2"]);
     });
 
     it("try one pod of each owner if admission webhooks watch evictions", async () => {
-        assert.deepEqual((await tried(true)).asked, ["api-1", "kept-1", "other-1", "web-1"]);
+        assert.deepEqual((await dryRunEvictions(true)).attempted, ["api-1", "kept-1", "other-1", "web-1"]);
     });
 
     it("apply a refusal to every pod that the tested pod represents", async () => {
         const refuse = ({ owner }: EvictablePod): EvictionResult | undefined =>
             owner === "Deployment/shop" ? { kind: "blocked", budget: "", reason: denied } : undefined;
-        assert.deepEqual((await tried(true, refuse)).blocked, ["other-1", "web-1", "web-2"]);
+        assert.deepEqual((await dryRunEvictions(true, refuse)).blocked, ["other-1", "web-1", "web-2"]);
     });
 
     it("detect credentials that may not evict", async () => {
-        assert.equal((await tried(false, () => ({ kind: "forbidden", reason: "no" }))).forbidden, "no");
+        assert.equal((await dryRunEvictions(false, () => ({ kind: "forbidden", reason: "no" }))).forbidden, "no");
     });
 });

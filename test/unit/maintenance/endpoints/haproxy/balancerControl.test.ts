@@ -18,13 +18,13 @@ const STATES: Readonly<Record<string, string>> = { ready: "2 0", drain: "2 8", m
 
 /** A fake of HAProxy 3.0's runtime socket that supports single-line commands. */
 class FakeHaproxies implements Remote {
-    readonly asked: string[] = [];
+    readonly requests: string[] = [];
     readonly scripts: string[] = [];
     private readonly admin = new Map<string, string>();
 
-    /** @param deaf the hosts that accept commands but ignore them */
+    /** @param ignoring the hosts that accept commands but ignore them */
     constructor(
-        private readonly deaf: readonly string[] = [],
+        private readonly ignoring: readonly string[] = [],
         private readonly unreachable: readonly string[] = [],
         private readonly unknown = "",
     ) {}
@@ -35,7 +35,7 @@ class FakeHaproxies implements Remote {
             this.scripts.push(command);
             return Promise.resolve({ code: 0, stdout: "1\n", stderr: "" });
         }
-        this.asked.push(`${host.name}: ${stdin.trim()}`);
+        this.requests.push(`${host.name}: ${stdin.trim()}`);
         const answers = stdin
             .trim()
             .split("; ")
@@ -49,7 +49,7 @@ class FakeHaproxies implements Remote {
         const [, server, state] = /^set server (\S+) state (\S+)$/.exec(command) ?? [];
         if (server === this.unknown && server !== "") return "No such server.\n";
         if (server !== undefined && state !== undefined) {
-            if (!this.deaf.includes(host)) this.admin.set(`${host} ${server}`, state);
+            if (!this.ignoring.includes(host)) this.admin.set(`${host} ${server}`, state);
             return "";
         }
         return command === "show stat"
@@ -74,7 +74,7 @@ describe("controlling HAProxy", () => {
     it("sets only ingress servers, on every load balancer, and reads them back in the same round trip", async () => {
         const haproxies = new FakeHaproxies();
         await open(haproxies).setIngress("cp1", "maint");
-        assert.deepEqual(haproxies.asked, [
+        assert.deepEqual(haproxies.requests, [
             "lb1: set server ingress-http/cp1 state maint; show servers state; show stat",
             "lb2: set server ingress-http/cp1 state maint; show servers state; show stat",
         ]);
@@ -83,7 +83,7 @@ describe("controlling HAProxy", () => {
     it("sets only the API server, in the same way", async () => {
         const haproxies = new FakeHaproxies();
         await open(haproxies).setApi("cp1", "drain");
-        assert.deepEqual(haproxies.asked, [
+        assert.deepEqual(haproxies.requests, [
             "lb1: set server k8s-api/cp1 state drain; show servers state; show stat",
             "lb2: set server k8s-api/cp1 state drain; show servers state; show stat",
         ]);

@@ -3,11 +3,11 @@ import type { CallHook } from "../../../../../maintenance/endpoints/hook/hookPro
 /** An in-memory load balancer hook. */
 export class FakeHook {
     /** The changes that it got, such as `drain k8s-api/cp1`, without the state queries. */
-    readonly told: string[] = [];
+    readonly changes: string[] = [];
     /** The connections to each server at successive queries. The last value repeats. */
     connections = [0];
     /** Ignores changes, but reports success. */
-    isDeaf = false;
+    ignoresChanges = false;
     private readonly drained = new Set<string>();
 
     /** @param follow called for each change */
@@ -24,8 +24,8 @@ export class FakeHook {
         }
         for (const { backend, name } of servers) {
             const server = `${backend}/${name}`;
-            this.told.push(`${verb} ${server}`);
-            if (this.isDeaf) continue;
+            this.changes.push(`${verb} ${server}`);
+            if (this.ignoresChanges) continue;
             if (verb === "drain") this.drained.add(server);
             else this.drained.delete(server);
             await this.follow(verb, backend, name);

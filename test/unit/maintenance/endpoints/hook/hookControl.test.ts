@@ -26,27 +26,30 @@ describe("controlling an external load balancer", () => {
             },
         ]);
         await control.setIngress("cp1", "ready");
-        assert.deepEqual(fake.told, ["drain ingress-http/cp1", "ready ingress-http/cp1"]);
+        assert.deepEqual(fake.changes, ["drain ingress-http/cp1", "ready ingress-http/cp1"]);
     });
 
     it("sets only the API server, and makes no call for a host without one", async () => {
         const fake = new FakeHook();
         await open(fake).setApi("cp2", "drain");
         await open(fake).setApi("w1", "drain");
-        assert.deepEqual(fake.told, ["drain k8s-api/cp2"]);
+        assert.deepEqual(fake.changes, ["drain k8s-api/cp2"]);
     });
 
     it("drops queued calls if the lock was lost while they waited", async () => {
         const fake = new FakeHook();
         const control = open(fake);
-        const look = () => (fake.told.length > 0 ? Promise.reject(new Error("the lock was lost")) : Promise.resolve());
-        await Promise.allSettled(["cp1", "cp2"].map((host) => fenced(look, () => control.setIngress(host, "maint"))));
-        assert.deepEqual(fake.told, ["drain ingress-http/cp1"]);
+        const verifyLock = () =>
+            fake.changes.length > 0 ? Promise.reject(new Error("the lock was lost")) : Promise.resolve();
+        await Promise.allSettled(
+            ["cp1", "cp2"].map((host) => fenced(verifyLock, () => control.setIngress(host, "maint"))),
+        );
+        assert.deepEqual(fake.changes, ["drain ingress-http/cp1"]);
     });
 
     it("fails if the state is not the one that was set", async () => {
         const fake = new FakeHook();
-        fake.isDeaf = true;
+        fake.ignoresChanges = true;
         await assert.rejects(
             open(fake).setApi("cp1", "drain"),
             /the balancer hook reports k8s-api\/cp1 ready after it was called with drain; expected drain; check \/own-balancer,/,
@@ -66,13 +69,13 @@ describe("controlling an external load balancer", () => {
     });
 
     it("reports in an observation why the hook failed", async () => {
-        const says = async (answer: string) => {
+        const stateAfter = async (answer: string) => {
             const [view] = await openHookControl(hook, { call: () => Promise.resolve(answer) }).observe();
             return view?.unreachable;
         };
-        assert.equal(await says(""), "the balancer hook printed no line for k8s-api/cp1; expected its state");
+        assert.equal(await stateAfter(""), "the balancer hook printed no line for k8s-api/cp1; expected its state");
         assert.equal(
-            await says("k8s-api cp1 gone up 1"),
+            await stateAfter("k8s-api cp1 gone up 1"),
             'the balancer hook printed "k8s-api cp1 gone up 1"; expected FRONTEND HOST ready|drain up|down CONNECTIONS',
         );
         assert.deepEqual((await open(new FakeHook()).observe())[0]?.servers.length, 6);

@@ -8,7 +8,7 @@ import { FakePair, assertTidy, open } from "./fakePair";
 import { openVirtualAddress } from "../../../../fakes/endpoint";
 
 /** Verifies the lock before each command, as the SSH port does, and records each command's first line. */
-function looking(remote: Remote, sent: string[]): Remote {
+function withLockCheck(remote: Remote, sent: string[]): Remote {
     return {
         async exec(host, command, options) {
             await verifyLock();
@@ -23,25 +23,25 @@ function looking(remote: Remote, sent: string[]): Remote {
 describe("the VIP", () => {
     it("is not touched once the lock is lost, at any point of a move", async () => {
         const lost = new Error("the lock was lost");
-        const handOver = async (looksUntilLoss: number) => {
+        const handOver = async (checksUntilLoss: number) => {
             const sent: string[] = [];
             const clock = fakeClock();
-            const remote = looking(new DetachedHost(new FakePair(), { clock }), sent);
+            const remote = withLockCheck(new DetachedHost(new FakePair(), { clock }), sent);
             const address = openVirtualAddress(remote, sampleInventory(), clock, () => undefined);
-            let looks = 0;
-            const look = () => (looks++ < looksUntilLoss ? Promise.resolve() : Promise.reject(lost));
-            const ended = await fenced(look, () => address.handOver("lb1")).then(
+            let lockChecks = 0;
+            const verifyLock = () => (lockChecks++ < checksUntilLoss ? Promise.resolve() : Promise.reject(lost));
+            const outcome = await fenced(verifyLock, () => address.handOver("lb1")).then(
                 () => "moved",
                 () => "refused",
             );
-            return { sent, ended };
+            return { sent, ended: outcome };
         };
-        const whole = await handOver(Infinity);
-        assert.equal(whole.ended, "moved");
-        assert.ok(whole.sent.length > 15, whole.sent.join("\n"));
-        for (const [count] of whole.sent.entries()) {
+        const uninterrupted = await handOver(Infinity);
+        assert.equal(uninterrupted.ended, "moved");
+        assert.ok(uninterrupted.sent.length > 15, uninterrupted.sent.join("\n"));
+        for (const [count] of uninterrupted.sent.entries()) {
             const { sent, ended } = await handOver(count);
-            assert.deepEqual(sent, whole.sent.slice(0, count));
+            assert.deepEqual(sent, uninterrupted.sent.slice(0, count));
             assert.equal(ended, "refused", `after ${count} commands`);
         }
     });
@@ -93,12 +93,12 @@ describe("the VIP", () => {
                 const pair = new FakePair();
                 if (what === "way back") await open(pair).handOver("lb1");
                 const clock = fakeClock();
-                const remote = looking(new DetachedHost(pair, { clock }), []);
+                const remote = withLockCheck(new DetachedHost(pair, { clock }), []);
                 const address = openVirtualAddress(remote, sampleInventory(), clock, () => undefined);
                 let left = commands;
-                const look = () => (left-- > 0 ? Promise.resolve() : Promise.reject(new Error("killed")));
+                const verifyLock = () => (left-- > 0 ? Promise.resolve() : Promise.reject(new Error("killed")));
                 const move = () => (what === "way back" ? address.release("lb1", { now }) : address.handOver("lb1"));
-                await fenced(look, move).catch(() => undefined);
+                await fenced(verifyLock, move).catch(() => undefined);
                 isBroken = left < 0;
                 await open(pair).release("lb1", { now });
                 assertTidy(pair);

@@ -12,7 +12,7 @@ const SAMPLE = sampleInventory();
 const HOSTS = ["cp1", "cp2", "cp3"];
 
 /** A fake of keepalived on three control planes. cp3 has the highest priority among the backups. */
-class Trio implements Remote {
+class FakeKeepalived implements Remote {
     owner: string | undefined = "cp1";
     readonly stopped = new Set<string>();
     readonly timers = new Set<string>();
@@ -25,12 +25,12 @@ class Trio implements Remote {
     nopreempt = true;
     hasBackups = true;
     /** The number of commands until the quorate process is killed. */
-    life = Infinity;
+    commandsUntilKill = Infinity;
 
     constructor(readonly isPod = false) {}
 
     exec({ name }: RemoteHost, command: string) {
-        if (this.life-- <= 0) return Promise.reject(new Error("killed"));
+        if (this.commandsUntilKill-- <= 0) return Promise.reject(new Error("killed"));
         const stdout = this.run(name, /^# quorate: (\S+)/.exec(command)?.[1] ?? "addresses") ?? "";
         return Promise.resolve({ code: 0, stdout, stderr: "" });
     }
@@ -92,68 +92,87 @@ class Trio implements Remote {
     }
 }
 
-function assertAsBefore(trio: Trio): void {
-    const left = [...trio.stopped, ...trio.timers, ...trio.forwarding, ...trio.serving, ...trio.resets];
+function assertAsBefore(keepalived: FakeKeepalived): void {
+    const left = [
+        ...keepalived.stopped,
+        ...keepalived.timers,
+        ...keepalived.forwarding,
+        ...keepalived.serving,
+        ...keepalived.resets,
+    ];
     assert.deepEqual(left, []);
-    assert.notEqual(trio.owner, undefined);
+    assert.notEqual(keepalived.owner, undefined);
 }
 
 describe("the VIP of a hand-written keepalived", () => {
     it("moves to whichever backup wins, and keepalived stays stopped until it is released", async () => {
-        const trio = new Trio();
-        await trio.open().handOver("cp1");
-        assert.deepEqual([trio.owner, [...trio.stopped], [...trio.timers]], ["cp3", ["cp1"], ["late"]]);
-        assert.deepEqual([...trio.forwarding, ...trio.serving, ...trio.warnings], []);
-        await trio.open().release("cp1", { now: false });
-        assertAsBefore(trio);
+        const keepalived = new FakeKeepalived();
+        await keepalived.open().handOver("cp1");
+        assert.deepEqual(
+            [keepalived.owner, [...keepalived.stopped], [...keepalived.timers]],
+            ["cp3", ["cp1"], ["late"]],
+        );
+        assert.deepEqual([...keepalived.forwarding, ...keepalived.serving, ...keepalived.warnings], []);
+        await keepalived.open().release("cp1", { now: false });
+        assertAsBefore(keepalived);
     });
 
     it("stays, and its keepalived keeps running, if no other host runs one", async () => {
-        const trio = Object.assign(new Trio(), { hasBackups: false });
-        await assert.rejects(trio.open().handOver("cp1"), { name: "RefusedError", message: /cp3: no keepalived/ });
-        assert.equal(trio.owner, "cp1");
-        assertAsBefore(trio);
+        const keepalived = Object.assign(new FakeKeepalived(), { hasBackups: false });
+        await assert.rejects(keepalived.open().handOver("cp1"), {
+            name: "RefusedError",
+            message: /cp3: no keepalived/,
+        });
+        assert.equal(keepalived.owner, "cp1");
+        assertAsBefore(keepalived);
     });
 
     it("returns to its owner if no backup takes it", async () => {
-        const trio = Object.assign(new Trio(), { isFaulty: true });
-        await assert.rejects(trio.open().handOver("cp1"), /cp2 or cp3 to hold the VIP/);
-        assertAsBefore(trio);
+        const keepalived = Object.assign(new FakeKeepalived(), { isFaulty: true });
+        await assert.rejects(keepalived.open().handOver("cp1"), /cp2 or cp3 to hold the VIP/);
+        assertAsBefore(keepalived);
     });
 
     it("moves away from a pod only with nopreempt, and warns otherwise", async () => {
-        const trio = Object.assign(new Trio(true), { nopreempt: false });
-        await trio.open().handOver("cp1");
-        assert.deepEqual([trio.owner, trio.warnings.length], ["cp1", 1]);
-        trio.nopreempt = true;
-        await trio.open().handOver("cp1");
-        assert.equal(trio.owner, "cp3");
-        assertAsBefore(trio);
+        const keepalived = Object.assign(new FakeKeepalived(true), { nopreempt: false });
+        await keepalived.open().handOver("cp1");
+        assert.deepEqual([keepalived.owner, keepalived.warnings.length], ["cp1", 1]);
+        keepalived.nopreempt = true;
+        await keepalived.open().handOver("cp1");
+        assert.equal(keepalived.owner, "cp3");
+        assertAsBefore(keepalived);
     });
 
     for (const isFaulty of [false, true]) {
         it(`has an owner soon after a kill at any command, with ${isFaulty ? "faulty" : "healthy"} backups @simulation`, async () => {
-            for (let life = 0; life < 45; life++) {
+            for (let commandsUntilKill = 0; commandsUntilKill < 45; commandsUntilKill++) {
                 for (const next of ["wait", "abort", "resume"]) {
-                    const trio = Object.assign(new Trio(), { isFaulty, life });
-                    await trio
+                    const keepalived = Object.assign(new FakeKeepalived(), { isFaulty, commandsUntilKill });
+                    await keepalived
                         .open()
                         .handOver("cp1")
                         .catch(() => undefined);
-                    assert.ok(isFaulty || life < 44 || trio.life > 0, "the last kill must come after the move");
-                    trio.life = Infinity;
-                    if (next !== "abort") trio.fire("early");
+                    assert.ok(
+                        isFaulty || commandsUntilKill < 44 || keepalived.commandsUntilKill > 0,
+                        "the last kill must come after the move",
+                    );
+                    keepalived.commandsUntilKill = Infinity;
+                    if (next !== "abort") keepalived.fire("early");
                     if (next === "wait") {
-                        assert.notEqual(trio.owner, undefined, `after ${life} commands`);
-                        trio.fire("late");
-                        assert.deepEqual([...trio.stopped], []);
+                        assert.notEqual(keepalived.owner, undefined, `after ${commandsUntilKill} commands`);
+                        keepalived.fire("late");
+                        assert.deepEqual([...keepalived.stopped], []);
                     }
-                    trio.isFaulty = false;
-                    if (next === "resume") await trio.open().handOver("cp1");
+                    keepalived.isFaulty = false;
+                    if (next === "resume") await keepalived.open().handOver("cp1");
                     if (next === "resume")
-                        assert.deepEqual([trio.owner, ...trio.forwarding, ...trio.serving], ["cp3"], `after ${life}`);
-                    await trio.open().release("cp1", { now: false });
-                    assertAsBefore(trio);
+                        assert.deepEqual(
+                            [keepalived.owner, ...keepalived.forwarding, ...keepalived.serving],
+                            ["cp3"],
+                            `after ${commandsUntilKill}`,
+                        );
+                    await keepalived.open().release("cp1", { now: false });
+                    assertAsBefore(keepalived);
                 }
             }
         });

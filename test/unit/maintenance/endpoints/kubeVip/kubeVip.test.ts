@@ -144,10 +144,10 @@ describe("the gate for kube-vip's VIP", () => {
     it("blocks only a plan with the owner, and is a warning in the status", () => {
         const facts = { inventory: kubeVipInventory(), addressOwners: ["cp1"], unreachable: {}, balancers: [] };
         const vipObstacles = [{ found: "no successor", next: "start one" }];
-        const judged = (goingDown, runId) =>
+        const evaluate = (goingDown, runId) =>
             virtualAddress.findings({ ...facts, vipObstacles, goingDown, runId }).map(({ severity }) => severity);
         assert.deepEqual(
-            [judged(["cp1"], "run"), judged(["cp2"], "run"), judged([], "")],
+            [evaluate(["cp1"], "run"), evaluate(["cp2"], "run"), evaluate([], "")],
             [["problem"], [], ["warning"]],
         );
         assert.match(

@@ -8,15 +8,15 @@ const HAPROXY = "1\n# be_id be_name\n\n# pxname,svname\n\n";
 
 describe("a load balancer with Pound", () => {
     it("names the server of a host that is out of service, so that the gates can excuse it", async () => {
-        const whole = inventoryWithPound();
-        const { name, servers } = whole.loadBalancers[0].backends.find(({ name }) => name === "ingress-http");
+        const fullInventory = inventoryWithPound();
+        const { name, servers } = fullInventory.loadBalancers[0].backends.find(({ name }) => name === "ingress-http");
         const backends = servers.map(({ address, port }) => ({
             address: `${address}:${port}`,
             alive: true,
             enabled: true,
         }));
         const stdout = JSON.stringify({ listeners: [{ name, services: [{ name, backends }] }] });
-        const inventory = inService(whole, ["cp1"]);
+        const inventory = inService(fullInventory, ["cp1"]);
         const remote = new FakeRemote({ poundctl: { stdout }, "": { stdout: HAPROXY } });
         const listed = await openPound({ remote, inventory }, inventory.loadBalancers[0]).servers();
         assert.deepEqual(

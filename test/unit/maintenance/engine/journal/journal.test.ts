@@ -24,12 +24,12 @@ const host = (state: "away" | "back" | "done" | "put-back", name = "w1"): Journa
 });
 
 describe("a journal", () => {
-    let folder: string;
-    beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "journal-"))));
-    afterEach(() => rmSync(folder, { recursive: true }));
+    let directory: string;
+    beforeEach(() => (directory = mkdtempSync(join(tmpdir(), "journal-"))));
+    afterEach(() => rmSync(directory, { recursive: true }));
 
     it("is appended to, and is readable only by its owner", async () => {
-        const path = join(folder, "journal.ndjson");
+        const path = join(directory, "journal.ndjson");
         const first = openJournalFile(path, fakeClock());
         await first.append({ kind: "host", host: "w1", state: "away" });
         first.close();
@@ -44,7 +44,7 @@ describe("a journal", () => {
     });
 
     it("accepts no more entries from a process whose run another has resumed", async () => {
-        const path = join(folder, "journal.ndjson");
+        const path = join(directory, "journal.ndjson");
         const stopped = openJournalFile(path, fakeClock());
         await stopped.append({ kind: "host", host: "wörker", state: "away" });
         const resumed = openJournalFile(path, fakeClock());
@@ -58,7 +58,7 @@ describe("a journal", () => {
     });
 
     it("drops an unfinished last line, and continues cleanly after it", async () => {
-        const path = join(folder, "journal.ndjson");
+        const path = join(directory, "journal.ndjson");
         const first = openJournalFile(path, fakeClock());
         await first.append({ kind: "host", host: "wörker", state: "away" });
         first.close();
@@ -71,14 +71,14 @@ describe("a journal", () => {
     });
 
     it("can be read while it is being written, without changing it", async () => {
-        const path = journalPath(folder, "run-1");
-        const writer = openJournalFile(join(makeRunFolder(folder, "run-1"), "journal.ndjson"), fakeClock());
+        const path = journalPath(directory, "run-1");
+        const writer = openJournalFile(join(makeRunFolder(directory, "run-1"), "journal.ndjson"), fakeClock());
         await writer.append({ kind: "host", host: "w1", state: "away" });
         appendFileSync(path, '{"kind":"host","ti');
         const before = readFileSync(path, "utf8");
-        assert.equal(readRun(folder, "run-1").length, 1);
+        assert.equal(readRun(directory, "run-1").length, 1);
         assert.equal(readFileSync(path, "utf8"), before);
-        assert.deepEqual(readRun(folder, "run-2"), []);
+        assert.deepEqual(readRun(directory, "run-2"), []);
         writer.close();
     });
 

@@ -7,7 +7,7 @@ import { ANN, BOB, setUp } from "./lockInMemory";
 const FULL = "the API server says 500: etcdserver: mvcc: database space exceeded";
 
 describe("the lock while etcd refuses writes", () => {
-    /** A cluster whose etcd refuses writes until `mend` is called. */
+    /** A cluster whose etcd refuses writes until `freeSpace` is called. */
     function fullCluster() {
         const { store, options } = setUp();
         let isFull = true;
@@ -20,15 +20,15 @@ describe("the lock while etcd refuses writes", () => {
             },
             () => undefined,
         );
-        return { options, full, holder: () => store.record?.holder, mend: () => void (isFull = false) };
+        return { options, full, holder: () => store.record?.holder, freeSpace: () => void (isFull = false) };
     }
 
     it("is taken once writes work again, and released at the end", async () => {
-        const { holder, options, full, mend } = fullCluster();
+        const { holder, options, full, freeSpace } = fullCluster();
         const lock = await RunLock.acquire(options(ANN, { store: full }));
         await lock.renew();
         assert.equal(holder(), undefined);
-        mend();
+        freeSpace();
         await lock.renew();
         assert.equal(holder(), holderText(ANN));
         await lock.release();
@@ -36,11 +36,11 @@ describe("the lock while etcd refuses writes", () => {
     });
 
     it("is refused while a live run holds it, and borrowed from a stopped run", async () => {
-        const { holder, options, full, mend } = fullCluster();
+        const { holder, options, full, freeSpace } = fullCluster();
         await RunLock.acquire(options(BOB));
         await assert.rejects(RunLock.acquire(options(ANN, { store: full })), /under maintenance by bob/);
         const lock = await RunLock.acquire(options(ANN, { store: full, borrows: true }));
-        mend();
+        freeSpace();
         await lock.release();
         assert.equal(holder(), holderText(BOB));
     });

@@ -9,7 +9,7 @@ import { ANN, BOB, keepAlive, setUp } from "./lockInMemory";
 const leaving = (host: string, pid = 9): LockHolder => ({ user: "ci", machine: "runner", pid, runId: `leave-${host}` });
 
 /** A run of the operator Ann has stopped halfway, and a host removal borrows its lock. */
-async function lentToDeparture() {
+async function lentToRemoval() {
     const { store, clock, options } = setUp();
     const claim = (holder: LockHolder, change: Partial<LockOptions> = {}) =>
         RunLock.acquire(options(holder, { hasEnded: isUpRun, ...change }));
@@ -22,14 +22,14 @@ async function lentToDeparture() {
 
 describe("the lock of a stopped run, while another command borrows it", () => {
     it("returns to that run if the borrower was killed, and no other run gets it", async () => {
-        const { claim, store } = await lentToDeparture();
+        const { claim, store } = await lentToRemoval();
         await assert.rejects(claim(BOB), /by ann@bastion pid 4711 run run-1,.*quorate resume.*unlock --run run-1/);
         await claim({ ...ANN, pid: 4712 });
         assert.deepEqual([store.record?.holder, store.record?.lender], [holderText({ ...ANN, pid: 4712 }), ""]);
     });
 
     it("is lent again after a killed borrower, and finally returns to the run", async () => {
-        const { claim, store } = await lentToDeparture();
+        const { claim, store } = await lentToRemoval();
         const next = await claim(leaving("w2", 10), { borrows: true });
         assert.equal(store.record?.lender, holderText(ANN));
         await next.release();
@@ -37,7 +37,7 @@ describe("the lock of a stopped run, while another command borrows it", () => {
     });
 
     it("stays with a live borrower, whichever run requests it", async () => {
-        const { claim, clock, departure } = await lentToDeparture();
+        const { claim, clock, departure } = await lentToRemoval();
         keepAlive(clock, departure);
         await assert.rejects(claim({ ...ANN, pid: 4712 }), /by ci@runner pid 9 run leave-w1/);
         await assert.rejects(claim(leaving("w2", 10), { borrows: true }), /by ci@runner pid 9 run leave-w1/);
@@ -48,12 +48,12 @@ describe("the lock of a stopped run, while another command borrows it", () => {
             [ANN.runId, ANN, ""],
             ["leave-w1", leaving("w1"), holderText(ANN)],
         ] as const) {
-            const { store, clock } = await lentToDeparture();
-            const told: string[] = [];
-            const report = (line: string) => void told.push(line);
+            const { store, clock } = await lentToRemoval();
+            const reported: string[] = [];
+            const report = (line: string) => void reported.push(line);
             assert.equal(await unlock({ store, clock, runId, isDead: () => true, report }), holderText(taken));
             assert.deepEqual([store.record?.holder, store.record?.lender], [left, ""]);
-            assert.equal(told.length, left === "" ? 0 : 1);
+            assert.equal(reported.length, left === "" ? 0 : 1);
         }
     });
 });

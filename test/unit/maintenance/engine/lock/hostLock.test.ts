@@ -17,7 +17,7 @@ import { simCluster } from "../../cli/simExecution";
 import { EtcdWorld, failing, KEY_FILE, killAt, SNAPSHOT } from "../simulation/etcdWorld";
 import { random } from "../simulation/random";
 import { simPorts } from "../simulation/simPorts";
-import { quietWorld } from "../simulation/world";
+import { idleWorld } from "../simulation/world";
 
 const restore = (cluster: SshCluster) => restoreJob(cluster, SNAPSHOT, { identities: "key" });
 const replace = (host: string) => (cluster: SshCluster) => replaceJob(cluster, host, { evenHealthy: true });
@@ -50,8 +50,8 @@ describe("the host lock", () => {
     });
 
     it("never lets two replacements that start concurrently stop two members", async () => {
-        const ends = await Promise.all([world.run(replace("cp1")), world.run(replace("cp2"))]);
-        assert.ok(ends.some(({ code }) => code === 75));
+        const outcomes = await Promise.all([world.run(replace("cp1")), world.run(replace("cp2"))]);
+        assert.ok(outcomes.some(({ code }) => code === 75));
         assert.ok(world.changes.filter((change) => change.startsWith("stop")).length < 2);
         world.assertHealthy("own");
     });
@@ -144,7 +144,7 @@ describe("the host lock", () => {
         afterEach(() => rmSync(home, { recursive: true }));
 
         function rolling() {
-            const hosts = quietWorld(sampleInventory());
+            const hosts = idleWorld(sampleInventory());
             const ports = simPorts(hosts, random(1), () => undefined);
             ports.hosts.hostLock = (name) => Promise.resolve(world.host(name).lock);
             const { io } = fakeIo({ environment: { XDG_STATE_HOME: home } });

@@ -13,7 +13,7 @@ class FakeLease implements RunLease {
     /** How many requests fail before the next one succeeds. */
     failures = 0;
     /** How many updates are stored although their response is lost. */
-    lostAnswers = 0;
+    lostResponses = 0;
 
     read() {
         this.fail();
@@ -26,7 +26,7 @@ class FakeLease implements RunLease {
         this.fail();
         if (this.record?.resourceVersion !== record.resourceVersion) return Promise.resolve(undefined);
         const stored = this.store(record);
-        if (this.lostAnswers-- > 0) return Promise.reject(new Error("connection reset"));
+        if (this.lostResponses-- > 0) return Promise.reject(new Error("connection reset"));
         return Promise.resolve(stored);
     }
     private store(record: Omit<LeaseRecord, "resourceVersion">): LeaseRecord {

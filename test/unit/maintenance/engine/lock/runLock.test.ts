@@ -124,7 +124,7 @@ describe("the lock of a run", () => {
     it("records that even while a renewal is in flight, or after a lost response", async () => {
         const { options, store } = setUp();
         const lock = await RunLock.acquire(options(ANN, { isPlanning: true }));
-        store.lostAnswers = 1;
+        store.lostResponses = 1;
         await assert.rejects(lock.renew(), /connection reset/);
         const renewal = lock.renew();
         assert.equal(await lock.guard(() => Promise.resolve(store.record?.holder)), holderText(ANN));
@@ -241,7 +241,7 @@ describe("the lock of a run", () => {
     it("is still held if only the response to a renewal was lost", async () => {
         const { options, store } = setUp();
         const lock = await RunLock.acquire(options(ANN));
-        store.lostAnswers = 1;
+        store.lostResponses = 1;
         await assert.rejects(lock.renew(), /connection reset/);
         await lock.renew();
     });
@@ -249,7 +249,7 @@ describe("the lock of a run", () => {
     it("is renewed again after a renewal whose response was lost", async () => {
         const { options, store, clock } = setUp();
         const lock = await RunLock.acquire(options(ANN));
-        store.lostAnswers = 1;
+        store.lostResponses = 1;
         await assert.rejects(lock.renew(), /connection reset/);
         await clock.pause(57 * SECONDS);
         const watched = store.record?.resourceVersion;

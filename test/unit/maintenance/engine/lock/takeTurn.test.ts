@@ -8,7 +8,7 @@ import { leaseHeldBy } from "../../../../fakes/heldLease";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { random } from "../simulation/random";
 import { simPorts } from "../simulation/simPorts";
-import { quietWorld } from "../simulation/world";
+import { idleWorld } from "../simulation/world";
 
 const ALIVE = process.ppid;
 /** Above the highest PID that Linux assigns. */
@@ -16,7 +16,7 @@ const DEAD = 2 ** 22 + 1;
 
 /** Starts a host removal while a process of this machine holds the lock. */
 function whileHeld(holder: { readonly runId: string; readonly pid: number }) {
-    const world = quietWorld(sampleInventory());
+    const world = idleWorld(sampleInventory());
     world.lease = leaseHeldBy(holder);
     const { lease } = simPorts(world, random(1), () => undefined);
     const stop = new StopRequest();

@@ -11,12 +11,12 @@ describe("unlocking", () => {
     it("takes the lock from a run that does not renew it for its whole duration, and reports the wait", async () => {
         const { options, store, clock } = setUp();
         await RunLock.acquire(options(ANN));
-        const told: string[] = [];
+        const reported: string[] = [];
         const before = clock.monotonic();
-        const taken = unlock({ store, clock, runId: "run-1", isDead, report: (line) => told.push(line) });
+        const taken = unlock({ store, clock, runId: "run-1", isDead, report: (line) => reported.push(line) });
         assert.equal(await taken, holderText(ANN));
         assert.equal(clock.monotonic() - before, 60 * SECONDS);
-        assert.match(told.join(), /^the lock is held by ann@bastion pid 4711 run run-1; watching for up to 60 s/);
+        assert.match(reported.join(), /^the lock is held by ann@bastion pid 4711 run run-1; watching for up to 60 s/);
         await RunLock.acquire(options(BOB));
     });
 
@@ -31,9 +31,9 @@ describe("unlocking", () => {
     it("is refused for another run's ID, and for a live run", async () => {
         const { options, store, clock } = setUp();
         keepAlive(clock, await RunLock.acquire(options(ANN)));
-        const asked = { store, clock, isDead, report };
-        await assert.rejects(unlock({ ...asked, runId: "run-9" }), /held by ann@bastion.*not by run run-9/);
-        await assert.rejects(unlock({ ...asked, runId: "run-1" }), /has just renewed.*stop that run first/);
+        const unlockOptions = { store, clock, isDead, report };
+        await assert.rejects(unlock({ ...unlockOptions, runId: "run-9" }), /held by ann@bastion.*not by run run-9/);
+        await assert.rejects(unlock({ ...unlockOptions, runId: "run-1" }), /has just renewed.*stop that run first/);
     });
 
     it("leaves the lock with a live run, even from a machine whose clock is 100 s ahead", async () => {
@@ -47,11 +47,11 @@ describe("unlocking", () => {
     it("is not misled by a clock jump or a suspend on either machine", async () => {
         const { options, store, clock } = setUp();
         const lock = await RunLock.acquire(options(ANN));
-        let looks = 0;
+        let polls = 0;
         const asleep = async () => {
             clock.correct(3600 * SECONDS);
             await clock.pause(3600 * SECONDS);
-            if (++looks === 3) await lock.renew();
+            if (++polls === 3) await lock.renew();
         };
         const waiting = unlock({ store, clock: { ...clock, pause: asleep }, runId: "run-1", isDead, report });
         await assert.rejects(waiting, /has just renewed/);

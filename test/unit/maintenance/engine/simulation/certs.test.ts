@@ -5,20 +5,20 @@ import { gatherDisruptionFacts } from "../../../../../maintenance/facts/disrupti
 import { plannedHosts, type RunPlan } from "../../../../../maintenance/engine/plan";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
 import { inventoryWithPound, sampleInventory } from "../../../../fakes/sampleCluster";
-import { driveToTheEnd, eachSeed, repairHosts } from "./drive";
+import { runToCompletion, eachSeed, repairHosts } from "./drive";
 import { assertNothingBroken, assertNothingLeft } from "./invariants";
-import { anHourLater, electLeader } from "./meanwhile";
+import { anHourLater, electLeader } from "./clusterEvents";
 import { random, type Random } from "./random";
 import { simPorts } from "./simPorts";
 import { Killed, openSession, RUN_ID } from "./simSession";
-import { quietWorld, randomWorld, type World } from "./world";
+import { idleWorld, randomWorld, type World } from "./world";
 import { certifiedHosts } from "../../../../../maintenance/facts/topology";
 
 /** The number of random clusters. `QUORATE_SIMULATIONS=10000` runs the full simulation. */
 const RUNS = Number(process.env.QUORATE_SIMULATIONS ?? 300);
 
-async function planAll(world: World, dice: Random): Promise<RunPlan> {
-    const ports = simPorts(world, dice, () => undefined);
+async function planAll(world: World, rng: Random): Promise<RunPlan> {
+    const ports = simPorts(world, rng, () => undefined);
     const facts = await gatherDisruptionFacts(world.inventory, ports, { drained: [], sentinelOf: [], underWay: [] });
     const certificates = Object.fromEntries(
         await Promise.all(
@@ -43,27 +43,27 @@ function assertAllRenewed(world: World, plan: RunPlan): void {
 
 describe("a simulated renewal of certificates @simulation", () => {
     eachSeed("renews every host and breaks nothing, however often it is killed", RUNS, async (seed) => {
-        const dice = random(seed);
-        const world = randomWorld(dice);
-        const plan = await planAll(world, dice);
-        world.apiErrors = dice.chance(0.3) ? 0.001 : 0;
-        const onEntry = () => void (dice.chance(0.02) && electLeader(world, dice));
-        const fates = () =>
-            dice.chance(0.5)
-                ? { killedAt: { entry: dice.between(0, 40), written: dice.chance(0.5) }, onEntry }
+        const rng = random(seed);
+        const world = randomWorld(rng);
+        const plan = await planAll(world, rng);
+        world.apiErrors = rng.chance(0.3) ? 0.001 : 0;
+        const onEntry = () => void (rng.chance(0.02) && electLeader(world, rng));
+        const faultPlans = () =>
+            rng.chance(0.5)
+                ? { killedAt: { entry: rng.between(0, 40), written: rng.chance(0.5) }, onEntry }
                 : { onEntry };
-        const meanwhile = () => void (dice.chance(0.2) && anHourLater(world, dice));
-        await driveToTheEnd(world, dice, { plan, fates, meanwhile, action: CERTS });
+        const betweenAttempts = () => void (rng.chance(0.2) && anHourLater(world, rng));
+        await runToCompletion(world, rng, { plan, faultPlans, betweenAttempts, action: CERTS });
         assertNothingBroken(world);
         assertNothingLeft(world);
         assertAllRenewed(world, plan);
     });
 
-    const alone = () => quietWorld(sampleInventory({ isAlone: true }));
+    const alone = () => idleWorld(sampleInventory({ isAlone: true }));
     for (const [action, makeWorld, where] of [
         [CERTS, randomWorld, ""],
         [CERTS_IN_PLACE, alone, ", on the only control plane, too"],
-        [CERTS, () => quietWorld(inventoryWithPound()), ", also where load balancers have some"],
+        [CERTS, () => idleWorld(inventoryWithPound()), ", also where load balancers have some"],
     ] as const)
         it(`is resumed or rolled back after a kill at every entry of its journal${where}`, async function () {
             this.timeout(0);
@@ -74,19 +74,19 @@ describe("a simulated renewal of certificates @simulation", () => {
                 [true, false],
             ] as const) {
                 for (let entry = 0, reached = true; reached; entry++) {
-                    const dice = random(7);
-                    const world = makeWorld(dice);
-                    const plan = await planAll(world, dice);
+                    const rng = random(7);
+                    const world = makeWorld(rng);
+                    const plan = await planAll(world, rng);
                     const entries: JournalEntry[] = [];
-                    const fate = { killedAt: { entry, written } };
-                    const killed = await openSession(world, dice, entries, { pid: 100, fate, action });
+                    const faultPlan = { killedAt: { entry, written } };
+                    const killed = await openSession(world, rng, entries, { pid: 100, faultPlan, action });
                     reached = await killed.run(plan).then(
                         () => false,
                         (error: unknown) => error instanceof Killed,
                     );
                     repairHosts(world);
-                    if (takenBack) await (await openSession(world, dice, entries, { pid: 101, action })).abort(plan);
-                    else await driveToTheEnd(world, dice, { plan, entries, fates: () => ({}), action });
+                    if (takenBack) await (await openSession(world, rng, entries, { pid: 101, action })).abort(plan);
+                    else await runToCompletion(world, rng, { plan, entries, faultPlans: () => ({}), action });
                     assertNothingBroken(world);
                     assertNothingLeft(world);
                     if (!takenBack) assertAllRenewed(world, plan);

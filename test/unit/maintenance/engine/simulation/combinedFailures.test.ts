@@ -3,7 +3,7 @@ import { Operator } from "../../preflight/operator";
 import { isApiDown } from "./apiOutage";
 import { eachSeed, repairHosts } from "./drive";
 import { assertNothingLeft } from "./invariants";
-import { takeDown } from "./meanwhile";
+import { takeDown } from "./clusterEvents";
 import { random } from "./random";
 import { settle } from "./simRollouts";
 import { healthyPods, isReady, isUp } from "./worldRules";
@@ -206,14 +206,14 @@ describe("a second failure during a reboot @simulation", function () {
     const line = "reboot --host cp1,cp2,w1,lb1";
     let moments;
     eachSeed("of all hosts, which boot in any order with one missing, reboots no other host", 30, async (seed) => {
-        const dice = random(seed);
+        const rng = random(seed);
         moments ??= await momentsOf(STACKED, line, () => undefined);
         await withIncident(STACKED, async (incident) => {
             const names = [...incident.world.hosts.keys()];
-            const missing = dice.pick(names);
-            incident.at(dice.pick(moments), () => {
+            const missing = rng.pick(names);
+            incident.at(rng.pick(moments), () => {
                 for (const name of names) incident.powerOff(name);
-                for (const name of names) if (name !== missing) incident.powerOn(name, dice.between(30, 400) * 1000);
+                for (const name of names) if (name !== missing) incident.powerOn(name, rng.between(30, 400) * 1000);
                 incident.world.leader = missing === "cp3" ? "cp2" : "cp3";
                 incident.world.addressOwner = missing === "lb2" ? "lb1" : "lb2";
             });

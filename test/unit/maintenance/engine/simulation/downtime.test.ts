@@ -7,7 +7,7 @@ import { assertAllBooted, assertNothingBroken, assertNothingLeft } from "./invar
 import { random } from "./random";
 import { shapedWorld } from "./shapedWorld";
 import { stage } from "./simReleases";
-import { type Fate, openSession, planAll, SETTINGS } from "./simSession";
+import { type FaultPlan, openSession, planAll, SETTINGS } from "./simSession";
 import { assertConsistent, hostsWith, upgradeOf } from "./simUpgrade";
 import type { World } from "./world";
 
@@ -19,17 +19,17 @@ function killEverywhere(title: string, shape: string, prepare, check?: (world: W
     it(`${title} on ${shape}`, async function () {
         this.timeout(0);
         let killsInOutage = 0;
-        const fates = [(entry) => ({ killedAt: { entry, written: true } }), (at) => ({ killedAfterChange: at })];
-        for (const fate of fates) {
+        const faultPlans = [(entry) => ({ killedAt: { entry, written: true } }), (at) => ({ killedAfterChange: at })];
+        for (const faultPlan of faultPlans) {
             for (let at = 0, isKilled = true; isKilled; at++) {
                 for (const verb of ["run", "abort"] as const) {
                     const world = shapedWorld(shape);
                     const drive = { settings: SETTINGS, entries: [], ...(await prepare(world)) };
                     const settings = { ...drive.settings, acceptDowntime: true };
-                    const open = (pid: number, fate: Fate = {}) =>
-                        openSession(world, random(1), drive.entries, { ...drive, settings, pid, fate });
+                    const open = (pid: number, faultPlan: FaultPlan = {}) =>
+                        openSession(world, random(1), drive.entries, { ...drive, settings, pid, faultPlan });
                     assert.ok(at < 1000, "the run fails without a kill");
-                    isKilled = await (await open(1, fate(at))).run(drive.plan).then(
+                    isKilled = await (await open(1, faultPlan(at))).run(drive.plan).then(
                         () => false,
                         () => true,
                     );

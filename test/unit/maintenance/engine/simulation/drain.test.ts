@@ -16,11 +16,11 @@ describe("a drain that is killed @simulation", () => {
     });
 
     eachSeed("is aborted with its host either in service, or drained and recorded", RUNS, async (seed) => {
-        const { world, dice, name, plan } = randomRepair(seed);
+        const { world, rng, name, plan } = randomRepair(seed);
         const entries = [];
-        const first = await openSession(world, dice, entries, { pid: 1, action, fate: kills(dice)(0) });
+        const first = await openSession(world, rng, entries, { pid: 1, action, faultPlan: kills(rng)(0) });
         await first.run(plan).catch(() => undefined);
-        await (await openSession(world, dice, entries, { pid: 2, action })).abort(plan);
+        await (await openSession(world, rng, entries, { pid: 2, action })).abort(plan);
         if (world.drains?.[name] === undefined) assertNothingLeft(world);
         else {
             world.now += DAY;

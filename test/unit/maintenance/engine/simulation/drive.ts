@@ -5,7 +5,7 @@ import type { RunPlan } from "../../../../../maintenance/engine/plan";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
 import type { DisruptionSettings } from "../../../../../maintenance/phases/hostScope";
 import type { Random } from "./random";
-import { Killed, openSession, type Fate } from "./simSession";
+import { Killed, openSession, type FaultPlan } from "./simSession";
 import type { World } from "./world";
 
 /** Repeats a test with the seeds 1, 2, 3 ..., and names the one that fails. */
@@ -25,27 +25,27 @@ export function eachSeed(title: string, runs: number, test: (seed: number) => Pr
 interface Drive {
     readonly plan: RunPlan;
     readonly entries?: JournalEntry[];
-    readonly fates: (attempt: number) => Fate;
+    readonly faultPlans: (attempt: number) => FaultPlan;
     /** Default: a reboot. */
     readonly action?: Action;
     readonly settings?: DisruptionSettings;
     /** Whether an operator fixes stuck hosts between two quorate processes. Default: true. */
     readonly repairs?: boolean;
     /** Called between two quorate processes. */
-    readonly meanwhile?: () => void;
+    readonly betweenAttempts?: () => void;
 }
 
-/** Starts quorate processes one at a time, each killed as `fates` specifies, until the run has finished. */
-export async function driveToTheEnd(
+/** Starts quorate processes one at a time, each killed as `faultPlans` specifies, until the run has finished. */
+export async function runToCompletion(
     world: World,
-    dice: Random,
-    { plan, entries = [], fates, meanwhile, action = REBOOT, settings, repairs = true }: Drive,
+    rng: Random,
+    { plan, entries = [], faultPlans, betweenAttempts, action = REBOOT, settings, repairs = true }: Drive,
 ): Promise<void> {
     for (let attempt = 0; ; attempt++) {
         try {
-            const session = await openSession(world, dice, entries, {
+            const session = await openSession(world, rng, entries, {
                 pid: 100 + attempt,
-                fate: fates(attempt),
+                faultPlan: faultPlans(attempt),
                 action,
                 settings,
             });
@@ -56,7 +56,7 @@ export async function driveToTheEnd(
             if (!isExpected) throw error;
         }
         if (repairs) repairHosts(world);
-        meanwhile?.();
+        betweenAttempts?.();
     }
 }
 

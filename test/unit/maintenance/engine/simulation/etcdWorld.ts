@@ -71,7 +71,7 @@ const dataset = (name: string, hosts: readonly string[]): Dataset => ({
 export const SNAPSHOT = "sample-0f1e2d3c-20261128T090000Z-cp1";
 
 /** The faults to inject into one quorate process. Changes are counted from 0. */
-export interface EtcdFate {
+export interface EtcdFaultPlan {
     readonly killedAt?: { readonly change: number; readonly isMade: boolean };
     /** Called before each change; may throw to fail it. */
     readonly before?: (change: string, signal: () => void) => void;
@@ -161,31 +161,31 @@ export class EtcdWorld {
     }
 
     /** Runs a job in a new simulated quorate process. */
-    run(job: (cluster: SshCluster) => Job<Context>, fate: EtcdFate = {}) {
-        return this.process(fate, (cluster, options, io) => run(job(cluster), sessionOf(options, io)));
+    run(job: (cluster: SshCluster) => Job<Context>, faultPlan: EtcdFaultPlan = {}) {
+        return this.process(faultPlan, (cluster, options, io) => run(job(cluster), sessionOf(options, io)));
     }
 
     /** Runs `quorate resume` or `quorate abort` from a machine without local state. */
-    continue(verb: "resume" | "abort", fate: EtcdFate = {}) {
-        return this.process(fate, (cluster, options, io) => continueRun(cluster, verb, options, io));
+    continue(verb: "resume" | "abort", faultPlan: EtcdFaultPlan = {}) {
+        return this.process(faultPlan, (cluster, options, io) => continueRun(cluster, verb, options, io));
     }
 
     /** Runs one simulated quorate process, and returns its exit status and output. */
-    async process(fate: EtcdFate, work: (cluster: MaintenanceCluster, options, io: Io) => Promise<number>) {
+    async process(faultPlan: EtcdFaultPlan, work: (cluster: MaintenanceCluster, options, io: Io) => Promise<number>) {
         let signal = (): void => assert.fail("a signal would end the process");
         const environment = { XDG_STATE_HOME: "/dev/null" };
-        const { io, printed } = fakeIo({ environment, onInterrupt: (stop) => (signal = stop), ...fate.io });
-        const life = { changes: 0, isDead: false };
-        const recovery = this.ports(life, fate, () => signal());
+        const { io, printed } = fakeIo({ environment, onInterrupt: (stop) => (signal = stop), ...faultPlan.io });
+        const processState = { changes: 0, isDead: false };
+        const recovery = this.ports(processState, faultPlan, () => signal());
         const cluster = { inventory: this.inventory, recovery } as MaintenanceCluster;
-        const options = { cwd: "/", json: false, timeout: Duration.seconds(1), probe: false, ...fate.options };
+        const options = { cwd: "/", json: false, timeout: Duration.seconds(1), probe: false, ...faultPlan.options };
         let error = "";
         const code = await (async () => work(cluster, options, io))().catch((thrown: unknown) => {
             if (thrown instanceof TypeError || thrown instanceof assert.AssertionError) throw thrown;
             error = (thrown as Error).message;
             return exitCodeOf(thrown);
         });
-        return { code, error, wasKilled: life.isDead, ...printed() };
+        return { code, error, wasKilled: processState.isDead, ...printed() };
     }
 
     private runs(name: string, data: Dataset | undefined): boolean {
@@ -217,16 +217,16 @@ export class EtcdWorld {
     }
 
     private ports(
-        life: { changes: number; isDead: boolean },
-        { killedAt, before }: EtcdFate,
+        processState: { changes: number; isDead: boolean },
+        { killedAt, before }: EtcdFaultPlan,
         signal: () => void,
     ): RecoveryPorts {
         const reach = async (name: unknown) => {
-            if (life.isDead) throw new Killed("killed");
+            if (processState.isDead) throw new Killed("killed");
             if (this.hosts.get(name as string)?.isReachable === false)
                 throw new UnreachableError(name as string, "no SSH");
             await verifyLock();
-            if (life.isDead) throw new Killed("killed");
+            if (processState.isDead) throw new Killed("killed");
             await this.clock.pause(700);
         };
         const read =
@@ -241,12 +241,13 @@ export class EtcdWorld {
                 await reach(needsHost && name);
                 const title = `${what} ${typeof name === "string" ? name : ""}`.trim();
                 before?.(title, signal);
-                const isLast = killedAt?.change === life.changes++;
-                if (life.isDead || (isLast && !killedAt.isMade)) throw ((life.isDead = true), new Killed("killed"));
+                const isLast = killedAt?.change === processState.changes++;
+                if (processState.isDead || (isLast && !killedAt.isMade))
+                    throw ((processState.isDead = true), new Killed("killed"));
                 if (!/^(claim|release)/.test(what)) this.changes.push(title);
-                life.isDead ||= isLast;
+                processState.isDead ||= isLast;
                 const result = await work(this.hosts.get(name!) ?? name!, ...args);
-                if (life.isDead) throw new Killed("killed");
+                if (processState.isDead) throw new Killed("killed");
                 return result;
             };
         const storedState = ({ lock: claim, made, kept, adopting, isMarkedDrained }: EtcdHost) => ({
@@ -539,7 +540,7 @@ export async function killAt(world: EtcdWorld, job: Parameters<EtcdWorld["run"]>
 }
 
 /** A fault that fails every change whose name matches. */
-export function failing(change: RegExp, error: Error = new Error("it failed")): EtcdFate {
+export function failing(change: RegExp, error: Error = new Error("it failed")): EtcdFaultPlan {
     return {
         before(title) {
             if (change.test(title)) throw error;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { VERIFY_POWER } from "../../../../../maintenance/actions/reboot/verifyPower";
 import { UNDRAIN_HOST } from "../../../../../maintenance/actions/drain/undrain";
 import { Operator } from "../../preflight/operator";
-import { driveToTheEnd, eachSeed } from "./drive";
+import { runToCompletion, eachSeed } from "./drive";
 import { assertNothingBroken, assertNothingLeft } from "./invariants";
 import { DAY, kills, randomRepair, RUNS } from "./repair";
 import { boot, hang, turnOff, withPower } from "./simPower";
@@ -11,7 +11,7 @@ import { openSession } from "./simSession";
 const SHAPE = "lb1 lb2 e1* e2* e3* cp1 cp2 w1+ w2+";
 
 /** What may happen between the kill and the next command. */
-const MEANWHILE = {
+const EVENTS_AFTER_KILL = {
     nothing: () => undefined,
     "it is turned on and hangs again"(world, host) {
         if (host.taintedAt !== undefined || !host.isOff) return;
@@ -73,7 +73,7 @@ describe("a fence or repair that is killed @simulation", function () {
         });
     }
 
-    for (const [what, happen] of Object.entries(MEANWHILE))
+    for (const [what, happen] of Object.entries(EVENTS_AFTER_KILL))
         it(`never taints a host that has power, if after the kill ${what}`, () =>
             killAtEachChange("w1", "repair w1 --yes", async (operator, host) => {
                 happen(operator.world, host);
@@ -89,13 +89,13 @@ describe("a fence or repair that is killed @simulation", function () {
         }));
 
     eachSeed("leaves a host that an undrain returns, even if that is killed too", RUNS / 2, async (seed) => {
-        const { world, dice, name, plan } = randomRepair(seed);
+        const { world, rng, name, plan } = randomRepair(seed);
         const host = withPower(world).hosts.get(name)!;
         turnOff(world, host);
         const entry = { by: "ann", reason: "", since: "", runId: "", bootId: "", unready: [], downIn: [], notes: {} };
         world.drains = { [name]: { ...entry, fence: { stage: "off", method: "agent" } } };
         if (host.hasNode) Object.assign(host, { taintedAt: world.now, cordonedBy: "fence" });
-        await driveToTheEnd(world, dice, { plan, action: UNDRAIN_HOST, fates: kills(dice), repairs: false });
+        await runToCompletion(world, rng, { plan, action: UNDRAIN_HOST, faultPlans: kills(rng), repairs: false });
         assertInService({ world }, host);
         assertNothingBroken(world);
     });
@@ -103,14 +103,14 @@ describe("a fence or repair that is killed @simulation", function () {
 
 describe("a verification of power settings that is killed @simulation", () => {
     eachSeed("cuts no power, returns its host, and never verifies wrong settings", RUNS / 2, async (seed) => {
-        const { world, dice, name, plan } = randomRepair(seed);
+        const { world, rng, name, plan } = randomRepair(seed);
         const host = withPower(world, false).hosts.get(name)!;
         const other = [...world.hosts.values()].find((each) => each !== host)!.host;
-        const isSwapped = dice.chance(0.5);
+        const isSwapped = rng.chance(0.5);
         if (isSwapped) [host.host.power, other.power] = [other.power, host.host.power];
-        const isKilled = dice.chance(0.8);
-        if (!isKilled) await (await openSession(world, dice, [], { pid: 1, action: VERIFY_POWER })).run(plan);
-        else await driveToTheEnd(world, dice, { plan, action: VERIFY_POWER, fates: kills(dice), repairs: false });
+        const isKilled = rng.chance(0.8);
+        if (!isKilled) await (await openSession(world, rng, [], { pid: 1, action: VERIFY_POWER })).run(plan);
+        else await runToCompletion(world, rng, { plan, action: VERIFY_POWER, faultPlans: kills(rng), repairs: false });
         const isVerified = world.power![name]!.verified !== undefined;
         if (isSwapped || !isKilled) assert.equal(isVerified, !isSwapped);
         assert.deepEqual([host.isOff, host.boots], [false, 1]);

@@ -9,7 +9,7 @@ import { REBOOT_W1 } from "../../actions/reboot/sampleRebootOptions";
 import { simCluster } from "../../cli/simExecution";
 import { random } from "./random";
 import { simPorts } from "./simPorts";
-import { quietWorld, type World } from "./world";
+import { idleWorld, type World } from "./world";
 
 /** The hosts that have rebooted. */
 export function rebooted(world: World): string[] {
@@ -25,7 +25,7 @@ export async function runGated(
     prepare = (_world: World): void => undefined,
 ) {
     const healthChecks = [{ name: "own", timeout: "1m", ...gate }];
-    const world = Object.assign(quietWorld({ ...sampleInventory(), healthChecks }), { blockers });
+    const world = Object.assign(idleWorld({ ...sampleInventory(), healthChecks }), { blockers });
     prepare(world);
     const directory = mkdtempSync(join(tmpdir(), "quorate-gates-"));
     const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: directory } });

@@ -8,12 +8,12 @@ import { run } from "../../../../../maintenance/engine/run";
 import { readSettings, writeSettings } from "../../../../../maintenance/phases/runSettings";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { OLD_RELEASE } from "../../../../fakes/sampleReleases";
-import { driveToTheEnd, eachSeed } from "./drive";
+import { runToCompletion, eachSeed } from "./drive";
 import { rebooted, runGated } from "./gatedCluster";
 import { assertAllBooted, assertNothingBroken, assertNothingLeft } from "./invariants";
 import { random } from "./random";
 import { Killed, openSession, planAll, SETTINGS } from "./simSession";
-import { quietWorld, randomWorld } from "./world";
+import { idleWorld, randomWorld } from "./world";
 
 const RUNS = Math.ceil(Number(process.env.QUORATE_SIMULATIONS ?? 300) / 5);
 const PODS = { name: "own", pods: { namespace: "batch" }, timeout: "1m" };
@@ -21,7 +21,7 @@ const ALERTS = { name: "alerts", alertmanager: { service: "monitoring/alertmanag
 const TWO = { host: ["w1", "w2"] };
 const job = (node) => [{ name: "pod batch/report", node }];
 const alert = (alertname = "DiskFull") => [{ name: `alert ${alertname}`, labels: { alertname } }];
-const gatedWorld = () => quietWorld({ ...sampleInventory(), healthChecks: [PODS] });
+const gatedWorld = () => idleWorld({ ...sampleInventory(), healthChecks: [PODS] });
 const planOf = (...hosts) => ({
     steps: hosts.map((host) => ({ role: host.startsWith("w") ? "worker" : "control-plane", hosts: [host] })),
     skipped: [],
@@ -67,8 +67,8 @@ describe("a pod gate", () => {
 
     it("sees a Job that starts between a kill and the resume", async () => {
         const [world, entries, plan] = [gatedWorld(), [], planOf("w1", "w2")];
-        const fate = { killedAfter: ({ phase }) => phase === "gate" };
-        await assert.rejects((await openSession(world, random(1), entries, { pid: 1, fate })).run(plan), Killed);
+        const faultPlan = { killedAfter: ({ phase }) => phase === "gate" };
+        await assert.rejects((await openSession(world, random(1), entries, { pid: 1, faultPlan })).run(plan), Killed);
         world.blockers = () => job("w1");
         assert.deepEqual((await (await openSession(world, random(1), entries, { pid: 2 })).run(plan)).left, ["w1"]);
         assertNothingLeft(world);
@@ -77,8 +77,8 @@ describe("a pod gate", () => {
     it("finishes the host in progress before a deferred one after a kill", async () => {
         const [world, entries, plan] = [gatedWorld(), [], planOf("w1", "w2")];
         world.blockers = () => job("w1");
-        const fate = { killedAfter: ({ phase }) => phase === "gate-again" };
-        await assert.rejects((await openSession(world, random(1), entries, { pid: 1, fate })).run(plan), Killed);
+        const faultPlan = { killedAfter: ({ phase }) => phase === "gate-again" };
+        await assert.rejects((await openSession(world, random(1), entries, { pid: 1, faultPlan })).run(plan), Killed);
         world.blockers = () => [];
         await (await openSession(world, random(1), entries, { pid: 2 })).run(plan);
         const done = entries.filter(({ kind, state }) => kind === "host" && state === "done");
@@ -148,18 +148,18 @@ describe("an alert gate", () => {
 
 describe("a simulated reboot with Jobs and alerts @simulation", () => {
     eachSeed("reboots each host once, and evaluates alerts only between hosts", RUNS, async (seed) => {
-        const [dice, entries, inProgress] = [random(seed), [], []];
-        const world = randomWorld(dice);
+        const [rng, entries, inProgress] = [random(seed), [], []];
+        const world = randomWorld(rng);
         Object.assign(world, { inventory: { ...world.inventory, healthChecks: [PODS, ALERTS] } });
-        const plan = await planAll(world, dice, 3);
-        const ends = [...world.hosts.keys()].map((node) => ({ node, at: world.now + dice.between(0, 400_000) }));
+        const plan = await planAll(world, rng, 3);
+        const jobEnds = [...world.hosts.keys()].map((node) => ({ node, at: world.now + rng.between(0, 400_000) }));
         world.blockers = ({ pods }) => {
-            if (pods) return ends.filter(({ at }) => at > world.now).flatMap(({ node }) => job(node));
+            if (pods) return jobEnds.filter(({ at }) => at > world.now).flatMap(({ node }) => job(node));
             inProgress.push(...hostsIn(entries, ["away", "back"]));
-            return dice.chance(0.3) ? alert() : [];
+            return rng.chance(0.3) ? alert() : [];
         };
-        const fates = () => ({ killedAt: { entry: dice.between(0, 120), written: dice.chance(0.5) } });
-        await driveToTheEnd(world, dice, { plan, entries, fates });
+        const faultPlans = () => ({ killedAt: { entry: rng.between(0, 120), written: rng.chance(0.5) } });
+        await runToCompletion(world, rng, { plan, entries, faultPlans });
         assert.deepEqual(inProgress, []);
         assertNothingBroken(world);
         assertNothingLeft(world);

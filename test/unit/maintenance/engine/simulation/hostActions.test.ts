@@ -26,7 +26,7 @@ import { Duration } from "../../../../../model/duration";
 import type { ClusterInventory } from "../../../../../model/inventory";
 import { kubeadmInventory } from "../../../../fakes/kubeadmCluster";
 import { inventoryWithExternalEtcd, sampleInventory } from "../../../../fakes/sampleCluster";
-import { type EtcdFate, EtcdWorld, failing, KEY_FILE, killAt, SNAPSHOT } from "./etcdWorld";
+import { type EtcdFaultPlan, EtcdWorld, failing, KEY_FILE, killAt, SNAPSHOT } from "./etcdWorld";
 import { run } from "../../../../../maintenance/engine/run";
 import { eachSeed } from "./drive";
 import { random } from "./random";
@@ -163,10 +163,10 @@ describe("every action that takes the host lock", () => {
     });
 
     for (const scenario of SCENARIOS) {
-        const start = async (fate: EtcdFate) => {
+        const start = async (faultPlan: EtcdFaultPlan) => {
             const world = new EtcdWorld();
             scenario.setUp?.(world);
-            return { world, ...(await world.run((cluster) => scenario.job(cluster, world.members), fate)) };
+            return { world, ...(await world.run((cluster) => scenario.job(cluster, world.members), faultPlan)) };
         };
 
         it(`changes nothing in a dry run or without confirmation: ${scenario.action.name}${scenario.variant ?? ""}`, async () => {
@@ -175,9 +175,9 @@ describe("every action that takes the host lock", () => {
             assert.deepEqual([dry.code, /^would/i.test(dry.out)], [0, true], dry.error);
             const data = await start({ before, options: { dryRun: true, json: true } });
             assert.equal(typeof JSON.parse(data.out), "object");
-            const asked: string[] = [];
-            const refused = await start({ before, io: { ask: async (question) => (asked.push(question), "no") } });
-            assert.deepEqual([refused.code, asked.length, asked[0]?.startsWith(dry.out)], [130, 1, true]);
+            const prompts: string[] = [];
+            const refused = await start({ before, io: { ask: async (question) => (prompts.push(question), "no") } });
+            assert.deepEqual([refused.code, prompts.length, prompts[0]?.startsWith(dry.out)], [130, 1, true]);
         });
 
         it(`changes nothing more once its lock is taken over: ${scenario.action.name}${scenario.variant ?? ""}`, async () => {
@@ -275,25 +275,25 @@ describe("an action on the hosts that is killed at each of its changes @simulati
                 }));
 
             eachSeed(`is finished however often it is killed and its commands fail: ${name}`, 30, async (seed) => {
-                const dice = random(seed);
+                const rng = random(seed);
                 const world = new EtcdWorld(inventory);
                 scenario.setUp?.(world);
                 for (let attempt = 0; world.locks.length > 0 || !scenario.isDone(world); attempt++) {
                     assert.ok(attempt < 12, `it does not finish: ${world.changes.join(", ")}`);
                     const isCalm = attempt >= 8;
-                    const fate: EtcdFate = {
+                    const faultPlan: EtcdFaultPlan = {
                         ...WITH_KEY,
-                        ...(!isCalm && { killedAt: { change: dice.between(0, 30), isMade: dice.chance(0.5) } }),
+                        ...(!isCalm && { killedAt: { change: rng.between(0, 30), isMade: rng.chance(0.5) } }),
                         before(change) {
                             // These failures are warnings or leave the rest to a rolling renewal; other tests cover them.
                             const isRenewing = world.changes.some((made) => made.startsWith("renewInPlace"));
                             const mayFail = !isRenewing && !/^(setApi|rollBackData|renewInPlace)/.test(change);
-                            if (!isCalm && mayFail && dice.chance(0.04)) throw new Error("connection reset");
+                            if (!isCalm && mayFail && rng.chance(0.04)) throw new Error("connection reset");
                         },
                     };
-                    await (world.locks.length > 0 && dice.chance(0.5)
-                        ? world.continue("resume", fate)
-                        : world.run(job(world), fate));
+                    await (world.locks.length > 0 && rng.chance(0.5)
+                        ? world.continue("resume", faultPlan)
+                        : world.run(job(world), faultPlan));
                 }
                 assertDone(world, scenario);
             });
@@ -320,8 +320,8 @@ describe("a rollback of a restore that is killed at each of its changes @simulat
             for (let change = 0, wasKilled = true; wasKilled; change++) {
                 const world = new EtcdWorld(inventory);
                 world.founding = "another";
-                const fate = { ...failing(/^writeOwnObjects/), killedAt: { change, isMade: true } };
-                ({ wasKilled } = await world.run(job, fate));
+                const faultPlan = { ...failing(/^writeOwnObjects/), killedAt: { change, isMade: true } };
+                ({ wasKilled } = await world.run(job, faultPlan));
                 assert.equal((await world.run(job)).error, "");
                 world.assertHealthy("snapshot");
             }

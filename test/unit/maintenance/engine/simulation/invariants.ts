@@ -3,7 +3,7 @@ import type { RunPlan } from "../../../../../maintenance/engine/plan";
 import { plannedHosts } from "../../../../../maintenance/engine/plan";
 import { RUN_ID } from "./simSession";
 import type { World } from "./world";
-import { isApiStopped, isKeepalivedStopped, isKubeletSilent } from "./worldRules";
+import { isApiStopped, isKeepalivedStopped, isKubeletOffline } from "./worldRules";
 
 /** Asserts that the run broke nothing at any time. */
 export function assertNothingBroken(world: World): void {
@@ -18,7 +18,7 @@ export function assertNothingLeft(world: World): void {
     assert.deepEqual(names(hosts.filter(({ avoided }) => avoided)), [], "tainted");
     assert.deepEqual(names(hosts.filter((host) => isApiStopped(world, host))), [], "API server stopped");
     assert.deepEqual(
-        names(hosts.filter((host) => host.isInstalled && isKubeletSilent(world, host))),
+        names(hosts.filter((host) => host.isInstalled && isKubeletOffline(world, host))),
         [],
         "kubelet disconnected, pods unready",
     );

@@ -4,19 +4,19 @@ import { DRAIN_HOST } from "../../../../../maintenance/actions/drain/drain";
 import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
 import { keepalivedInventory } from "../../../../fakes/endpoint";
-import { driveToTheEnd, eachSeed } from "./drive";
+import { runToCompletion, eachSeed } from "./drive";
 import { assertNothingBroken, assertNothingLeft } from "./invariants";
 import { random } from "./random";
 import { stage } from "./simReleases";
 import { openSession, planAll } from "./simSession";
 import { upgradeOf } from "./simUpgrade";
-import { quietWorld, type World } from "./world";
+import { idleWorld, type World } from "./world";
 import { OLD_RELEASE } from "../../../../fakes/sampleReleases";
 
 const RUNS = Math.ceil(Number(process.env.QUORATE_SIMULATIONS ?? 300) / 5);
 
 function keepalivedWorld(): World {
-    return { ...quietWorld(keepalivedInventory()), handWritten: { hasSocket: false, stoppedAt: new Map() } };
+    return { ...idleWorld(keepalivedInventory()), handWritten: { hasSocket: false, stoppedAt: new Map() } };
 }
 
 describe("keepalived alone on the control planes @simulation", () => {
@@ -25,8 +25,8 @@ describe("keepalived alone on the control planes @simulation", () => {
             `no API server stops under the VIP in a ${action.noun}, however often it is killed`,
             RUNS,
             async (seed) => {
-                const [dice, world] = [random(seed), keepalivedWorld()];
-                const plan = await planAll(world, dice, 1);
+                const [rng, world] = [random(seed), keepalivedWorld()];
+                const plan = await planAll(world, rng, 1);
                 const onEntry = (entry: JournalEntry): void => {
                     if (
                         entry.kind === "phase" &&
@@ -35,11 +35,11 @@ describe("keepalived alone on the control planes @simulation", () => {
                     )
                         world.violations.push(`${entry.host} holds the VIP`);
                 };
-                const fates = () => ({
+                const faultPlans = () => ({
                     onEntry,
-                    ...(dice.chance(0.9) && { killedAt: { entry: dice.between(0, 60), written: dice.chance(0.5) } }),
+                    ...(rng.chance(0.9) && { killedAt: { entry: rng.between(0, 60), written: rng.chance(0.5) } }),
                 });
-                await driveToTheEnd(world, dice, { plan, fates, action });
+                await runToCompletion(world, rng, { plan, faultPlans, action });
                 assertNothingBroken(world);
                 assertNothingLeft(world);
                 assert.equal(world.handWritten!.stoppedAt.size, 0);
@@ -51,12 +51,13 @@ describe("keepalived alone on the control planes @simulation", () => {
             const plan = { steps: [{ role: "control-plane", hosts: ["cp1"] }], skipped: [] };
             let interruptedMoves = 0;
             for (let killedAfterChange = 0; killedAfterChange < 40; killedAfterChange++) {
-                const [dice, world, entries] = [random(1), keepalivedWorld(), []];
+                const [rng, world, entries] = [random(1), keepalivedWorld(), []];
                 // The VIP returns during the drain, and is moved a second time.
                 const onEntry = (entry: JournalEntry): void => {
                     if (entry.kind === "phase" && entry.phase === "hold" && !world.drains) world.addressOwner = "cp1";
                 };
-                const open = (pid, fate?) => openSession(world, dice, entries, { pid, action: DRAIN_HOST, fate });
+                const open = (pid, faultPlan?) =>
+                    openSession(world, rng, entries, { pid, action: DRAIN_HOST, faultPlan });
                 const first = await open(1, { killedAfterChange, onEntry });
                 await first.run(plan).catch(() => undefined);
                 if (!world.isForwarding) continue;

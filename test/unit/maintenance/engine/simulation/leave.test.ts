@@ -5,10 +5,10 @@ import type { Action } from "../../../../../maintenance/engine/action";
 import { HostRunFailed } from "../../../../../maintenance/engine/hostRun";
 import { eachSeed, repairHosts } from "./drive";
 import { assertNothingBroken, assertNothingLeft } from "./invariants";
-import { electLeader } from "./meanwhile";
+import { electLeader } from "./clusterEvents";
 import { random, type Random } from "./random";
 import { simPorts } from "./simPorts";
-import { Killed, openSession, type Fate } from "./simSession";
+import { Killed, openSession, type FaultPlan } from "./simSession";
 import { randomWorld, type World } from "./world";
 import { isBalancer } from "./worldRules";
 
@@ -16,7 +16,11 @@ import { isBalancer } from "./worldRules";
 const RUNS = Number(process.env.QUORATE_SIMULATIONS ?? 300);
 
 /** The remaining work of the removal, as `pulumi up` determines it on each attempt. */
-async function departure(world: World, name: string, { nodes, etcd }: ClusterPorts): Promise<Action | undefined> {
+async function remainingRemoval(
+    world: World,
+    name: string,
+    { nodes, etcd }: ClusterPorts,
+): Promise<Action | undefined> {
     const { host, isInstalled: onHost } = world.hosts.get(name)!;
     const node = host.role === "load-balancer" ? undefined : await nodes.node(name);
     const member = (await etcd.view()).members.some((one) => one.host === name);
@@ -26,17 +30,26 @@ async function departure(world: World, name: string, { nodes, etcd }: ClusterPor
 }
 
 /** Restarts the removal until nothing is left to remove. */
-async function leave(world: World, dice: Random, name: string, fates: (attempt: number) => Fate): Promise<number> {
+async function leave(
+    world: World,
+    rng: Random,
+    name: string,
+    faultPlans: (attempt: number) => FaultPlan,
+): Promise<number> {
     const { role } = world.hosts.get(name)!.host;
     for (let attempt = 0; ; attempt++) {
         try {
-            const action = await departure(
+            const action = await remainingRemoval(
                 world,
                 name,
-                simPorts(world, dice, () => undefined),
+                simPorts(world, rng, () => undefined),
             );
             if (action === undefined) return attempt;
-            const session = await openSession(world, dice, [], { pid: 100 + attempt, fate: fates(attempt), action });
+            const session = await openSession(world, rng, [], {
+                pid: 100 + attempt,
+                faultPlan: faultPlans(attempt),
+                action,
+            });
             await session.run({ steps: [{ role, hosts: [name] }], skipped: [] });
         } catch (error) {
             const isExpected =
@@ -60,14 +73,14 @@ function assertGone(world: World, name: string): void {
 
 describe("a simulated host removal @simulation", () => {
     eachSeed("takes a host out whole and breaks nothing, however often it is killed", RUNS, async (seed) => {
-        const dice = random(seed);
-        const world = randomWorld(dice);
-        const { name } = dice.pick(world.inventory.hosts);
-        world.apiErrors = dice.chance(0.3) ? 0.001 : 0;
-        const onEntry = () => void (dice.chance(0.02) && electLeader(world, dice));
-        await leave(world, dice, name, () =>
-            dice.chance(0.5)
-                ? { killedAt: { entry: dice.between(0, 30), written: dice.chance(0.5) }, onEntry }
+        const rng = random(seed);
+        const world = randomWorld(rng);
+        const { name } = rng.pick(world.inventory.hosts);
+        world.apiErrors = rng.chance(0.3) ? 0.001 : 0;
+        const onEntry = () => void (rng.chance(0.02) && electLeader(world, rng));
+        await leave(world, rng, name, () =>
+            rng.chance(0.5)
+                ? { killedAt: { entry: rng.between(0, 30), written: rng.chance(0.5) }, onEntry }
                 : { onEntry },
         );
         assertGone(world, name);
@@ -83,9 +96,9 @@ describe("a simulated host removal @simulation", () => {
         ] as const) {
             for (const written of [true, false])
                 for (let entry = 0, attempts = 2; attempts > 1; entry++) {
-                    const dice = random(seed);
-                    const world = randomWorld(dice);
-                    attempts = await leave(world, dice, name, (attempt) =>
+                    const rng = random(seed);
+                    const world = randomWorld(rng);
+                    attempts = await leave(world, rng, name, (attempt) =>
                         attempt === 0 ? { killedAt: { entry, written } } : {},
                     );
                     assertGone(world, name);

@@ -4,9 +4,9 @@ import { distributionOf } from "../../../../../maintenance/distributions/distrib
 import { downWorkers, withoutDeclared } from "../../../../../maintenance/rolling/outOfService";
 import { OLD_RELEASE } from "../../../../fakes/sampleReleases";
 import { simCluster } from "../../cli/simExecution";
-import { driveToTheEnd, eachSeed } from "./drive";
+import { runToCompletion, eachSeed } from "./drive";
 import { assertAllBooted, assertNothingBroken, assertNothingLeft } from "./invariants";
-import { electLeader } from "./meanwhile";
+import { electLeader } from "./clusterEvents";
 import { random } from "./random";
 import { shapedWorld } from "./shapedWorld";
 import { simPorts } from "./simPorts";
@@ -32,7 +32,7 @@ describe("etcd members on workers", () => {
         const leaders: string[] = [];
         const onEntry = (entry) => entry.phase === "gate-again" && leaders.push(world.leader);
         const plan = { steps: [{ role: "worker", hosts: ["w1"] }], skipped: [] };
-        await driveToTheEnd(world, random(1), { plan, fates: () => ({ onEntry }) });
+        await runToCompletion(world, random(1), { plan, faultPlans: () => ({ onEntry }) });
         assert.deepEqual(leaders, ["cp1", "cp1"]);
     });
 
@@ -70,12 +70,12 @@ describe("etcd members on workers", () => {
     });
 
     eachSeed("keep quorum through a reboot in batches, however often it is killed @simulation", RUNS, async (seed) => {
-        const dice = random(seed);
+        const rng = random(seed);
         const world = shapedWorld([KUBESPRAY, ON_WORKERS, "cp1* cp2 cp3* e1* w1* w2 w3* w4"][seed % 3]!);
-        const plan = await planAll(world, dice, dice.between(1, 4));
-        const onEntry = () => void (dice.chance(0.02) && electLeader(world, dice));
-        const fates = () => ({ killedAt: { entry: dice.between(0, 150), written: dice.chance(0.5) }, onEntry });
-        await driveToTheEnd(world, dice, { plan, fates });
+        const plan = await planAll(world, rng, rng.between(1, 4));
+        const onEntry = () => void (rng.chance(0.02) && electLeader(world, rng));
+        const faultPlans = () => ({ killedAt: { entry: rng.between(0, 150), written: rng.chance(0.5) }, onEntry });
+        await runToCompletion(world, rng, { plan, faultPlans });
         assertNothingBroken(world);
         assertNothingLeft(world);
         assertAllBooted(world, plan);

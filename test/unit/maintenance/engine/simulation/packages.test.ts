@@ -4,9 +4,9 @@ import { OLD_RELEASE } from "../../../../fakes/sampleReleases";
 import { shapedWorld } from "./shapedWorld";
 import { stage } from "./simReleases";
 import { assertConsistent, upgradeOf } from "./simUpgrade";
-import { quietWorld } from "./world";
+import { idleWorld } from "./world";
 
-const kubeVipWorld = () => ({ ...quietWorld(kubeVipInventory()), addressOwner: "cp1" });
+const kubeVipWorld = () => ({ ...idleWorld(kubeVipInventory()), addressOwner: "cp1" });
 
 function withUpdatesOn(world, name: string) {
     stage(world, OLD_RELEASE, OLD_RELEASE).hosts[name]!.updates = ["systemd"];

@@ -7,13 +7,13 @@ import { LockLostError } from "../../../../../maintenance/base/lockErrors";
 import { hostsIn } from "../../../../../maintenance/engine/journal/runState";
 import { DeadlineError } from "../../../../../maintenance/base/until";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
-import { driveToTheEnd, eachSeed, repairHosts } from "./drive";
-import { anHourLater, electLeader, takeDown } from "./meanwhile";
+import { runToCompletion, eachSeed, repairHosts } from "./drive";
+import { anHourLater, electLeader, takeDown } from "./clusterEvents";
 import { assertAllBooted, assertNothingBroken, assertNothingLeft, changeable } from "./invariants";
 import { random } from "./random";
 import { settle } from "./simRollouts";
 import { Killed, openSession, planAll } from "./simSession";
-import { handWrittenWorld, quietWorld, randomWorld } from "./world";
+import { handWrittenWorld, idleWorld, randomWorld } from "./world";
 
 /** The number of random clusters. `QUORATE_SIMULATIONS=10000` runs the full simulation. */
 const RUNS = Number(process.env.QUORATE_SIMULATIONS ?? 300);
@@ -26,24 +26,24 @@ describe("a simulated rolling reboot @simulation", () => {
         "boots every host once and breaks nothing, whatever fails and however often it is killed",
         RUNS,
         async (seed) => {
-            const dice = random(seed);
-            const world = randomWorld(dice);
-            const plan = await planAll(world, dice, dice.between(1, 4));
+            const rng = random(seed);
+            const world = randomWorld(rng);
+            const plan = await planAll(world, rng, rng.between(1, 4));
             for (const host of world.hosts.values()) {
-                if (dice.chance(0.03)) host.trouble = dice.pick(["never-back", "same-boot-id", "not-ready"]);
+                if (rng.chance(0.03)) host.trouble = rng.pick(["never-back", "same-boot-id", "not-ready"]);
             }
-            world.apiErrors = dice.chance(0.3) ? 0.001 : 0;
-            world.denials = dice.chance(0.3) ? 0.2 : 0;
-            const onEntry = () => void (dice.chance(0.02) && electLeader(world, dice));
-            const fates = () =>
-                dice.chance(0.5)
-                    ? { killedAt: { entry: dice.between(0, 60), written: dice.chance(0.5) }, onEntry }
+            world.apiErrors = rng.chance(0.3) ? 0.001 : 0;
+            world.denials = rng.chance(0.3) ? 0.2 : 0;
+            const onEntry = () => void (rng.chance(0.02) && electLeader(world, rng));
+            const faultPlans = () =>
+                rng.chance(0.5)
+                    ? { killedAt: { entry: rng.between(0, 60), written: rng.chance(0.5) }, onEntry }
                     : { onEntry };
-            const meanwhile = () => {
-                if (dice.chance(0.2)) anHourLater(world, dice);
-                if (dice.chance(0.2)) takeDown(world, dice, dice.pick([...world.hosts.values()]));
+            const betweenAttempts = () => {
+                if (rng.chance(0.2)) anHourLater(world, rng);
+                if (rng.chance(0.2)) takeDown(world, rng, rng.pick([...world.hosts.values()]));
             };
-            await driveToTheEnd(world, dice, { plan, fates, meanwhile });
+            await runToCompletion(world, rng, { plan, faultPlans, betweenAttempts });
             assertNothingBroken(world);
             assertNothingLeft(world);
             assertAllBooted(world, plan);
@@ -51,32 +51,36 @@ describe("a simulated rolling reboot @simulation", () => {
     );
 
     eachSeed("does so behind a hand-written HAProxy, with or without an admin socket", FEW, async (seed) => {
-        const dice = random(seed);
-        const world = handWrittenWorld(dice);
-        const plan = await planAll(world, dice, dice.between(1, 4));
-        const fates = () =>
-            dice.chance(0.7) ? { killedAt: { entry: dice.between(0, 60), written: dice.chance(0.5) } } : {};
-        const meanwhile = () => void (dice.chance(0.2) && anHourLater(world, dice));
-        await driveToTheEnd(world, dice, { plan, fates, meanwhile });
+        const rng = random(seed);
+        const world = handWrittenWorld(rng);
+        const plan = await planAll(world, rng, rng.between(1, 4));
+        const faultPlans = () =>
+            rng.chance(0.7) ? { killedAt: { entry: rng.between(0, 60), written: rng.chance(0.5) } } : {};
+        const betweenAttempts = () => void (rng.chance(0.2) && anHourLater(world, rng));
+        await runToCompletion(world, rng, { plan, faultPlans, betweenAttempts });
         assertNothingBroken(world);
         assertNothingLeft(world);
         assertAllBooted(world, plan);
     });
 
     eachSeed("leaves no kubelet paused, after whichever change it is killed", FEW, async (seed) => {
-        const dice = random(seed);
-        const world = quietWorld(sampleInventory());
+        const rng = random(seed);
+        const world = idleWorld(sampleInventory());
         for (const [index, node] of ["w1", "w1", "w2"].entries())
             world.pods.set(`app-${index}`, { uid: `app-${index}`, owner: "app", storage: false, node, readyAt: 0 });
-        const plan = await planAll(world, dice, dice.between(1, 2));
+        const plan = await planAll(world, rng, rng.between(1, 2));
         let killedInPause = 0;
-        const meanwhile = () => {
+        const betweenAttempts = () => {
             const left = Math.max(...[...world.hosts.values()].map(({ pausedUntil = 0 }) => pausedUntil - world.now));
             assert.ok(left <= 12_000, `paused for another ${left} ms`);
             if (left > 0) killedInPause++;
-            world.now += dice.pick([0, 5000, 60_000]);
+            world.now += rng.pick([0, 5000, 60_000]);
         };
-        await driveToTheEnd(world, dice, { plan, fates: (attempt) => ({ killedAfterChange: attempt }), meanwhile });
+        await runToCompletion(world, rng, {
+            plan,
+            faultPlans: (attempt) => ({ killedAfterChange: attempt }),
+            betweenAttempts,
+        });
         assert.ok(killedInPause > 0);
         assertNothingBroken(world);
         assertNothingLeft(world);
@@ -84,10 +88,10 @@ describe("a simulated rolling reboot @simulation", () => {
     });
 
     eachSeed("makes the only pod of a Deployment anew once a batch, and never evicts it", FEW, async (seed) => {
-        const dice = random(seed);
-        const world = { ...randomWorld(dice), surge: true };
-        const plan = await planAll(world, dice, 3);
-        await driveToTheEnd(world, dice, { plan, fates: () => ({}) });
+        const rng = random(seed);
+        const world = { ...randomWorld(rng), surge: true };
+        const plan = await planAll(world, rng, 3);
+        await runToCompletion(world, rng, { plan, faultPlans: () => ({}) });
         assertNothingBroken(world);
         assertAllBooted(world, plan);
         for (const owner of world.singles) {
@@ -98,40 +102,40 @@ describe("a simulated rolling reboot @simulation", () => {
     });
 
     eachSeed("reboots no host on answers of hours ago, when it was killed right before (F46)", FEW, async (seed) => {
-        const dice = random(seed);
-        const world = randomWorld(dice);
-        const plan = await planAll(world, dice, 3);
-        const step = dice.pick(plan.steps);
-        const victim = dice.pick(step.hosts);
+        const rng = random(seed);
+        const world = randomWorld(rng);
+        const plan = await planAll(world, rng, 3);
+        const step = rng.pick(plan.steps);
+        const victim = rng.pick(step.hosts);
         const entries: JournalEntry[] = [];
         const killedAfter = (entry: JournalEntry) =>
             entry.kind === "host" && entry.host === victim && entry.state === "back";
-        const killed = await openSession(world, dice, entries, { pid: 100, fate: { killedAfter } });
+        const killed = await openSession(world, rng, entries, { pid: 100, faultPlan: { killedAfter } });
         await assert.rejects(killed.run(plan), Killed);
         repairHosts(world);
-        anHourLater(world, dice);
+        anHourLater(world, rng);
         const role = step.role === "worker" ? "control-plane" : step.role;
         const others = [...world.hosts.values()].filter(({ host }) => host.role === role && host.name !== victim);
-        takeDown(world, dice, dice.pick(others));
-        const resumed = await openSession(world, dice, entries, { pid: 101 });
+        takeDown(world, rng, rng.pick(others));
+        const resumed = await openSession(world, rng, entries, { pid: 101 });
         await assert.rejects(
             resumed.run(plan),
             (error) => error instanceof HostRunFailed && /fix this, then run `quorate resume`/.test(error.message),
         );
         assert.equal(world.hosts.get(victim)!.boots, 0);
         repairHosts(world);
-        anHourLater(world, dice);
-        await driveToTheEnd(world, dice, { plan, entries, fates: () => ({}) });
+        anHourLater(world, rng);
+        await runToCompletion(world, rng, { plan, entries, faultPlans: () => ({}) });
         assertNothingBroken(world);
         assertNothingLeft(world);
         assertAllBooted(world, plan);
     });
 
     eachSeed("changes nothing more once its lock is lost (F48)", FEW, async (seed) => {
-        const dice = random(seed);
-        const world = randomWorld(dice);
-        const plan = await planAll(world, dice, 2);
-        const when = dice.between(1, 40);
+        const rng = random(seed);
+        const world = randomWorld(rng);
+        const plan = await planAll(world, rng, 2);
+        const when = rng.between(1, 40);
         let before = "";
         const onEntry = (_entry: JournalEntry, count: number) => {
             if (count !== when) return;
@@ -143,7 +147,7 @@ describe("a simulated rolling reboot @simulation", () => {
             settle(world);
             before = changeable(world);
         };
-        const session = await openSession(world, dice, [], { pid: 100, fate: { onEntry } });
+        const session = await openSession(world, rng, [], { pid: 100, faultPlan: { onEntry } });
         await assert.rejects(
             session.run(plan),
             (error) =>
@@ -158,13 +162,13 @@ describe("a simulated rolling reboot @simulation", () => {
         "ends well, or can be resumed, when its driver is stopped for two minutes again and again",
         FEW,
         async (seed) => {
-            const dice = random(seed);
-            const world = randomWorld(dice);
-            const plan = await planAll(world, dice, 3);
+            const rng = random(seed);
+            const world = randomWorld(rng);
+            const plan = await planAll(world, rng, 3);
             // In a batch, another host's entry can stop the process between a host's last check and its reboot request.
             world.hasDaemonSet &&= plan.steps.every(({ hosts }) => hosts.length === 1);
-            const onEntry = () => void (dice.chance(0.05) && (world.now += STOPPED_MILLISECONDS));
-            await driveToTheEnd(world, dice, { plan, fates: () => ({ onEntry }) });
+            const onEntry = () => void (rng.chance(0.05) && (world.now += STOPPED_MILLISECONDS));
+            await runToCompletion(world, rng, { plan, faultPlans: () => ({ onEntry }) });
             assertNothingBroken(world);
             assertNothingLeft(world);
             assertAllBooted(world, plan);
@@ -175,14 +179,14 @@ describe("a simulated rolling reboot @simulation", () => {
         "puts back or finishes the hosts under way when it is interrupted, and can be resumed",
         FEW,
         async (seed) => {
-            const dice = random(seed);
-            const world = randomWorld(dice);
-            const plan = await planAll(world, dice, 3);
-            const when = dice.between(1, 60);
+            const rng = random(seed);
+            const world = randomWorld(rng);
+            const plan = await planAll(world, rng, 3);
+            const when = rng.between(1, 60);
             const entries: JournalEntry[] = [];
-            const session = await openSession(world, dice, entries, {
+            const session = await openSession(world, rng, entries, {
                 pid: 100,
-                fate: { onEntry: (_entry, count, stop) => void (count === when && stop.ask("a signal")) },
+                faultPlan: { onEntry: (_entry, count, stop) => void (count === when && stop.ask("a signal")) },
             });
             const outcome = await session.run(plan);
             assert.ok(["interrupted", "finished"].includes(outcome.kind), JSON.stringify(outcome));
@@ -191,29 +195,29 @@ describe("a simulated rolling reboot @simulation", () => {
             if (outcome.kind === "finished") return;
             assert.ok(outcome.left.every((name) => world.hosts.get(name)!.boots === 0));
             await session.lock.release();
-            await driveToTheEnd(world, dice, { plan, entries, fates: () => ({}) });
+            await runToCompletion(world, rng, { plan, entries, faultPlans: () => ({}) });
             assertAllBooted(world, plan);
             assertNothingLeft(world);
         },
     );
 
     eachSeed("is put back by abort, wherever it was killed", FEW, async (seed) => {
-        const dice = random(seed);
-        const world = randomWorld(dice);
-        const plan = await planAll(world, dice, 3);
+        const rng = random(seed);
+        const world = randomWorld(rng);
+        const plan = await planAll(world, rng, 3);
         const entries: JournalEntry[] = [];
-        const fate = { killedAt: { entry: dice.between(0, 60), written: dice.chance(0.5) } };
-        const killed = await openSession(world, dice, entries, { pid: 100, fate });
+        const faultPlan = { killedAt: { entry: rng.between(0, 60), written: rng.chance(0.5) } };
+        const killed = await openSession(world, rng, entries, { pid: 100, faultPlan });
         const wasKilled = await killed.run(plan).then(
             () => false,
             (error: unknown) => error instanceof Killed,
         );
         if (!wasKilled) return;
-        if (dice.chance(0.5)) anHourLater(world, dice);
-        if (dice.chance(0.3)) takeDown(world, dice, dice.pick([...world.hosts.values()]));
+        if (rng.chance(0.5)) anHourLater(world, rng);
+        if (rng.chance(0.3)) takeDown(world, rng, rng.pick([...world.hosts.values()]));
         const booted = () => [...world.hosts.values()].filter(({ boots }) => boots > 0).length;
-        const [before, told] = [booted(), hostsIn(entries, ["back"]).length];
-        const abort = async (pid: number) => (await openSession(world, dice, entries, { pid })).abort(plan);
+        const [before, requested] = [booted(), hostsIn(entries, ["back"]).length];
+        const abort = async (pid: number) => (await openSession(world, rng, entries, { pid })).abort(plan);
         await abort(101).catch((error: unknown) => {
             if (!(error instanceof HostRunFailed)) throw error;
             repairHosts(world);
@@ -221,17 +225,17 @@ describe("a simulated rolling reboot @simulation", () => {
         });
         assertNothingBroken(world);
         assertNothingLeft(world);
-        assert.ok(booted() - before <= told, "abort reboots nobody who had not been told to");
+        assert.ok(booted() - before <= requested, "abort reboots nobody who had not been told to");
     });
 
     eachSeed("touches no other host after one that does not come back (F52, F53)", FEW, async (seed) => {
-        const dice = random(seed);
-        const world = randomWorld(dice);
-        const plan = await planAll(world, dice, 1);
-        const bad = dice.pick(plan.steps).hosts[0]!;
-        world.hosts.get(bad)!.trouble = dice.pick(["never-back", "same-boot-id", "not-ready"]);
+        const rng = random(seed);
+        const world = randomWorld(rng);
+        const plan = await planAll(world, rng, 1);
+        const bad = rng.pick(plan.steps).hosts[0]!;
+        world.hosts.get(bad)!.trouble = rng.pick(["never-back", "same-boot-id", "not-ready"]);
         const entries: JournalEntry[] = [];
-        const session = await openSession(world, dice, entries, { pid: 100 });
+        const session = await openSession(world, rng, entries, { pid: 100 });
         await assert.rejects(session.run(plan), (error) => error instanceof HostRunFailed && error.host === bad);
         const order = plan.steps.flatMap(({ hosts }) => hosts);
         for (const name of order.slice(order.indexOf(bad) + 1)) {
@@ -239,7 +243,7 @@ describe("a simulated rolling reboot @simulation", () => {
             assert.deepEqual({ name, boots, cordonedBy }, { name, boots: 0, cordonedBy: undefined });
         }
         repairHosts(world);
-        await driveToTheEnd(world, dice, { plan, entries, fates: () => ({}) });
+        await runToCompletion(world, rng, { plan, entries, faultPlans: () => ({}) });
         assertNothingBroken(world);
         assertNothingLeft(world);
     });
@@ -261,8 +265,8 @@ describe("a run that stalls for two minutes after every entry of its journal @si
         it(`${end} to the same end state`, async function () {
             this.timeout(0);
             for (let stop = 1, reached = true; reached; stop++) {
-                const dice = random(7);
-                const world = quietWorld(sampleInventory());
+                const rng = random(7);
+                const world = idleWorld(sampleInventory());
                 for (const uid of ["app-1", "app-2"])
                     world.pods.set(uid, { uid, owner: "app", storage: uid === "app-1", node: "w1", readyAt: 0 });
                 const entries: JournalEntry[] = [];
@@ -273,7 +277,7 @@ describe("a run that stalls for two minutes after every entry of its journal @si
                     if (isTaken) world.lease = { ...world.lease!, holder: thief, resourceVersion: "taken" };
                     stops.push(changeable(world));
                 };
-                const session = await openSession(world, dice, entries, { pid: 100, fate: { onEntry } });
+                const session = await openSession(world, rng, entries, { pid: 100, faultPlan: { onEntry } });
                 const isFinished = await session.run(plan).then(
                     ({ kind }) => kind === "finished",
                     () => false,
@@ -283,7 +287,7 @@ describe("a run that stalls for two minutes after every entry of its journal @si
                     assert.equal(changeable(world), stops[0], `stopped after entry ${stop}`);
                     world.lease = { ...world.lease!, holder: "" };
                 }
-                if (!isFinished) await driveToTheEnd(world, dice, { plan, entries, fates: () => ({}) });
+                if (!isFinished) await runToCompletion(world, rng, { plan, entries, faultPlans: () => ({}) });
                 assertNothingBroken(world);
                 assertNothingLeft(world);
                 assertAllBooted(world, plan);
@@ -300,19 +304,19 @@ describe("a run that is killed after every entry of its journal (F46) @simulatio
         it(`is resumed to the same end state, ${written ? "with" : "without"} the entry on disk (cluster ${seed})`, async function () {
             this.timeout(0);
             for (let entry = 0, reached = true; reached; entry++) {
-                const dice = random(seed);
-                const world = randomWorld(dice);
-                const plan = await planAll(world, dice, 2);
+                const rng = random(seed);
+                const world = randomWorld(rng);
+                const plan = await planAll(world, rng, 2);
                 const entries: JournalEntry[] = [];
-                const killed = await openSession(world, dice, entries, {
+                const killed = await openSession(world, rng, entries, {
                     pid: 100,
-                    fate: { killedAt: { entry, written } },
+                    faultPlan: { killedAt: { entry, written } },
                 });
                 reached = await killed.run(plan).then(
                     () => false,
                     (error: unknown) => error instanceof Killed,
                 );
-                await driveToTheEnd(world, dice, { plan, entries, fates: () => ({}) });
+                await runToCompletion(world, rng, { plan, entries, faultPlans: () => ({}) });
                 assertNothingBroken(world);
                 assertNothingLeft(world);
                 assertAllBooted(world, plan);

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { DRAIN_HOST } from "../../../../../maintenance/actions/drain/drain";
-import { driveToTheEnd } from "./drive";
+import { runToCompletion } from "./drive";
 import { random, type Random } from "./random";
 import { simPorts } from "./simPorts";
-import type { Fate } from "./simSession";
+import type { FaultPlan } from "./simSession";
 import { handWrittenWorld, randomWorld, type World } from "./world";
 
 export const RUNS = Number(process.env["QUORATE_SIMULATIONS"] ?? 200);
@@ -20,31 +20,31 @@ export async function powerOff(world: World, name: string): Promise<void> {
 
 /** A random cluster, and a plan for one host: often the etcd leader or the VIP's owner. */
 export function randomRepair(seed: number) {
-    const dice = random(seed);
-    const world = dice.chance(0.5) ? randomWorld(dice) : handWrittenWorld(dice);
-    const name = dice.pick([world.leader, world.addressOwner, dice.pick(world.inventory.hosts).name]);
+    const rng = random(seed);
+    const world = rng.chance(0.5) ? randomWorld(rng) : handWrittenWorld(rng);
+    const name = rng.pick([world.leader, world.addressOwner, rng.pick(world.inventory.hosts).name]);
     const plan = { steps: [{ role: world.hosts.get(name)!.host.role, hosts: [name] }], skipped: [] };
-    return { dice, world, name, plan };
+    return { rng, world, name, plan };
 }
 
 /**
  * Returns the kill point for each attempt: the first three quorate processes are killed after a random change or
  * journal entry.
  */
-export function kills(dice: Random) {
-    return (attempt: number): Fate => {
+export function kills(rng: Random) {
+    return (attempt: number): FaultPlan => {
         assert.ok(attempt < 10, "the run never finishes");
         if (attempt > 2) return {};
-        if (dice.chance(0.5)) return { killedAfterChange: dice.between(0, 25) };
-        return { killedAt: { entry: dice.between(0, 35), written: dice.chance(0.5) } };
+        if (rng.chance(0.5)) return { killedAfterChange: rng.between(0, 25) };
+        return { killedAt: { entry: rng.between(0, 35), written: rng.chance(0.5) } };
     };
 }
 
 /** A simulated repair of a host that was drained first. */
 export async function drainedRepair(seed: number) {
     const repair = randomRepair(seed);
-    const { world, dice, plan } = repair;
-    const meanwhile = () => void (world.now += dice.pick([0, DAY]));
-    await driveToTheEnd(world, dice, { plan, action: DRAIN_HOST, fates: kills(dice), meanwhile });
+    const { world, rng, plan } = repair;
+    const betweenAttempts = () => void (world.now += rng.pick([0, DAY]));
+    await runToCompletion(world, rng, { plan, action: DRAIN_HOST, faultPlans: kills(rng), betweenAttempts });
     return repair;
 }

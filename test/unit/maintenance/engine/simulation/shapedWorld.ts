@@ -1,7 +1,7 @@
 import type { InventoryHost } from "../../../../../model/inventory";
 import { memberOn } from "../../../../../steps/cluster/inventory";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
-import { quietWorld, type World } from "./world";
+import { idleWorld, type World } from "./world";
 
 const ROLES: Record<string, InventoryHost["role"]> = {
     lb: "load-balancer",
@@ -29,7 +29,7 @@ export function shapedWorld(shape: string): World {
             .filter(({ role, ingress }) => (backend.purpose === "api" ? role === "control-plane" : ingress))
             .map(({ name, address }) => ({ name, address, port: 0 })),
     }));
-    const world = quietWorld({
+    const world = idleWorld({
         ...sample,
         hosts,
         loadBalancers: preferring("load-balancer").map(({ name }) => ({

@@ -5,7 +5,7 @@ import type { Random } from "./random";
 import type { Request } from "./simPorts";
 import { schedule, settle } from "./simRollouts";
 import { POD_REQUESTS, type SimPod, type World } from "./world";
-import { brokenByEviction, healthyPods, isKubeletSilent, isMarkedUnready, isServing } from "./worldRules";
+import { brokenByEviction, healthyPods, isKubeletOffline, isMarkedUnready, isServing } from "./worldRules";
 
 /** The simulated port for pods, PodDisruptionBudgets and evictions. */
 export function pods(world: World, random: Random, request: Request): ClusterPorts["pods"] {
@@ -73,7 +73,7 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
         ),
         markUnready: request(({ uid }, { dryRun }) => {
             const host = world.hosts.get(uid)!;
-            if (!dryRun && isKubeletSilent(world, host)) host.markedAt ??= world.now;
+            if (!dryRun && isKubeletOffline(world, host)) host.markedAt ??= world.now;
             return "";
         }),
         evict: request(({ uid, node }: EvictablePod, { dryRun }: { readonly dryRun: boolean }) => {

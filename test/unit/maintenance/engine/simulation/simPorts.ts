@@ -13,9 +13,9 @@ import { withReleases } from "./simReleases";
 import { rollouts, settle } from "./simRollouts";
 import { ALLOCATABLE, POD_REQUESTS, type SimHost, type World } from "./world";
 import {
-    brokenByPodsEnd,
+    brokenByPodStop,
     brokenByReboot,
-    isKubeletSilent,
+    isKubeletOffline,
     brokenByRemoval,
     brokenByRenewal,
     brokenByReset,
@@ -157,7 +157,7 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             resume: request((name: string) => void delete host(name).pausedUntil),
             disconnect: request((name: string) => {
                 const node = host(name);
-                if (!isKubeletSilent(world, node)) delete node.markedAt;
+                if (!isKubeletOffline(world, node)) delete node.markedAt;
                 const lasts = node.host.role === "worker" ? 60_000 : KUBELET_RETURN_MILLISECONDS;
                 if (!isApiStopped(world, node)) node.disconnectedUntil = world.now + lasts;
                 return "";
@@ -327,8 +327,8 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
         hostLock: () => Promise.resolve(undefined),
         unreadyApiServer: request((name: string) => (ready(name) ? "" : "connection refused")),
         stopApiServer: request((name: string, { withIngress }: StopOptions) => {
-            if (!isKubeletSilent(world, host(name))) delete host(name).markedAt;
-            if (withIngress) world.violations.push(...brokenByPodsEnd(world, host(name), "stopped its ingress pods"));
+            if (!isKubeletOffline(world, host(name))) delete host(name).markedAt;
+            if (withIngress) world.violations.push(...brokenByPodStop(world, host(name), "stopped its ingress pods"));
             delete host(name).disconnectedUntil;
             host(name).apiStoppedAt = world.now;
             if (withIngress) host(name).ingressReadyAt = world.now + KUBELET_RETURN_MILLISECONDS + INGRESS_MILLISECONDS;

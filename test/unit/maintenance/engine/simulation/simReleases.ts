@@ -14,8 +14,8 @@ import { type SimKubeadm, withKubeadm } from "./simKubeadm";
 import type { Request } from "./simPorts";
 import type { SimHost, World } from "./world";
 import {
-    brokenByPodsEnd,
-    brokenByServersEnd,
+    brokenByPodStop,
+    brokenByServerStop,
     isApiStopped,
     isBalancer,
     isMemberUp,
@@ -159,9 +159,9 @@ function restart(world: World, name: string, services: readonly Service[]): void
         services.includes("kubelet") &&
         minorDistance(running.kubelet!.kubernetes, files.kubernetes) > 0
     )
-        world.violations.push(...brokenByPodsEnd(world, host, "recreated its static pods"));
+        world.violations.push(...brokenByPodStop(world, host, "recreated its static pods"));
     if (services.includes("etcd") || isReplaced) {
-        world.violations.push(...brokenByServersEnd(world, host, "restarted etcd"));
+        world.violations.push(...brokenByServerStop(world, host, "restarted etcd"));
         if (!isNode(host.host)) host.readyAt = world.now + START_MILLISECONDS;
         startServices(world, name, ["etcd"]);
     }

@@ -36,30 +36,30 @@ export function rollouts(world: World, request: Request): ClusterPorts["rollouts
         }),
         unfinished: request((pods: readonly EvictedPod[]) => {
             settle(world);
-            return pods.map(({ owner }) => nameOf(owner)).filter((owner) => isUnderWay(world, owner));
+            return pods.map(({ owner }) => nameOf(owner)).filter((owner) => isInProgress(world, owner));
         }),
         abandoned: request((pods: readonly EvictablePod[]) => {
             settle(world);
             return pods
-                .filter(({ uid, owner }) => world.pods.has(uid) && !isUnderWay(world, nameOf(owner)))
+                .filter(({ uid, owner }) => world.pods.has(uid) && !isInProgress(world, nameOf(owner)))
                 .map(({ uid }) => ({ uid, reason: "was reverted" }));
         }),
         restart: request((pod: EvictedPod, at: string) => {
             settle(world);
             const owner = nameOf(pod.owner);
-            if (isUnderWay(world, owner) || orders.has(`${owner} ${at}`)) return;
+            if (isInProgress(world, owner) || orders.has(`${owner} ${at}`)) return;
             orders.add(`${owner} ${at}`);
             const cordoned = [...world.hosts.values()].filter(({ cordonedBy }) => cordonedBy !== undefined);
             world.restarts.push({ owner, cordoned: cordoned.map(({ host }) => host.name) });
             const uid = `${owner}-${world.restarts.length}`;
-            const made = { uid, owner, storage: false, node: undefined, readyAt: 0 };
-            schedule(world, made);
-            world.pods.set(uid, made);
+            const newPod = { uid, owner, storage: false, node: undefined, readyAt: 0 };
+            schedule(world, newPod);
+            world.pods.set(uid, newPod);
         }),
     };
 }
 
-function isUnderWay(world: World, owner: string): boolean {
+function isInProgress(world: World, owner: string): boolean {
     return podsOf(world, owner).length > 1 || healthyPods(world, owner) === 0;
 }
 

@@ -37,7 +37,7 @@ export const SETTINGS: DisruptionSettings = {
 };
 
 /** When to kill a simulated quorate process. */
-export interface Fate {
+export interface FaultPlan {
     /** Killed before (or after) its journal entry with this index reaches the disk, counted from 0. */
     readonly killedAt?: { readonly entry: number; readonly written: boolean };
     /** Killed right after it writes a matching journal entry. */
@@ -65,7 +65,7 @@ export async function openSession(
         readonly pid: number;
         /** Needed for a run that stops the API. */
         readonly plan?: RunPlan;
-        readonly fate?: Fate;
+        readonly faultPlan?: FaultPlan;
         readonly action?: Action;
         readonly settings?: DisruptionSettings;
     },
@@ -85,7 +85,7 @@ export async function openSession(
         hasEnded: () => false,
         isInOutage: () => isInApiOutage({ inventory: world.inventory, ports, settings, action, plan }, entries),
     });
-    const { killedAt, killedAfter, killedAfterChange, onEntry } = options.fate ?? {};
+    const { killedAt, killedAfter, killedAfterChange, onEntry } = options.faultPlan ?? {};
     let count = 0;
     const journal: Journal = {
         entries,

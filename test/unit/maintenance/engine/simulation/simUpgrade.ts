@@ -20,7 +20,7 @@ import { assertNothingBroken, assertNothingLeft } from "./invariants";
 import { random } from "./random";
 import { simPorts } from "./simPorts";
 import { READ_AT_STARTUP } from "./simReleases";
-import { type Fate, openSession, RUN_ID, SETTINGS } from "./simSession";
+import { type FaultPlan, openSession, RUN_ID, SETTINGS } from "./simSession";
 import type { World } from "./world";
 
 /** The default of --ready-timeout. */
@@ -43,30 +43,30 @@ export async function planIn(world: World, more: Partial<UpgradeOptions> = {}, e
         await (kubeadm ? gatherKubeadmFacts(query) : gatherUpgradeFacts(inventory, staged, options, ports)),
     );
     const drained = drainedBy(hostUpgradesOf(inventory, facts, options));
-    const wanted = { drained, sentinelOf: [], underWay: [], beforePlan: { report: () => undefined } };
-    const health = await gatherDisruptionFacts(inventory, ports, wanted);
+    const request = { drained, sentinelOf: [], underWay: [], beforePlan: { report: () => undefined } };
+    const health = await gatherDisruptionFacts(inventory, ports, request);
     const planned = planUpgrade(health, facts, options);
     return checked(planned, disruptionFindings(planned.plan, health, options));
 }
 
 /** A planned upgrade, with the plan and the settings as they are read from a journal. Each call of `run` or `abort` is a new process. */
-export async function upgradeOf(world: World, options: Partial<UpgradeOptions> = {}, dice = random(1)) {
+export async function upgradeOf(world: World, options: Partial<UpgradeOptions> = {}, rng = random(1)) {
     const planned = await planIn(world, options);
     assert.ok(planned.kind === "plan", JSON.stringify(planned));
     const stored = (value: unknown) => JSON.parse(JSON.stringify(value));
-    const asked = { ...SETTINGS, deadlines: { ...SETTINGS.deadlines, ready: READY }, upgrade: planned.upgrade };
+    const settings = { ...SETTINGS, deadlines: { ...SETTINGS.deadlines, ready: READY }, upgrade: planned.upgrade };
     const drive = {
         action: UPGRADE,
         plan: readPlan(stored(planned.plan)),
-        settings: UPGRADE.journal.read(stored(UPGRADE.journal.write(asked))),
+        settings: UPGRADE.journal.read(stored(UPGRADE.journal.write(settings))),
         entries: [] as JournalEntry[],
     };
     let pid = 10;
-    const open = (fate: Fate) => openSession(world, dice, drive.entries, { ...drive, pid: pid++, fate });
+    const open = (faultPlan: FaultPlan) => openSession(world, rng, drive.entries, { ...drive, pid: pid++, faultPlan });
     return {
         drive,
-        run: async (fate: Fate = {}) => (await open(fate)).run(drive.plan),
-        abort: async (fate: Fate = {}) => (await open(fate)).abort(drive.plan),
+        run: async (faultPlan: FaultPlan = {}) => (await open(faultPlan)).run(drive.plan),
+        abort: async (faultPlan: FaultPlan = {}) => (await open(faultPlan)).abort(drive.plan),
     };
 }
 

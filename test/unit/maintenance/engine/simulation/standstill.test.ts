@@ -9,7 +9,7 @@ import { inventoryWithPound, sampleInventory } from "../../../../fakes/sampleClu
 import { assertNothingBroken } from "./invariants";
 import { random } from "./random";
 import { openSession } from "./simSession";
-import { quietWorld, type SimHost, type World } from "./world";
+import { idleWorld, type SimHost, type World } from "./world";
 
 const PLAN: RunPlan = { steps: [{ role: "control-plane", hosts: ["cp1"] }], skipped: [] };
 const WHOLE = { onHost: true, node: true, nodeReady: true, member: true, balances: false };
@@ -33,15 +33,15 @@ function begins(entry: JournalEntry, phase: string): boolean {
 
 /**
  * Runs with a five-minute stall at the start of a phase.
- * @param meanwhile is called during the stall
+ * @param duringStall is called during the stall
  */
-async function runPausing(world: World, action: Action, phase: string, meanwhile: () => void) {
+async function runPausing(world: World, action: Action, phase: string, duringStall: () => void) {
     const onEntry = (entry: JournalEntry) => {
         if (!begins(entry, phase)) return;
         world.now += 300_000;
-        meanwhile();
+        duringStall();
     };
-    return (await openSession(world, random(1), [], { pid: 100, fate: { onEntry }, action })).run(PLAN);
+    return (await openSession(world, random(1), [], { pid: 100, faultPlan: { onEntry }, action })).run(PLAN);
 }
 
 describe("a certificate renewal whose preparation takes minutes", () => {
@@ -51,14 +51,14 @@ describe("a certificate renewal whose preparation takes minutes", () => {
         [CERTS_IN_PLACE, "control-plane", "cp1"],
     ] as const) {
         it(`is not mistaken for a stall on a ${role}, and prepares once`, async () => {
-            const world = quietWorld(action === CERTS ? inventoryWithPound() : sampleInventory({ isAlone: true }));
+            const world = idleWorld(action === CERTS ? inventoryWithPound() : sampleInventory({ isAlone: true }));
             let times = 0;
             const onEntry = (entry: JournalEntry) => {
                 if (!begins(entry, "prepare-certificates")) return;
                 world.now += 300_000;
                 times++;
             };
-            const session = await openSession(world, random(1), [], { pid: 100, fate: { onEntry }, action });
+            const session = await openSession(world, random(1), [], { pid: 100, faultPlan: { onEntry }, action });
             await session.run({ steps: [{ role, hosts: [host] }], skipped: [] });
             assert.equal(times, 1);
         });
@@ -67,12 +67,14 @@ describe("a certificate renewal whose preparation takes minutes", () => {
 
 describe("a certificate renewal that stalls after kubelet has got its new certificate", () => {
     it("checks the cluster again, and has no second certificate signed", async () => {
-        const world = quietWorld(sampleInventory());
+        const world = idleWorld(sampleInventory());
         const entries: JournalEntry[] = [];
         const onEntry = (entry: JournalEntry) => {
             if (entry.kind === "note" && entry.key === "kubelet-renewed") world.now += 300_000;
         };
-        await (await openSession(world, random(1), entries, { pid: 100, fate: { onEntry }, action: CERTS })).run(PLAN);
+        await (
+            await openSession(world, random(1), entries, { pid: 100, faultPlan: { onEntry }, action: CERTS })
+        ).run(PLAN);
         const times = (phase: string) => entries.filter((entry) => begins(entry, phase)).length;
         assert.deepEqual([times("gate-again"), times("prepare-certificates")], [2, 1]);
     });
@@ -81,7 +83,7 @@ describe("a certificate renewal that stalls after kubelet has got its new certif
 for (const { action, phase, isMade } of CHANGES) {
     describe(`a ${action.noun} that stalls for minutes after the last gate`, () => {
         it("does not proceed if another control plane has failed during the stall", async () => {
-            const world = quietWorld(sampleInventory());
+            const world = idleWorld(sampleInventory());
             const before = { ...world.hosts.get("cp1")! };
             const fail = () => (world.hosts.get("cp2")!.upAt = Infinity);
             await assert.rejects(runPausing(world, action, phase, fail), (error) => {
@@ -93,7 +95,7 @@ for (const { action, phase, isMade } of CHANGES) {
         });
 
         it("proceeds if nothing has changed", async () => {
-            const world = quietWorld(sampleInventory());
+            const world = idleWorld(sampleInventory());
             const before = { ...world.hosts.get("cp1")! };
             assert.equal((await runPausing(world, action, phase, () => undefined)).kind, "finished");
             assert.equal(isMade(world.hosts.get("cp1")!, before), true);

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { baselineOf } from "../../../../../maintenance/cluster/runBaseline";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
-import { driveToTheEnd, eachSeed } from "./drive";
+import { runToCompletion, eachSeed } from "./drive";
 import { assertAllBooted, assertNothingBroken, assertNothingLeft } from "./invariants";
 import { random } from "./random";
 import { Killed, openSession, planAll, SETTINGS } from "./simSession";
-import { quietWorld, randomWorld } from "./world";
+import { idleWorld, randomWorld } from "./world";
 
 const RUNS = Math.ceil(Number(process.env.QUORATE_SIMULATIONS ?? 300) / 5);
 const settings = { ...SETTINGS, baseline: baselineOf([]) };
@@ -22,15 +22,15 @@ function withStorage(world) {
 
 describe("a simulated reboot of hosts with replicated storage @simulation", () => {
     eachSeed("never has two copies down, however often it is killed or interrupted", RUNS, async (seed) => {
-        const dice = random(seed);
-        const world = withStorage(randomWorld(dice));
-        const plan = await planAll(world, dice, 3);
-        world.apiErrors = dice.chance(0.3) ? 0.001 : 0;
-        const fates = () => ({
-            killedAt: { entry: dice.between(0, 120), written: dice.chance(0.5) },
-            onEntry: (_entry, _count, stop) => void (dice.chance(0.005) && stop.ask("a signal")),
+        const rng = random(seed);
+        const world = withStorage(randomWorld(rng));
+        const plan = await planAll(world, rng, 3);
+        world.apiErrors = rng.chance(0.3) ? 0.001 : 0;
+        const faultPlans = () => ({
+            killedAt: { entry: rng.between(0, 120), written: rng.chance(0.5) },
+            onEntry: (_entry, _count, stop) => void (rng.chance(0.005) && stop.ask("a signal")),
         });
-        await driveToTheEnd(world, dice, { plan, fates, settings });
+        await runToCompletion(world, rng, { plan, faultPlans, settings });
         assertNothingBroken(world);
         assertNothingLeft(world);
         assertAllBooted(world, plan);
@@ -39,8 +39,8 @@ describe("a simulated reboot of hosts with replicated storage @simulation", () =
     it("stops with every host in service if a copy degrades while it is dead, wherever it was killed", async () => {
         const plan = { steps: ["w1", "w2"].map((host) => ({ role: "worker", hosts: [host] })), skipped: [] };
         for (let entry = 0, isLast = false; !isLast; entry++) {
-            const [dice, world, entries] = [random(1), withStorage(quietWorld(sampleInventory())), []];
-            const open = (pid, fate) => openSession(world, dice, entries, { pid, fate, settings });
+            const [rng, world, entries] = [random(1), withStorage(idleWorld(sampleInventory())), []];
+            const open = (pid, faultPlan) => openSession(world, rng, entries, { pid, faultPlan, settings });
             await assert.rejects((await open(1, { killedAt: { entry, written: true } })).run(plan), Killed);
             isLast = entries.at(-1).host === "w2" && entries.at(-1).phase === "gate-again";
             world.pods.get("osd-w3").readyAt = Infinity;

@@ -5,13 +5,13 @@ import { hostsIn } from "../../../../../maintenance/engine/journal/runState";
 import type { Release } from "../../../../../model/release";
 import { inventoryWithExternalEtcd, sampleInventory } from "../../../../fakes/sampleCluster";
 import { NEXT_MINOR, OLD_RELEASE } from "../../../../fakes/sampleReleases";
-import { driveToTheEnd, eachSeed } from "./drive";
-import { electLeader } from "./meanwhile";
+import { runToCompletion, eachSeed } from "./drive";
+import { electLeader } from "./clusterEvents";
 import { random } from "./random";
 import { clusterObjects, stage } from "./simReleases";
-import { type Fate, Killed } from "./simSession";
+import { type FaultPlan, Killed } from "./simSession";
 import { assertConsistent, hostsWith, planIn, upgradeOf } from "./simUpgrade";
-import { quietWorld, randomWorld, type World } from "./world";
+import { idleWorld, randomWorld, type World } from "./world";
 
 /**
  * The number of random clusters. `QUORATE_SIMULATIONS=10000` runs the full simulation, and kills every scenario at
@@ -58,7 +58,7 @@ const TOPOLOGIES = {
 
 function smallWorld(topology: keyof typeof TOPOLOGIES): World {
     const inventory = TOPOLOGIES[topology];
-    const world = quietWorld({ ...inventory, hosts: inventory.hosts.filter(({ name }) => name !== "w3") });
+    const world = idleWorld({ ...inventory, hosts: inventory.hosts.filter(({ name }) => name !== "w3") });
     for (const node of ["w1", "w2"])
         world.pods.set(node, { uid: node, owner: "app", storage: false, node, readyAt: 0 });
     return { ...world, budgets: [{ owner: "app", minAvailable: 1 }] };
@@ -95,17 +95,21 @@ async function assertUpgraded(world: World, { drains, boots, options }: Scenario
     assert.deepEqual(again.kind === "plan" && again.plan.steps, [], "left to do");
 }
 
-const FATES: Record<string, (point: number) => Fate> = {
+const FATES: Record<string, (point: number) => FaultPlan> = {
     "after entry": (entry) => ({ killedAt: { entry, written: true } }),
     "before entry": (entry) => ({ killedAt: { entry, written: false } }),
     "after change": (killedAfterChange) => ({ killedAfterChange }),
 };
 
 /** Runs a test with each kind of kill at every `stride`-th point, until the run finishes before the kill point. */
-async function eachKill(offset: number, stride: number, test: (fate: Fate) => Promise<boolean>): Promise<void> {
-    for (const [index, [where, fate]] of Object.entries(FATES).entries())
+async function eachKill(
+    offset: number,
+    stride: number,
+    test: (faultPlan: FaultPlan) => Promise<boolean>,
+): Promise<void> {
+    for (const [index, [where, faultPlan]] of Object.entries(FATES).entries())
         for (let point = (offset + index * 11) % stride, isReached = true; isReached; point += stride)
-            isReached = await test(fate(point)).catch((error: Error) => {
+            isReached = await test(faultPlan(point)).catch((error: Error) => {
                 throw new Error(`killed ${where} ${point}: ${error.message}`, { cause: error });
             });
 }
@@ -147,22 +151,22 @@ describe("a simulated upgrade @simulation", function () {
     this.timeout(0);
 
     eachSeed("ends with one release everywhere and breaks nothing, however often it is killed", FEW, async (seed) => {
-        const dice = random(seed);
-        const world = randomWorld(dice);
+        const rng = random(seed);
+        const world = randomWorld(rng);
         const scenario = Object.values(SCENARIOS)[seed % Object.keys(SCENARIOS).length]!;
         prepare(world, scenario);
-        const { drive } = await upgradeOf(world, { ...scenario.options, maxParallelWorkers: dice.between(1, 4) }, dice);
-        world.denials = dice.chance(0.3) ? 0.2 : 0;
-        const onEntry = () => void (dice.chance(0.02) && electLeader(world, dice));
-        const fates = () => ({
-            ...(dice.chance(0.8) && dice.pick(Object.values(FATES))(dice.between(0, 80))),
+        const { drive } = await upgradeOf(world, { ...scenario.options, maxParallelWorkers: rng.between(1, 4) }, rng);
+        world.denials = rng.chance(0.3) ? 0.2 : 0;
+        const onEntry = () => void (rng.chance(0.02) && electLeader(world, rng));
+        const faultPlans = () => ({
+            ...(rng.chance(0.8) && rng.pick(Object.values(FATES))(rng.between(0, 80))),
             onEntry,
         });
-        const meanwhile = () => {
-            if (dice.chance(0.2)) world.now += HOUR;
-            electLeader(world, dice);
+        const betweenAttempts = () => {
+            if (rng.chance(0.2)) world.now += HOUR;
+            electLeader(world, rng);
         };
-        await driveToTheEnd(world, dice, { ...drive, fates, meanwhile });
+        await runToCompletion(world, rng, { ...drive, faultPlans, betweenAttempts });
         await assertUpgraded(world, scenario);
     });
 
@@ -176,18 +180,18 @@ describe("a simulated upgrade @simulation", function () {
             };
 
             it(`of ${title} with ${topology} etcd is finished by resume`, () =>
-                eachKill(offset, STRIDE * 2 - 1, async (fate) => {
+                eachKill(offset, STRIDE * 2 - 1, async (faultPlan) => {
                     const { world, run } = await start();
-                    const isReached = await isKilled(run(fate));
+                    const isReached = await isKilled(run(faultPlan));
                     if (isReached) assert.equal((await run()).kind, "finished");
                     await assertUpgraded(world, scenario);
                     return isReached;
                 }));
 
             it(`of ${title} with ${topology} etcd leaves each host entirely old or new after abort`, () =>
-                eachKill(offset, STRIDE, async (fate) => {
+                eachKill(offset, STRIDE, async (faultPlan) => {
                     const { world, run, abort, drive } = await start();
-                    if (!(await isKilled(run(fate)))) return false;
+                    if (!(await isKilled(run(faultPlan)))) return false;
                     const changed = hostsIn(drive.entries, ["back", "done"]);
                     await abort();
                     assertConsistent(world);
@@ -257,10 +261,10 @@ describe("a simulated upgrade @simulation", function () {
                         await eachKill(
                             title.length + next.length,
                             Math.ceil(STRIDE / (fault === "canary" ? 3 : 6)),
-                            async (fate) => {
+                            async (faultPlan) => {
                                 const upgrade = await start();
                                 await isKilled(upgrade.run({ killedAfter: isActivated }));
-                                const isReached = await isKilled(upgrade.run(fate));
+                                const isReached = await isKilled(upgrade.run(faultPlan));
                                 const began = upgrade.world.now;
                                 const outcome = await upgrade[next]();
                                 if ("kind" in outcome) assert.equal(outcome.kind, "failed");

@@ -14,13 +14,13 @@ import type { SimReleases } from "./simReleases";
 import type { SimRook } from "./simRook";
 
 /** How a host's reboot fails. */
-export type BootTrouble = "none" | "never-back" | "same-boot-id" | "not-ready";
+export type BootFailure = "none" | "never-back" | "same-boot-id" | "not-ready";
 
 export interface SimHost {
     readonly host: InventoryHost;
     /** Its node's zone label. */
     zone?: string;
-    trouble: BootTrouble;
+    trouble: BootFailure;
     boots: number;
     /** The simulated time from which the host is reachable. */
     upAt: number;
@@ -149,7 +149,7 @@ export const ALLOCATABLE: Resources = { cpu: 64_000, memory: 2 ** 38 };
 const START = Date.parse("2026-11-21T12:00:00Z");
 
 /** A healthy cluster without workloads. */
-export function quietWorld(inventory: ClusterInventory): World {
+export function idleWorld(inventory: ClusterInventory): World {
     const members = inventoryMembers(inventory);
     const hosts = inventory.hosts.map((host): [string, SimHost] => [
         host.name,
@@ -196,7 +196,7 @@ export function quietWorld(inventory: ClusterInventory): World {
 
 /** A healthy cluster of random size, with random workloads and PDBs. */
 export function randomWorld(random: Random): World {
-    const world = quietWorld(randomInventory(random));
+    const world = idleWorld(randomInventory(random));
     const { hosts, loadBalancers } = world.inventory;
     const workers = hosts.filter(({ role }) => role === "worker").map(({ name }) => name);
     const budgets: SimBudget[] = [];

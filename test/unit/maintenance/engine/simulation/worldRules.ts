@@ -20,19 +20,19 @@ export function isApiStopped(world: World, { apiStoppedAt }: SimHost): boolean {
 }
 
 /** Whether its kubelet is stopped, or cannot reach the API. */
-export function isKubeletSilent(world: World, host: SimHost): boolean {
+export function isKubeletOffline(world: World, host: SimHost): boolean {
     return isApiStopped(world, host) || world.now < (host.disconnectedUntil ?? 0);
 }
 
 /** Whether its DaemonSet pod is marked unready. A connected kubelet resets the condition. */
 export function isMarkedUnready(world: World, host: SimHost): boolean {
-    return host.markedAt !== undefined && isKubeletSilent(world, host);
+    return host.markedAt !== undefined && isKubeletOffline(world, host);
 }
 
 /**
  * The invariants that stopping a host's DaemonSet pod would violate: the pod must have left its Service 5 s earlier.
  */
-export function brokenByPodsEnd(world: World, host: SimHost, how: string): string[] {
+export function brokenByPodStop(world: World, host: SimHost, how: string): string[] {
     if (!world.hasDaemonSet || !isNode(host.host)) return [];
     const hasLeft = isMarkedUnready(world, host) && world.now >= host.markedAt! + 5000;
     return hasLeft ? [] : [`${host.host.name} ${how} while a Service routes to its DaemonSet pod`];
@@ -136,11 +136,11 @@ function hasApiServer({ host }: SimHost): boolean {
 
 /** What a renewal would break. It stops the etcd member, so the API server must have stopped first. */
 export function brokenByRenewal(world: World, goingDown: SimHost): string[] {
-    return brokenByServersEnd(world, goingDown, "renewed");
+    return brokenByServerStop(world, goingDown, "renewed");
 }
 
 /** What stopping the etcd member and the API server of a host would break. */
-export function brokenByServersEnd(world: World, goingDown: SimHost, what: string): string[] {
+export function brokenByServerStop(world: World, goingDown: SimHost, what: string): string[] {
     const { name } = goingDown.host;
     const alike = [...world.hosts.values()].filter(
         (other) =>
@@ -153,7 +153,7 @@ export function brokenByServersEnd(world: World, goingDown: SimHost, what: strin
         ...(world.leader === name && world.inventory.etcd.members.length > 2
             ? [`${name} ${what} while it leads etcd`]
             : []),
-        ...(hasApiServer(goingDown) && !isOnly(world, "control-plane") ? brokenByApiEnd(world, goingDown, what) : []),
+        ...(hasApiServer(goingDown) && !isOnly(world, "control-plane") ? brokenByApiStop(world, goingDown, what) : []),
     ];
 }
 
@@ -162,7 +162,7 @@ export function isApiWithdrawn({ inventory, addressOwner, apiDrained }: World, n
     return ["keepalived", "kube-vip"].includes(inventory.endpoint.kind) ? addressOwner !== name : apiDrained.has(name);
 }
 
-function brokenByApiEnd(world: World, goingDown: SimHost, what: string): string[] {
+function brokenByApiStop(world: World, goingDown: SimHost, what: string): string[] {
     const { name } = goingDown.host;
     return [
         ...(isApiWithdrawn(world, name) ? [] : [`${name} ${what} while balancers send it API connections`]),
@@ -175,7 +175,7 @@ export function brokenByReboot(world: World, goingDown: SimHost): string[] {
     const { name, ingress } = goingDown.host;
     const others = [...world.hosts.values()].filter((host) => host !== goingDown);
     const broken =
-        goingDown.isMember || hasApiServer(goingDown) ? brokenByServersEnd(world, goingDown, "rebooted") : [];
+        goingDown.isMember || hasApiServer(goingDown) ? brokenByServerStop(world, goingDown, "rebooted") : [];
     if (ingress && others.some(({ host }) => host.ingress)) {
         const states = world.inventory.loadBalancers.map(({ host }) => world.ingress.get(`${host}/${name}`));
         if (!states.every((state) => state === "maint"))
@@ -200,7 +200,7 @@ export function brokenByReboot(world: World, goingDown: SimHost): string[] {
     if (elsewhere) broken.push(`${name} rebooted while ${elsewhere.host.name} of another zone is out of service`);
     if (isNode(goingDown.host)) {
         if (world.now < (goingDown.pausedUntil ?? 0)) broken.push(`${name} rebooted while its kubelet is paused`);
-        broken.push(...brokenByPodsEnd(world, goingDown, "rebooted"));
+        broken.push(...brokenByPodStop(world, goingDown, "rebooted"));
         if (goingDown.cordonedBy === undefined) broken.push(`${name} rebooted without a cordon`);
         const left = [...world.pods.values()].filter((pod) => pod.node === name);
         if (left.length > 0 && !isOnly(world, "control-plane", "worker"))

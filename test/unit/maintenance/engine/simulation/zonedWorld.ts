@@ -6,7 +6,7 @@ import { eventPause } from "./eventClock";
 import { random } from "./random";
 import { type RookDelays, SimRook } from "./simRook";
 import { openSession, planAll, SETTINGS } from "./simSession";
-import { quietWorld, type World } from "./world";
+import { idleWorld, type World } from "./world";
 
 /** The default timeouts of `quorate reboot`. */
 export const ZONED_SETTINGS = {
@@ -23,7 +23,7 @@ export const ZONED_SETTINGS = {
 
 /** The sample cluster on a discrete-event clock. Its workers have the labels of the zones a, b, c, a, b, c and so on. */
 export function zonedWorld(workers: number): World {
-    const world = quietWorld(inventoryWithWorkers(workers));
+    const world = idleWorld(inventoryWithWorkers(workers));
     world.pause = eventPause(world);
     world.bootMilliseconds = 60_000;
     for (let index = 0; index < workers; index++) world.hosts.get(`w${index + 1}`)!.zone = "abc"[index % 3]!;
@@ -52,16 +52,16 @@ export async function rebootLargeCluster(rook: RookDelays, rebuildMilliseconds: 
     const { workers, batch, boot, deployments, replicas } = LARGE_REBOOT;
     const world = Object.assign(zonedWorld(workers), { bootMilliseconds: boot.milliseconds, rebuildMilliseconds });
     world.rook = new SimRook(world, (worker) => world.hosts.get(worker)!.zone!, rook);
-    const dice = random(1);
+    const rng = random(1);
     for (let index = 0; index < deployments * replicas; index++) {
-        const [uid, owner, node] = [`pod${index}`, `app${index % deployments}`, `w${dice.between(1, workers)}`];
+        const [uid, owner, node] = [`pod${index}`, `app${index % deployments}`, `w${rng.between(1, workers)}`];
         world.pods.set(uid, { uid, owner, node, storage: false, readyAt: 0 });
     }
     const start = world.now;
-    const all = await planAll(world, dice, batch);
+    const all = await planAll(world, rng, batch);
     const plan = { ...all, steps: all.steps.filter(({ role }) => role === "worker") };
     const entries: JournalEntry[] = [];
-    const outcome = await (await openSession(world, dice, entries, { pid: 1, settings: ZONED_SETTINGS })).run(plan);
+    const outcome = await (await openSession(world, rng, entries, { pid: 1, settings: ZONED_SETTINGS })).run(plan);
     const milliseconds = world.now - start;
     const ratio = milliseconds / ((workers / batch) * boot.milliseconds);
     return { world, plan, outcome, batches: startedBatches(entries), milliseconds, ratio };

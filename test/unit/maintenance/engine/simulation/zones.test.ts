@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
-import { driveToTheEnd, eachSeed } from "./drive";
+import { runToCompletion, eachSeed } from "./drive";
 import { rebooted } from "./gatedCluster";
 import { assertAllBooted, assertNothingBroken, assertNothingLeft } from "./invariants";
 import { random } from "./random";
@@ -22,8 +22,10 @@ async function planWorkers(world, size) {
     return { ...plan, steps: plan.steps.filter(({ role }) => role === "worker") };
 }
 
-async function run(world, plan, entries = [], fate = {}, action = REBOOT) {
-    const outcome = await (await openSession(world, random(1), entries, { pid: 1, settings, fate, action })).run(plan);
+async function run(world, plan, entries = [], faultPlan = {}, action = REBOOT) {
+    const outcome = await (
+        await openSession(world, random(1), entries, { pid: 1, settings, faultPlan, action })
+    ).run(plan);
     assertNothingBroken(world);
     assertNothingLeft(world);
     const batches = startedBatches(entries).map((batch) => batch.join("+"));
@@ -87,17 +89,17 @@ describe("a simulated reboot of zones", () => {
 
 describe("a simulated reboot of zones @simulation", () => {
     eachSeed("never has two zones down, however often it is killed or interrupted", RUNS, async (seed) => {
-        const dice = random(seed);
-        const world = randomWorld(dice);
-        for (const host of world.hosts.values()) host.zone = dice.pick(["a", "a", "b", "c", undefined]);
-        const isByZone = dice.chance(0.7);
+        const rng = random(seed);
+        const world = randomWorld(rng);
+        for (const host of world.hosts.values()) host.zone = rng.pick(["a", "a", "b", "c", undefined]);
+        const isByZone = rng.chance(0.7);
         withRook(world, (worker) => (isByZone && world.hosts.get(worker).zone) || worker);
-        const [plan, entries] = [await planAll(world, dice, dice.between(1, 5)), []];
-        const fates = () => ({
-            killedAt: { entry: dice.between(0, 200), written: dice.chance(0.5) },
-            onEntry: (_entry, _count, stop) => void (dice.chance(0.005) && stop.ask("a signal")),
+        const [plan, entries] = [await planAll(world, rng, rng.between(1, 5)), []];
+        const faultPlans = () => ({
+            killedAt: { entry: rng.between(0, 200), written: rng.chance(0.5) },
+            onEntry: (_entry, _count, stop) => void (rng.chance(0.005) && stop.ask("a signal")),
         });
-        await driveToTheEnd(world, dice, { plan, entries, fates, settings });
+        await runToCompletion(world, rng, { plan, entries, faultPlans, settings });
         assertNothingBroken(world);
         assertNothingLeft(world);
         assertAllBooted(world, plan);

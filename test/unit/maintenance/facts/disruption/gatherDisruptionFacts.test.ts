@@ -3,17 +3,17 @@ import { gatherDisruptionFacts } from "../../../../../maintenance/facts/disrupti
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
-import { quietWorld } from "../../engine/simulation/world";
+import { idleWorld } from "../../engine/simulation/world";
 
 const NOTHING = { drained: [], sentinelOf: [], underWay: [] };
 
 function setUp() {
-    const world = quietWorld(sampleInventory());
+    const world = idleWorld(sampleInventory());
     const ports = simPorts(world, random(1), () => undefined);
     const gather = (wanted = {}) => gatherDisruptionFacts(world.inventory, ports, { ...NOTHING, ...wanted });
-    const told: string[] = [];
-    const beforePlan = { report: (line: string) => void told.push(line) };
-    return { world, ports, gather, beforePlan, told };
+    const reported: string[] = [];
+    const beforePlan = { report: (line: string) => void reported.push(line) };
+    return { world, ports, gather, beforePlan, reported };
 }
 
 describe("the facts before a reboot", () => {
@@ -55,7 +55,7 @@ describe("the facts before a reboot", () => {
     };
 
     it("record before a plan what stays broken, as a baseline unless the run is strict", async () => {
-        const { ports, gather, beforePlan, told } = setUp();
+        const { ports, gather, beforePlan, reported } = setUp();
         const faults = [
             FLANNEL,
             { node: "w2", key: "default/Deployment/a", ready: 2, text: "2 of 3", isRecent: false },
@@ -67,7 +67,7 @@ describe("the facts before a reboot", () => {
             unready: { w1: [FLANNEL.key] },
             cordoned: [],
         });
-        assert.deepEqual(told, [FLANNEL.text]);
+        assert.deepEqual(reported, [FLANNEL.text]);
         const strict = await gather({ drained, beforePlan: { ...beforePlan, strict: true } });
         assert.deepEqual([strict.faults, strict.baseline], [faults, undefined]);
         assert.deepEqual((await gather({ drained })).faults, []);
@@ -75,15 +75,15 @@ describe("the facts before a reboot", () => {
 
     it("omit faults that clear during planning, and the pods of a node that is down", async () => {
         const { ports, gather, beforePlan } = setUp();
-        let looks = 0;
-        ports.pods.faults = () => Promise.resolve((looks += 1) < 5 ? [FLANNEL] : []);
+        let polls = 0;
+        ports.pods.faults = () => Promise.resolve((polls += 1) < 5 ? [FLANNEL] : []);
         assert.deepEqual((await gather({ drained: ["w1"], beforePlan })).faults, []);
-        assert.equal(looks, 5);
+        assert.equal(polls, 5);
         const nodes = await ports.nodes.list();
         ports.nodes.list = () => Promise.resolve(nodes.map((node) => ({ ...node, ready: node.name !== "w1" })));
-        looks = 0;
+        polls = 0;
         assert.deepEqual((await gather({ drained: ["w1"], beforePlan })).faults, []);
-        assert.equal(looks, 0);
+        assert.equal(polls, 0);
     });
 
     it("name as blocked only pods that are still blocked once unready pods are ready", async () => {

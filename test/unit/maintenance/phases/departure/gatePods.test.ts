@@ -8,7 +8,7 @@ import { samplePod } from "../../checks/disruption/sampleDisruptionFacts";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { SETTINGS } from "../../engine/simulation/simSession";
-import { ALLOCATABLE, quietWorld } from "../../engine/simulation/world";
+import { ALLOCATABLE, idleWorld } from "../../engine/simulation/world";
 import { RebootingHost } from "../rebootingHost";
 
 const REMAINS = { role: "worker", onHost: true, node: true, nodeReady: true, member: false, balances: false } as const;
@@ -16,7 +16,7 @@ const HUGE = { requests: { cpu: ALLOCATABLE.cpu + 1, memory: 0 } };
 
 /** Sets up the removal of w1 with this pod, in an otherwise healthy cluster. */
 function leavingWith(change: Partial<EvictablePod> = {}) {
-    const world = quietWorld(sampleInventory());
+    const world = idleWorld(sampleInventory());
     const ports = simPorts(world, random(1), () => undefined);
     const pod = samplePod("w1", "db-0", { owner: "StatefulSet/db", ...change });
     ports.pods.evictable = () => Promise.resolve([pod]);
@@ -24,12 +24,12 @@ function leavingWith(change: Partial<EvictablePod> = {}) {
     const settings = { ...SETTINGS, surge: true };
     const action = departureOf(REMAINS)!;
     const scope: HostScope = { ...sample, settings, inventory: world.inventory, ports, action };
-    const begun = world.now;
+    const startedAt = world.now;
     return {
         world,
         ports,
         scope,
-        seconds: () => Math.round((world.now - begun) / 1000),
+        seconds: () => Math.round((world.now - startedAt) / 1000),
         run: () => gatePods.run(scope),
     };
 }

@@ -4,19 +4,19 @@ import { addEtcdEndpoint } from "../../../../../maintenance/phases/etcd/replaceM
 describe("an etcd host that rejoins after a recovery had removed it", () => {
     /**
      * Adds the host's endpoint back.
-     * @param asked each control plane's etcd endpoints; undefined if it is unreachable
+     * @param endpoints each control plane's etcd endpoints; undefined if it is unreachable
      */
-    const again = async (asked: Readonly<Record<string, readonly string[] | undefined>>) => {
-        const said: string[] = [];
-        const note = (what: string) => (host: string) => Promise.resolve(void said.push(`${what} ${host}`));
+    const addEndpoint = async (endpoints: Readonly<Record<string, readonly string[] | undefined>>) => {
+        const reported: string[] = [];
+        const note = (what: string) => (host: string) => Promise.resolve(void reported.push(`${what} ${host}`));
         await addEtcdEndpoint({
             host: { name: "e2" },
-            inventory: { hosts: Object.keys(asked).map((name) => ({ name, role: "control-plane" })) },
+            inventory: { hosts: Object.keys(endpoints).map((name) => ({ name, role: "control-plane" })) },
             progress: { report: () => undefined, warn: () => undefined },
             ports: {
                 recovery: {
                     etcdServers: (host) => {
-                        const members = asked[host];
+                        const members = endpoints[host];
                         return members ? Promise.resolve(members) : Promise.reject(new Error(`${host}: no SSH`));
                     },
                     setEtcdServers: (host, members) => note(`${members.join("+")} for`)(host),
@@ -25,11 +25,11 @@ describe("an etcd host that rejoins after a recovery had removed it", () => {
                 restore: { stop: note("stop"), start: note("start") },
             },
         });
-        return said;
+        return reported;
     };
 
     it("is added back to all API servers, which restart one at a time", async () => {
-        assert.deepEqual(await again({ cp1: ["e1"], cp2: ["e1"] }), [
+        assert.deepEqual(await addEndpoint({ cp1: ["e1"], cp2: ["e1"] }), [
             "stop cp1",
             "e1+e2 for cp1",
             "start cp1",
@@ -40,7 +40,7 @@ describe("an etcd host that rejoins after a recovery had removed it", () => {
     });
 
     it("is waited for after an interrupted attempt, before the next API server stops", async () => {
-        assert.deepEqual(await again({ cp1: ["e1", "e2"], cp2: ["e1"] }), [
+        assert.deepEqual(await addEndpoint({ cp1: ["e1", "e2"], cp2: ["e1"] }), [
             "start cp1",
             "stop cp2",
             "e1+e2 for cp2",
@@ -49,6 +49,6 @@ describe("an etcd host that rejoins after a recovery had removed it", () => {
     });
 
     it("changes nothing if all have it, and does not need lost control planes", async () => {
-        assert.deepEqual(await again({ cp1: undefined, cp2: ["e1", "e2"] }), []);
+        assert.deepEqual(await addEndpoint({ cp1: undefined, cp2: ["e1", "e2"] }), []);
     });
 });

@@ -8,11 +8,11 @@ import { samplePod } from "../../checks/disruption/sampleDisruptionFacts";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { RUN_ID, SETTINGS } from "../../engine/simulation/simSession";
-import { quietWorld, type SimPod } from "../../engine/simulation/world";
+import { idleWorld, type SimPod } from "../../engine/simulation/world";
 
 /** The next host of a run, in a healthy cluster. */
 function setUp(name: string, policy: DrainPolicy = "block") {
-    const world = quietWorld(sampleInventory());
+    const world = idleWorld(sampleInventory());
     const ports = simPorts(world, random(1), () => undefined);
     const notes = new Map<string, string>();
     const warnings: string[] = [];
@@ -185,10 +185,10 @@ describe("the gate after a host's drain", () => {
     it("records the host's DaemonSet and static pods each time, until the reboot may have been requested", async () => {
         const { ports, notes, scope } = drained("w1");
         const work = (...containers: string[]) => ({ daemonSets: [], staticPods: [], containers });
-        const looks = [new Error("no API server answers"), work("c-1"), work("c-2"), work("c-3")];
+        const pollResults = [new Error("no API server answers"), work("c-1"), work("c-2"), work("c-3")];
         ports.nodes.nodeLocalPods = () => {
-            const look = looks.shift()!;
-            return look instanceof Error ? Promise.reject(look) : Promise.resolve(look);
+            const pollResult = pollResults.shift()!;
+            return pollResult instanceof Error ? Promise.reject(pollResult) : Promise.resolve(pollResult);
         };
         const noted = () => JSON.parse(notes.get("own-work") ?? "null") as unknown;
         await again.run(scope);
@@ -197,7 +197,7 @@ describe("the gate after a host's drain", () => {
         assert.deepEqual(noted(), work("c-2"));
         notes.set("boot-id", "b-1");
         await again.run(scope);
-        assert.deepEqual([noted(), looks.length], [work("c-2"), 1]);
+        assert.deepEqual([noted(), pollResults.length], [work("c-2"), 1]);
     });
 
     it("also checks the cluster", async () => {

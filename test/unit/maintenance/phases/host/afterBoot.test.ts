@@ -42,7 +42,7 @@ describe("a host that has booted", () => {
         host.notes.set("own-work", JSON.stringify(host.nodeLocalPods));
         host.absent = [["DaemonSet kube-system/flannel has no pod there"], []];
         await awaitNode.run(host.scope);
-        assert.deepEqual([host.askedFor, host.absent, host.warnings], [host.nodeLocalPods, [[]], []]);
+        assert.deepEqual([host.expectedPods, host.absent, host.warnings], [host.nodeLocalPods, [[]], []]);
         host.absent = [["DaemonSet kube-system/driver has no pod there"]];
         await awaitNode.run(host.scope);
         assert.match(

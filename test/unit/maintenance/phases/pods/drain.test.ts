@@ -224,7 +224,7 @@ describe("draining a host", () => {
     });
 
     it("evicts pods that arrive on the cordoned host until the drain times out, then refuses", async () => {
-        const host = returning("w1", { owner: "Deployment/shop" });
+        const host = hostWithReturningPod("w1", { owner: "Deployment/shop" });
         await assert.rejects(evictRest.run(host.scope), {
             name: "BlockedError",
             message:
@@ -235,7 +235,7 @@ describe("draining a host", () => {
     });
 
     it("continues under policy force despite pods that arrive on the cordoned host", async () => {
-        const host = returning("w1", { owner: "Deployment/shop" });
+        const host = hostWithReturningPod("w1", { owner: "Deployment/shop" });
         host.policy = "force";
         await evictRest.run(host.scope);
         assert.match(
@@ -245,7 +245,7 @@ describe("draining a host", () => {
     });
 
     it("evicts a pod that tolerates the cordon once; when it comes back it stays, as a DaemonSet's would", async () => {
-        const host = returning("w1", { owner: "Deployment/operator", toleratesCordon: true, storage: true });
+        const host = hostWithReturningPod("w1", { owner: "Deployment/operator", toleratesCordon: true, storage: true });
         await evictStorage.run(host.scope);
         await evictRest.run(host.scope);
         assert.deepEqual(host.done, ["note evicted-storage", "evict shop-0", "settle shop-0"]);
@@ -283,13 +283,13 @@ describe("draining a host", () => {
             async pause(milliseconds) {
                 await pause(milliseconds);
                 if (pauses++ === 0) throw new InterruptedError("Ctrl-C");
-                await severalTurns();
+                await flushPromises();
             },
         };
         await assert.rejects(evictRest.run(host.scope), InterruptedError);
-        const asked = attempts;
-        await severalTurns();
-        assert.deepEqual([asked, attempts], [2, 2]);
+        const attemptsSoFar = attempts;
+        await flushPromises();
+        assert.deepEqual([attemptsSoFar, attempts], [2, 2]);
     });
 
     it("waits for the evicted pods' volumes to detach, refuses if one stays, and ignores others", async () => {
@@ -319,19 +319,19 @@ describe("waiting for a connectivity check", () => {
 });
 
 /** Sets up a host with one pod that returns under a new name each time it is evicted. */
-function returning(name: string, change: Parameters<RebootingHost["pod"]>[1]): RebootingHost {
+function hostWithReturningPod(name: string, change: Parameters<RebootingHost["pod"]>[1]): RebootingHost {
     const host = new RebootingHost(name);
     let next = 0;
-    const come = () => void host.pod(`shop-${next++}`, change);
+    const addPod = () => void host.pod(`shop-${next++}`, change);
     host.evictions = () => {
-        come();
+        addPod();
         return { kind: "evicted" };
     };
-    come();
+    addPod();
     return host;
 }
 
 /** Lets all pending promise callbacks run. */
-async function severalTurns(): Promise<void> {
+async function flushPromises(): Promise<void> {
     for (let turn = 0; turn < 20; turn++) await new Promise(setImmediate);
 }

@@ -9,13 +9,13 @@ import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { RUN_ID, SETTINGS } from "../../engine/simulation/simSession";
 import { settle } from "../../engine/simulation/simRollouts";
-import { quietWorld, type World } from "../../engine/simulation/world";
+import { idleWorld, type World } from "../../engine/simulation/world";
 import { healthyPods } from "../../engine/simulation/worldRules";
 import { RebootingHost } from "../rebootingHost";
 
 /** w1 is cordoned and has a Deployment's only pod. Records the lowest number of ready pods. */
 function setUp(together = ["w1"]) {
-    const world: World = { ...quietWorld(sampleInventory()), surge: true, singles: new Set(["web"]) };
+    const world: World = { ...idleWorld(sampleInventory()), surge: true, singles: new Set(["web"]) };
     world.hosts.get("w1")!.cordonedBy = RUN_ID;
     world.pods.set("web-0", { uid: "web-0", owner: "web", storage: false, node: "w1", readyAt: 0 });
     const ports = simPorts(world, random(1), () => undefined);

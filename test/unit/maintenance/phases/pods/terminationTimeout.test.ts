@@ -69,12 +69,12 @@ describe("a pod whose grace period is longer than the drain timeout", () => {
         for (const failing of [1, 2, 3, 4]) {
             const host = hostWithPods(100, { graceSeconds: 90, owner: "Deployment/db" });
             const { pods } = host.scope.ports;
-            let asked = 0;
+            let queries = 0;
             const evictable: typeof pods.evictable = (names) =>
-                ++asked === failing ? Promise.reject(new Error("connection refused")) : pods.evictable(names);
+                ++queries === failing ? Promise.reject(new Error("connection refused")) : pods.evictable(names);
             const ports = { ...host.scope.ports, pods: { ...pods, evictable } };
             await surge.run({ ...host.scope, ports });
-            assert.ok(asked > failing);
+            assert.ok(queries > failing);
         }
     });
 });

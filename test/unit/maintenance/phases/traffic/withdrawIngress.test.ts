@@ -12,9 +12,9 @@ describe("returning to ingress rotation without a reboot", () => {
 
     it("takes no time if the ingress responds", async () => {
         const host = new RebootingHost("cp1");
-        const began = host.clock.now();
+        const startedAt = host.clock.now();
         await withdrawIngress.undo?.(host.scope);
-        assert.deepEqual([host.done, host.clock.now()], [["cp1 ready"], began]);
+        assert.deepEqual([host.done, host.clock.now()], [["cp1 ready"], startedAt]);
     });
 
     it("returns the host to rotation at the timeout anyway, with a warning", async () => {

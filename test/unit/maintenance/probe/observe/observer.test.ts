@@ -8,13 +8,13 @@ import { observeLanes } from "../../../../../maintenance/probe/observe/observer"
 import type { LaneEvent } from "../../../../../maintenance/probe/maintenanceEvents";
 import { Duration } from "../../../../../model/duration";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
-import { quietWorld } from "../../engine/simulation/world";
-import { blindLaneSources, simLaneSources } from "./simLaneSources";
+import { idleWorld } from "../../engine/simulation/world";
+import { failingLaneSources, simLaneSources } from "./simLaneSources";
 
 const inventory = sampleInventory();
 
 /** A clock that the test advances by hand. */
-class HandClock {
+class ManualClock {
     private time = 0;
     private waiting: { readonly at: number; go(): void }[] = [];
     now = () => new Date(this.time);
@@ -38,7 +38,7 @@ class HandClock {
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
 /** Builds a lane query that returns the current value of `state`. */
-function question(state: () => Promise<string>, subjects = ["w1"]): LaneQuery {
+function laneQuery(state: () => Promise<string>, subjects = ["w1"]): LaneQuery {
     return {
         lane: "node",
         pause: Duration.seconds(1),
@@ -51,16 +51,16 @@ function question(state: () => Promise<string>, subjects = ["w1"]): LaneQuery {
 }
 
 describe("the observer of a run", () => {
-    const clock = () => new HandClock();
+    const clock = () => new ManualClock();
 
-    async function seenOf(states: readonly string[], time: HandClock): Promise<string[]> {
+    async function seenOf(states: readonly string[], time: ManualClock): Promise<string[]> {
         const events: LaneEvent[] = [];
-        let asked = 0;
+        let polls = 0;
         const state = () => {
-            const value = states[Math.min(asked++, states.length - 1)]!;
+            const value = states[Math.min(polls++, states.length - 1)]!;
             return value === "throws" ? Promise.reject(new Error(value)) : Promise.resolve(value);
         };
-        const end = observeLanes([question(state)], time, (event) => events.push(event));
+        const end = observeLanes([laneQuery(state)], time, (event) => events.push(event));
         await time.pass((states.length - 1) * 1000);
         end();
         return events.map((event) => `${event.time} ${event.lane} ${event.subject} ${event.value}`);
@@ -88,9 +88,9 @@ describe("the observer of a run", () => {
         let slow = 0;
         let quick = 0;
         const answer: { give?: (value: string) => void } = {};
-        const late = question(() => (slow++, new Promise((resolve) => (answer.give = resolve))));
+        const late = laneQuery(() => (slow++, new Promise((resolve) => (answer.give = resolve))));
         const events: LaneEvent[] = [];
-        const prompt = question(() => Promise.resolve(String(quick++)), ["w2"]);
+        const prompt = laneQuery(() => Promise.resolve(String(quick++)), ["w2"]);
         const end = observeLanes([late, prompt], time, (event) => events.push(event));
         await time.pass(5000);
         assert.deepEqual([slow, quick], [1, 6]);
@@ -105,24 +105,24 @@ describe("the observer of a run", () => {
         const time = clock();
         const answer: { give?: (value: string) => void } = {};
         const events: LaneEvent[] = [];
-        let asked = 0;
-        const late = question(() => (asked++, new Promise((resolve) => (answer.give = resolve))));
+        let polls = 0;
+        const late = laneQuery(() => (polls++, new Promise((resolve) => (answer.give = resolve))));
         const end = observeLanes([late], time, (event) => events.push(event));
         await settled();
         end();
         answer.give?.("Ready");
         await time.pass(10_000);
-        assert.deepEqual([events, asked], [[], 1]);
+        assert.deepEqual([events, polls], [[], 1]);
     });
 
     it("stops quietly if events cannot be written", async () => {
         const time = clock();
-        let asked = 0;
-        observeLanes([question(() => (asked++, Promise.resolve("Ready")))], time, () => {
+        let polls = 0;
+        observeLanes([laneQuery(() => (polls++, Promise.resolve("Ready")))], time, () => {
             throw new Error("no space left on device");
         });
         await time.pass(3000);
-        assert.equal(asked, 1);
+        assert.equal(polls, 1);
     });
 
     it("emits enough to reconstruct every state at any time", () => {
@@ -132,14 +132,14 @@ describe("the observer of a run", () => {
         fc.assert(
             fc.property(fc.array(distinct), (rounds: readonly LaneValue[][]) => {
                 const known = new Map<string, string>();
-                const told = new Map<string, string>();
+                const lastValues = new Map<string, string>();
                 for (const values of rounds) {
                     for (const event of laneChanges("node", known, values, 0)) {
-                        assert.notEqual(told.get(event.subject), event.value);
-                        told.set(event.subject, event.value);
+                        assert.notEqual(lastValues.get(event.subject), event.value);
+                        lastValues.set(event.subject, event.value);
                     }
                     for (const one of values) known.set(one.subject, one.value);
-                    assert.deepEqual(told, known);
+                    assert.deepEqual(lastValues, known);
                 }
             }),
         );
@@ -147,35 +147,35 @@ describe("the observer of a run", () => {
 });
 
 describe("the lane queries of a run", () => {
-    const asked = async (sources: LaneSources) => {
-        const answers = laneQueries(inventory, sources).map(async (one) => [one.lane, await one.poll()] as const);
-        return new Map(await Promise.all(answers));
+    const polls = async (sources: LaneSources) => {
+        const results = laneQueries(inventory, sources).map(async (one) => [one.lane, await one.poll()] as const);
+        return new Map(await Promise.all(results));
     };
 
     it("cover the VIP, every server of every load balancer, etcd's leader and the nodes", async () => {
-        const answers = await asked(simLaneSources(quietWorld(inventory)));
-        assert.deepEqual(answers.get("virtual-address"), [{ subject: "10.89.0.10", value: "lb1" }]);
-        assert.deepEqual(answers.get("etcd-leader"), [{ subject: "sample", value: "cp1" }]);
-        assert.equal(answers.get("balancer-server")?.length, 12);
-        assert.deepEqual(answers.get("balancer-server")?.[0], { subject: "lb1/k8s-api/cp1", value: "up" });
+        const results = await polls(simLaneSources(idleWorld(inventory)));
+        assert.deepEqual(results.get("virtual-address"), [{ subject: "10.89.0.10", value: "lb1" }]);
+        assert.deepEqual(results.get("etcd-leader"), [{ subject: "sample", value: "cp1" }]);
+        assert.equal(results.get("balancer-server")?.length, 12);
+        assert.deepEqual(results.get("balancer-server")?.[0], { subject: "lb1/k8s-api/cp1", value: "up" });
         assert.deepEqual(
-            answers.get("node")?.map(({ subject }) => subject),
+            results.get("node")?.map(({ subject }) => subject),
             ["cp1", "cp2", "cp3", "w1", "w2", "w3"],
         );
     });
 
     it("omit the VIP and load balancers if the inventory has none", () => {
         const external = { ...inventory, loadBalancers: [] };
-        const lanes = laneQueries(external, blindLaneSources).map(({ lane }) => lane);
+        const lanes = laneQueries(external, failingLaneSources).map(({ lane }) => lane);
         assert.deepEqual(lanes, ["etcd-leader", "node"]);
     });
 
     it("report nobody if there is no VIP owner or leader", async () => {
-        const world = quietWorld(inventory);
-        const nobody = () => Promise.resolve(undefined);
-        const answers = await asked({ ...simLaneSources(world), addressOwner: nobody, etcdLeader: nobody });
-        assert.deepEqual(answers.get("virtual-address"), [{ subject: "10.89.0.10", value: "nobody" }]);
-        assert.deepEqual(answers.get("etcd-leader"), [{ subject: "sample", value: "nobody" }]);
+        const world = idleWorld(inventory);
+        const noOwner = () => Promise.resolve(undefined);
+        const results = await polls({ ...simLaneSources(world), addressOwner: noOwner, etcdLeader: noOwner });
+        assert.deepEqual(results.get("virtual-address"), [{ subject: "10.89.0.10", value: "nobody" }]);
+        assert.deepEqual(results.get("etcd-leader"), [{ subject: "sample", value: "nobody" }]);
     });
 
     it("report servers that are out of rotation, down, missing, or on an unreachable load balancer", () => {

@@ -42,12 +42,12 @@ export function simLaneSources(world: World): LaneSources {
     };
 }
 
-const silent = () => Promise.reject(new Error("no answer"));
+const unreachable = () => Promise.reject(new Error("no answer"));
 
 /** Lane sources whose queries all fail. */
-export const blindLaneSources: LaneSources = {
-    balancers: silent,
-    addressOwner: silent,
-    etcdLeader: silent,
-    nodeStates: silent,
+export const failingLaneSources: LaneSources = {
+    balancers: unreachable,
+    addressOwner: unreachable,
+    etcdLeader: unreachable,
+    nodeStates: unreachable,
 };

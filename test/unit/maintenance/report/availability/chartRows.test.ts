@@ -24,7 +24,7 @@ function lane(name: LaneSpan["lane"], subject: string, ...values: readonly strin
     }));
 }
 
-const said = (lanes: readonly LaneSpan[]) =>
+const summarize = (lanes: readonly LaneSpan[]) =>
     hostStates(lanes).map(
         ({ host, name, spans }) =>
             `${host} ${name}: ${spans.map(({ value, start }) => `${start / 1000} ${value}`).join(", ")}`,
@@ -32,7 +32,7 @@ const said = (lanes: readonly LaneSpan[]) =>
 
 describe("the states of a host below its phases", () => {
     it("omit lanes that never changed", () => {
-        assert.deepEqual(said([...lane("node", "w1", "Ready"), ...lane("node", "w2", "Ready", "NotReady")]), [
+        assert.deepEqual(summarize([...lane("node", "w1", "Ready"), ...lane("node", "w2", "Ready", "NotReady")]), [
             "w2 node: 0 Ready, 1 NotReady",
         ]);
     });
@@ -42,14 +42,14 @@ describe("the states of a host below its phases", () => {
             ...lane("balancer-server", "lb1/ingress-http/cp1", "up", "maint", "maint", "up"),
             ...lane("balancer-server", "lb2/ingress-http/cp1", "up", "up", "maint", "up"),
         ];
-        assert.deepEqual(said(lanes), ["cp1 ingress-http: 0 up, 1 maint at lb1, 2 maint, 3 up"]);
+        assert.deepEqual(summarize(lanes), ["cp1 ingress-http: 0 up, 1 maint at lb1, 2 maint, 3 up"]);
     });
 
     it("merge backends with the same states at the same times", () => {
         const lanes = ["ingress-http", "ingress-https", "k8s-api"].flatMap((backend) =>
             lane("balancer-server", `lb1/${backend}/cp1`, "up", backend === "k8s-api" ? "down" : "maint", "up"),
         );
-        assert.deepEqual(said(lanes), [
+        assert.deepEqual(summarize(lanes), [
             "cp1 ingress-http, ingress-https: 0 up, 1 maint, 2 up",
             "cp1 k8s-api: 0 up, 1 down, 2 up",
         ]);
@@ -60,16 +60,16 @@ describe("the states of a host below its phases", () => {
             ...lane("balancer-server", `lb1/k8s-api/${host}`, "up", "no answer", "up"),
             ...lane("balancer-server", `lb2/k8s-api/${host}`, "up", "up", "up"),
         ]);
-        assert.deepEqual(said(lanes), ["lb1 balancer: 0 reachable, 1 no answer, 2 reachable"]);
+        assert.deepEqual(summarize(lanes), ["lb1 balancer: 0 reachable, 1 no answer, 2 reachable"]);
     });
 
     it("show no answer for a server if no load balancer is reachable", () => {
         const lanes = lane("balancer-server", "lb1/k8s-api/cp1", "up", "no answer");
-        assert.ok(said(lanes).includes("cp1 k8s-api: 0 up, 1 no answer"));
+        assert.ok(summarize(lanes).includes("cp1 k8s-api: 0 up, 1 no answer"));
     });
 
     it("accept subjects from other programs", () => {
-        assert.deepEqual(said(lane("balancer-server", "cp1", "up", "down")), ["cp1 server: 0 up, 1 down"]);
+        assert.deepEqual(summarize(lane("balancer-server", "cp1", "up", "down")), ["cp1 server: 0 up, 1 down"]);
     });
 });
 
@@ -175,13 +175,13 @@ describe("the styles of the chart", () => {
             const view = { balancer: "lb1", unreachable: "", servers: [{ ...one, administrative, up }] };
             return serverValues(inventory, [view])[0]!.value;
         };
-        const looks = {
+        const styles = {
             on: [node("Ready"), server("ready", true), "lb1", "cp2"],
             off: [node("NotReady"), node("NotReady", true), node("Unknown"), server("ready", false), ABSENT, "nobody"],
             held: [node("Ready", true), server("maint", false), server("drain", true)],
             silent: [NO_ANSWER],
         };
-        for (const [look, values] of Object.entries(looks)) {
+        for (const [look, values] of Object.entries(styles)) {
             for (const value of values) assert.equal(stateStyle(value), look, value);
         }
     });

@@ -9,7 +9,7 @@ let built = false;
  * Compiles quorate and the lab's substitutes for Pulumi's provider plugins, if a source has changed. Runs once per test
  * process.
  */
-export function buildStandIns(): void {
+export function buildSubstitutePlugins(): void {
     if (built) return;
     if (isStale()) {
         const { error, status, stdout } = spawnSync("npm", ["run", "--silent", "build"], {
@@ -23,7 +23,7 @@ export function buildStandIns(): void {
 }
 
 /** The path of the compiled substitute for the `command` or `kubernetes` plugin. */
-export function standInProgram(name: "command" | "kubernetes"): string {
-    buildStandIns();
+export function substitutePlugin(name: "command" | "kubernetes"): string {
+    buildSubstitutePlugins();
     return join(root, "dist/lab/engine", name, "main.js");
 }

@@ -8,15 +8,15 @@ import type { ClusterLab } from "../clusterLab";
 const SAID_MS = 120_000;
 
 /** A program that runs in the background of a test. */
-export class Beside {
+export class BackgroundProcess {
     /** Its output so far. */
-    said = "";
+    output = "";
     /** Its exit status, once it has exited. */
     readonly ended: Promise<number | null>;
 
     constructor(readonly child: ChildProcess) {
         for (const stream of [child.stdout, child.stderr]) {
-            stream?.on("data", (data: Buffer) => (this.said += data.toString()));
+            stream?.on("data", (data: Buffer) => (this.output += data.toString()));
         }
         this.ended = new Promise((resolve) => child.once("close", resolve));
     }
@@ -30,20 +30,20 @@ export class Beside {
     }
 
     /** Waits until its output matches a pattern. */
-    async untilSaid(pattern: RegExp): Promise<RegExpExecArray> {
+    async untilOutput(pattern: RegExp): Promise<RegExpExecArray> {
         const match = await until({
             what: `it to print ${pattern}`,
             deadlineMs: SAID_MS,
-            observe: () => pattern.exec(this.said),
+            observe: () => pattern.exec(this.output),
             satisfied: (found) => found !== null,
-            describe: () => this.said.slice(-1000),
+            describe: () => this.output.slice(-1000),
         });
         return match as RegExpExecArray;
     }
 }
 
 /** A reboot that is paused in the hook before its host, and holds the lock. */
-export class HeldRun extends Beside {
+export class HeldRun extends BackgroundProcess {
     private constructor(
         child: ChildProcess,
         private readonly signFile: string,
@@ -53,7 +53,7 @@ export class HeldRun extends Beside {
 
     /** The run's ID. */
     get id(): string {
-        return /run (\S+) on /.exec(this.said)?.[1] ?? "";
+        return /run (\S+) on /.exec(this.output)?.[1] ?? "";
     }
 
     /** Resolves once the hook has started. */
@@ -62,12 +62,12 @@ export class HeldRun extends Beside {
         const hook = `until [ -e ${sign} ]; do sleep 0.1; done`;
         const words = ["reboot", "--host", host, "--no-probe", "--hook-before", hook];
         const run = new HeldRun(lab.startQuorate(...words), sign);
-        await run.untilSaid(new RegExp(`hook-before of ${host}`));
+        await run.untilOutput(new RegExp(`hook-before of ${host}`));
         return run;
     }
 
     /** Lets the hook exit, so that the reboot continues. */
-    goOn(): void {
+    releaseHook(): void {
         writeFileSync(this.signFile, "");
     }
 }

@@ -1,7 +1,7 @@
 import type { ExecResult, Remote } from "../../maintenance/adapters/ssh/remote";
 
 /** A remote that simulates a kill of the quorate process before a given command. */
-export class MortalRemote implements Remote {
+export class KillableRemote implements Remote {
     /** The number of commands sent so far. */
     sent = 0;
 
