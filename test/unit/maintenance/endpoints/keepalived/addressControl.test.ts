@@ -29,8 +29,8 @@ describe("the VIP", () => {
             const remote = withLockCheck(new DetachedHost(new FakePair(), { clock }), sent);
             const address = openVirtualAddress(remote, sampleInventory(), clock, () => undefined);
             let lockChecks = 0;
-            const verifyLock = () => (lockChecks++ < checksUntilLoss ? Promise.resolve() : Promise.reject(lost));
-            const outcome = await fenced(verifyLock, () => address.handOver("lb1")).then(
+            const lockCheck = () => (lockChecks++ < checksUntilLoss ? Promise.resolve() : Promise.reject(lost));
+            const outcome = await fenced(lockCheck, () => address.handOver("lb1")).then(
                 () => "moved",
                 () => "refused",
             );
@@ -96,9 +96,9 @@ describe("the VIP", () => {
                 const remote = withLockCheck(new DetachedHost(pair, { clock }), []);
                 const address = openVirtualAddress(remote, sampleInventory(), clock, () => undefined);
                 let left = commands;
-                const verifyLock = () => (left-- > 0 ? Promise.resolve() : Promise.reject(new Error("killed")));
+                const lockCheck = () => (left-- > 0 ? Promise.resolve() : Promise.reject(new Error("killed")));
                 const move = () => (what === "way back" ? address.release("lb1", { now }) : address.handOver("lb1"));
-                await fenced(verifyLock, move).catch(() => undefined);
+                await fenced(lockCheck, move).catch(() => undefined);
                 isBroken = left < 0;
                 await open(pair).release("lb1", { now });
                 assertTidy(pair);
