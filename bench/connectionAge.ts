@@ -45,7 +45,7 @@ async function measure(skipper: string, directory: string, flags: readonly strin
     try {
         for (const agent of agents) {
             await untilSucceeds("Skipper to respond", 30_000, () => send(agent));
-            // So that they do not all reach the limit together.
+            // Staggers the connections, so that they do not all reach the age limit at the same time.
             await pause((CONNECTION_AGE_SECONDS * 1000) / CLIENTS);
         }
         const before = cpuMilliseconds(server.pid);

@@ -55,7 +55,7 @@ export function plainValueProblems(inputs: readonly FoundInput[], plain: readonl
     });
 }
 
-/** The inputs as they are before any has resolved, for checking the plain values at once. */
+/** Marks every input as unknown, so that the plain values can be checked before any Output has resolved. */
 export function unresolvedInputs(inputs: readonly FoundInput[]): ResolvedInput[] {
     return inputs.map((input) => ({ ...input, isKnown: false, isSecret: false, value: undefined }));
 }

@@ -198,7 +198,7 @@ export function clusterFileInventory(file: ClusterFile, subject: string): Cluste
     const inventory = {
         clusterName: file.name,
         installer: file.installer,
-        // No version is declared for such a cluster; see observedVersions.
+        // A placeholder: such a cluster declares no containerd version, and observedVersions does not compare it.
         versions: { ...file.versions, containerd: "0.0.0" },
         healthChecks: file.healthChecks?.map(storedCheck),
         ...(file.allowDrills === true && { allowDrills: true }),

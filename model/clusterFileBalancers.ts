@@ -165,7 +165,7 @@ function inventoryBackend(
         servers: Object.entries(servers).map(([name, port]) => {
             const { address } = hostNamed(name, hosts);
             const own = new Map(Object.entries(addresses ?? {})).get(name);
-            // Verifications connect to it from other hosts, over IPv4.
+            // Prefer an IPv4 address other than loopback, because verifications connect to it from other hosts.
             return {
                 name,
                 address: own?.find((each) => !/^127\.0\.|:/.test(each)) ?? address,

@@ -207,7 +207,7 @@ export function minimumVersions({
             ),
         );
     }
-    // Released configurations may name any etcd version in a bundle.
+    // A bundle is exempt, because configurations of earlier releases may name any etcd version in one.
     if (artifacts.source !== "bundle" && versions.etcd.compare(Version.parse("3.6.0-0")) < 0) {
         problems.push(
             problem(
@@ -235,7 +235,10 @@ function uniqueIssuers({ apiServer }: ClusterConfig): ConfigProblem[] {
     return repeated("apiServer.oidc", apiServer.oidc ?? [], "issuer", "list all its audiences in one entry");
 }
 
-/** The API server reads one file for all admission plugins. */
+/**
+ * Rejects a second admission configuration: the API server reads one file for all plugins, and Pod Security already
+ * uses it.
+ */
 function oneAdmissionConfiguration({ apiServer, security }: ClusterConfig): ConfigProblem[] {
     const flag = "admission-control-config-file";
     if (apiServer.extraArgs?.[flag] === undefined || security?.podSecurity === "privileged") return [];

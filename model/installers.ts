@@ -5,7 +5,7 @@ export type Installer = NonNullable<ClusterInventory["installer"]>;
 
 /** Something that quorate leaves to another installer. */
 interface Limit {
-    /** Without the word `quorate`. */
+    /** The commands, without the leading `quorate`. */
     readonly commands: readonly string[];
     readonly reason: string;
     /** What to do instead. */
@@ -77,7 +77,7 @@ export const LIMITS: readonly Limit[] = [
     },
 ];
 
-/** How a command that works behaves differently. */
+/** For supported commands, how they behave differently on another installer's cluster. */
 const DIFFERENCES: Readonly<Record<string, string>> = {
     status: "it also compares the cluster file with the cluster, and checks neither versions nor the age of snapshots",
     doctor: "it also lists the availability gaps, which make requests fail during maintenance",

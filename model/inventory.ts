@@ -183,7 +183,10 @@ const schema = z.object({
      * have markers.
      */
     foundingId: storedText("a number in hex digits", (text) => /^[0-9a-f]+$/.test(text)).optional(),
-    /** How often the stack's kubeconfig was fetched again because its certificate was about to expire. */
+    /**
+     * A counter that increases whenever the stack fetches its kubeconfig again, because the certificate is about to
+     * expire.
+     */
     kubeconfigEdition: z.number().int().positive().optional(),
     /** Identifies the steps that the last successful `pulumi up` ran on load balancers and control planes. */
     turn: z.string().optional(),

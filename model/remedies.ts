@@ -16,9 +16,9 @@ export const QUORATE_REMEDIES = {
     retireHost: "remove the host from `hosts` and run `pulumi up`, which also drains and resets it",
     /** For a host whose etcd member is lost with it. */
     replaceHost: (_host: string) => "replace it in `hosts` and run `pulumi up`",
-    /** After a recovery. It may end with numbered steps, each on its own lines. */
+    /** How to replace control planes after a recovery. It may end with numbered steps, each on its own lines. */
     replaceLostControlPlanes: reinstallHosts,
-    /** The remedy if not all of the lost hosts are control planes. */
+    /** The same, if not all of the lost hosts are control planes. */
     replaceLostMembers: reinstallHosts,
     rejoinHost: "update its hostKey and run `pulumi up`",
     registerNode:
@@ -29,7 +29,7 @@ export const QUORATE_REMEDIES = {
     restoreDns: "run `quorate diff`, then `quorate reconcile`",
     checkCorefile: "check its Corefile with `quorate diff`",
     installCni: "install your CNI plugin (network.mode is none)",
-    /** A noun: where registries are configured. */
+    /** A noun phrase instead of a clause: where registries are configured. */
     registrySettings: "`registries` in the stack",
     extendTokens: "set `security.extendTokenExpiration: true`, run `pulumi up`",
     allowPrivileged: (namespace: string) =>
@@ -43,7 +43,7 @@ export const QUORATE_REMEDIES = {
     installSnapshots: "run pulumi up",
     finishJoin: "run `pulumi up` to finish the join",
     promoteMember: (host: string) => `run \`pulumi up\`, or \`quorate etcd promote ${host}\``,
-    /** Only the command. */
+    /** Only the command, without a verb. */
     removeMember: (id: string) => `\`quorate etcd remove ${id}\``,
     replaceMember: (host: string, isCorrupt = false) =>
         `run \`quorate etcd replace ${host}${isCorrupt ? " --even-healthy" : ""}\``,

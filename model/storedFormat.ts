@@ -26,7 +26,9 @@ export const STORED_FORMATS = {
     runStatus: { field: ANNOTATION, version: 1 },
     faultRecord: { field: ANNOTATION, version: 1 },
     unattended: { field: ANNOTATION, version: 1 },
-    /** Version 2 only while it has a fenced host, whose taint an older `undrain` would leave. */
+    /**
+     * Version 2 is written only while the record has a fenced host, whose taint an older `undrain` would not remove.
+     */
     drainRecord: { field: ANNOTATION, version: 2 },
     powerRecord: { field: ANNOTATION, version: 1 },
     hostLock: { field: "formatVersion", version: 1 },

@@ -27,12 +27,14 @@ export function parses(parse: () => unknown): boolean {
 
 /** The name of a cluster, which is part of file names and patterns. */
 export const storedLabel = matching("a name", /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/);
-/** Includes the names that others have chosen, such as the node `cp1.example.org` and the backend `kube_api`. */
+/**
+ * The name of a host or backend. It also accepts names from other installers, such as `cp1.example.org` and `kube_api`.
+ */
 export const storedName = matching("a name", /^[A-Za-z0-9]([\w.-]{0,251}[A-Za-z0-9])?$/);
 export const storedAddress = storedText("an IPv4 address", (text) => ipaddr.IPv4.isValidFourPartDecimal(text));
 export const storedPort = z.number().int().min(1).max(65535);
 export const storedDomain = matching("a domain", /^\w[\w.-]*$/);
-/** With an IPv4 address or a DNS name, and a port. */
+/** An etcd URL, with an IPv4 address or a DNS name, and a port. */
 export const storedEtcdUrl = storedText("a URL of etcd", (text) => {
     const [, host = "", port] = /^https:\/\/([\w.-]+):(\d{1,5})$/.exec(text) ?? [];
     const hostSchema = /^[\d.]*$/.test(host) ? storedAddress : storedDomain;
@@ -45,11 +47,11 @@ export const storedUser = matching("the name of a user", /^[\p{L}\p{N}_][\p{L}\p
 export const storedHostKey = matching("an SSH host key", /^[a-z0-9-]+ [A-Za-z0-9+/=]{40,}( [^\r\n]*)?$/);
 /** The name of a frontend, backend or server, in the characters that HAProxy allows. */
 export const storedProxyName = matching("a name in HAProxy's configuration", /^\w[\w.:-]*$/);
-/** Without `.service`. */
+/** The name of a systemd unit, without `.service`. */
 export const storedUnit = matching("the name of a systemd unit", /^\w[\w.@-]*$/);
 export const storedProgram = matching("the absolute path of an executable", /^\/[^\p{Cc}]*$/u);
 
-/** Without the upper limit that configured durations have. */
+/** A duration, without the upper limit that configured durations have. */
 export const storedDuration = storedText("a duration", (text) => parses(() => Duration.parse(text))).transform((text) =>
     Duration.parse(text),
 );

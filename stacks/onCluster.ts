@@ -52,7 +52,10 @@ function untrustedBalancers({ proxyProtocolFrom = [] }: SkipperConfig, inventory
         .map(({ address }) => `${address}/32`);
 }
 
-/** The inventory has no address of an external load balancer, and has its ports only if there is a hook. */
+/**
+ * Warns if Skipper's `proxyProtocolFrom` does not match the load balancers. For an external load balancer, the
+ * inventory has no address, and has its ports only if there is a hook.
+ */
 function trustWarnings(skipper: SkipperConfig, inventory: ClusterInventory): string[] {
     const { proxyProtocolFrom = [] } = skipper;
     if (proxyProtocolFrom.length > 0) {

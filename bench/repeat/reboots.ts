@@ -4,7 +4,7 @@ import { countedInRun, countedText } from "../../test/lab/probing";
 import { attack, ensureVegeta, type Attack, type VegetaResults } from "../../test/lab/vegeta";
 
 const REBOOTS = 10;
-/** In each of them, at least. */
+/** The minimum number of requests in each reboot. */
 const REQUESTS = 20_000;
 /** The settings of the independent load generator, which is rerun until the reboot has finished. */
 const ATTACK = { rate: 10, seconds: 20 };
@@ -13,7 +13,7 @@ const CONNECTIONS: readonly Attack["connection"][] = ["new", "reused"];
 /** `npm run bench:repeat`, for a quiet machine. It runs in mocha, to create its lab as the long tests do. */
 describe(`${REBOOTS} reboots of all hosts in a row`, function () {
     this.timeout(20 * 60_000);
-    // A run that fails may keep its lock, and the row is broken anyway.
+    // Stop at the first failure: the failed run may keep its lock, and the series is no longer consecutive.
     this.bail(true);
     const lab = suiteCluster();
     let program: string;
@@ -36,7 +36,7 @@ describe(`${REBOOTS} reboots of all hosts in a row`, function () {
 
     for (let round = 1; round <= REBOOTS; round++) {
         it(`fail no request, as another load generator agrees: ${round}`, async () => {
-            // With a budget, so that a failure does not shorten the round.
+            // A large error budget, so that a failed request does not stop the reboot early.
             const options = ["--probe-rate", "100", "--budget-failed", "100000"];
             const reboot = lab.program("npm", "run", "--silent", "lab", "--", "reboot", ...options);
             const seen = await seenBeside(reboot);

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { managedBy } from "./managedFields";
 
-/** An object as the API has it, as far as a request can select by it. */
+/** An API object. Only the fields that a request can select by are typed. */
 export interface RecordedObject {
     readonly metadata: {
         readonly name: string;
@@ -12,7 +12,7 @@ export interface RecordedObject {
     readonly spec?: object;
 }
 
-/** What controls an object. */
+/** The controller in an object's `ownerReferences`. */
 export interface Owner {
     readonly apiVersion: string;
     readonly kind: string;
@@ -27,10 +27,10 @@ export interface ObjectParts {
     readonly labels?: Readonly<Record<string, string>>;
     readonly annotations?: Readonly<Record<string, string>>;
     readonly owner?: Owner;
-    /** `spec` and the like. */
+    /** The top-level fields other than `metadata` and `status`, such as `spec`. */
     readonly content: object;
     readonly status?: object;
-    /** Who writes the status. */
+    /** The field manager that writes the status. */
     readonly reporter?: string;
 }
 
@@ -49,7 +49,7 @@ export function uidOf(kind: string, namespace: string, name: string): string {
     ].join("-");
 }
 
-/** An object with all that the API server and the controllers add to what people write. */
+/** Builds an object with the metadata that the API server and controllers add to a manifest. */
 export function recordedObject(parts: ObjectParts): RecordedObject {
     const { apiVersion, kind, name, namespace, labels, annotations, owner, content, status, reporter } = parts;
     const ownerReferences = owner && [

@@ -5,7 +5,7 @@ import type { Cost } from "./measure";
 /** One row: the same work, measured several times. */
 export interface Measured {
     readonly title: string;
-    /** Milliseconds of CPU time. */
+    /** The target, in milliseconds of CPU time. */
     readonly target?: number | undefined;
     readonly costs: readonly Cost[];
 }

@@ -14,9 +14,9 @@ export const SIZE = {
     daemonSets: 4,
 } as const;
 
-/** The node that has been drained already: cordoned, with its DaemonSets' pods only. */
+/** The node that is already drained: it is cordoned, and has only DaemonSet pods. */
 export const DRAINED = "w297";
-/** Run that has cordoned it. */
+/** The ID of the run that has cordoned that node. */
 export const RUN_ID = "bench-scale";
 
 /** Names of the nodes, as hosts of the inventory. */
@@ -28,7 +28,7 @@ export function numbered(prefix: string, count: number): string[] {
     return Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`);
 }
 
-/** The address of a node: the third and fourth byte count. */
+/** A unique IP address for each node. */
 export function addressOf(node: string): string {
     const index = [...CONTROL_PLANES, ...WORKERS].indexOf(node) + 10;
     return `10.90.${Math.floor(index / 250)}.${(index % 250) + 1}`;

@@ -22,7 +22,7 @@ export interface Work {
     run(): Promise<unknown>;
 }
 
-/** What the drain has noted: a pod with a volume that has left the host. */
+/** The journal notes of the drain: it has evicted one pod with a volume. */
 const EVICTED: Readonly<Record<string, string>> = {
     "evicted-storage": JSON.stringify([
         { namespace: "team1", name: "store1-0", owner: "StatefulSet/store1", claims: ["team1/data-store1-0"] },

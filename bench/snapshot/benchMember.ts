@@ -66,21 +66,21 @@ export class BenchMember {
         }
     }
 
-    /** etcd's own way: nothing is verified, and nothing encrypted. */
+    /** The baseline: a plain `etcdctl snapshot save`, without verification or encryption. */
     async saveAlone(): Promise<void> {
         await this.removed(this.plainFile, async () => {
             await this.etcdctl("snapshot", "save", this.plainFile);
         });
     }
 
-    /** What a control plane does before it brings a snapshot to its stores. */
+    /** Takes, verifies and encrypts a snapshot, as a control plane does before the upload. */
     async saveVerifiedAndEncrypted(): Promise<void> {
         const functions = `. <(sed '$d' ${this.host.at(SNAPSHOT_PROGRAM)})`;
         const { stderr } = await this.bash(`${functions}; turn 0 && take || { cat "$aside/failures" >&2; exit 1; }`);
         if (stderr !== "") throw new LabError(`the snapshot's program says: ${stderr}`);
     }
 
-    /** For both ways of restoring: the plain file, and a snapshot on the host's own disk. Returns its name. */
+    /** Takes one snapshot for each restore method: a plain file, and a quorate snapshot, whose name it returns. */
     async prepareRestores(): Promise<string> {
         await this.etcdctl("snapshot", "save", this.plainFile);
         return (await this.bash(`${this.host.at(SNAPSHOT_PROGRAM)} create`)).stdout.trim();

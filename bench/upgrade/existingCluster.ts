@@ -16,7 +16,7 @@ type Method = (operator: Operator, stop: AbortSignal) => Promise<unknown>;
 
 const VERSION = `v${releaseVersions("current").kubernetes}`;
 
-/** Both include the downloads, and neither takes a snapshot. */
+/** The two compared methods. Both include the downloads, and neither takes a snapshot. */
 const WORK: Readonly<Record<"upgrade" | "kubeadm", Method>> = {
     upgrade: (operator) =>
         operator.succeeds("upgrade", "--kubernetes", VERSION, "--no-snapshot", "--no-probe", ...ROUTE),

@@ -10,7 +10,7 @@ import {
 } from "../../steps/localBalancer/localBalancerScripts";
 import { type ClusterAccess, hostCommand } from "../command/hostCommand";
 
-/** By node name. */
+/** Pulumi resources by node name. */
 type Steps = ReadonlyMap<string, pulumi.Resource>;
 
 /** The resources that tear down the whole cluster, and that remove each host (by host name). */

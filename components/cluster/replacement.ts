@@ -19,7 +19,7 @@ export interface ReplacementArgs {
 
 /** The resources that other steps must depend on. */
 export interface Replacing {
-    /** Every step on a host of the running cluster depends on this, instead of on `turn`. */
+    /** Every step on a host of the running cluster depends on this resource, instead of directly on the guard step. */
     readonly admitted: pulumi.Resource;
     /**
      * What a host's preparation and its removal resource must wait for. Until then, the stored removal names the

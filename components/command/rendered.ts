@@ -3,7 +3,10 @@ import { derivedFrom, type ResolvedInput } from "../inputs";
 
 /** An Output among a cluster's settings. */
 export interface SettingInput extends ResolvedInput {
-    /** The host whose address, SSH address, host key or instance ID it is. While it is unknown, the settings have a placeholder. */
+    /**
+     * Set if the Output is a host's address, SSH address, host key or instance ID: that host's name. While the value is
+     * unknown, the settings have a placeholder.
+     */
     readonly host?: string;
 }
 

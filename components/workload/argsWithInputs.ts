@@ -35,7 +35,8 @@ export function withStandIns(fields: z.ZodType, args: unknown, inputs: readonly 
         isKnown ? value : standInsFor(fields, keys)[0],
     );
     if (issues(filled) === 0) return filled;
-    // The keys next to a discriminator, such as `resources.qos`, fit only one of its values.
+    // The choice of stand-in matters for a discriminator such as `resources.qos`: its sibling keys are valid with only
+    // one of its values.
     return inputs
         .filter(({ isKnown }) => !isKnown)
         .reduce<unknown>(

@@ -81,9 +81,10 @@ export function objectsFor<Args, Parsed, Objects>(
 /** The arguments with other values for one input. */
 function alternatives(standIns: readonly unknown[], input: FoundInput, values: unknown): unknown[] {
     const current = input.keys.reduce<unknown>(memberOf, values);
-    // A variable with a text value keeps that form, and so its name stays visible.
+    // Prefer stand-ins of the same type. An environment variable with a string value then keeps its form, and its name
+    // stays visible in a preview.
     const alike = standIns.filter((standIn) => typeof standIn === typeof current);
-    // Objects also depend on whether two ports are equal.
+    // Also try each number that occurs elsewhere in the arguments, because the objects differ when two ports are equal.
     const numbers = numbersIn(standIns[0]).length > 0 ? [...new Set(numbersIn(values))] : [];
     const equal = numbers.map((number) => withNumber(standIns[0], number));
     return [...(alike.length > 0 ? alike : standIns), ...equal].map((other) =>
@@ -105,7 +106,10 @@ function withOutputs(value: unknown, variants: readonly Variant[]): unknown {
     );
 }
 
-/** Promises and not Outputs: an Output is unknown or secret as a whole if any part of it is. */
+/**
+ * Replaces the draft's members by promises of their final values. Outputs would not do: an Output is unknown or secret
+ * as a whole if any part of it is.
+ */
 function pending(draft: unknown, resolved: Promise<unknown>): unknown {
     if (!isNested(draft)) return draft;
     return mapMembers(draft, (member, key) => {

@@ -67,7 +67,7 @@ function rows(checker: ts.TypeChecker, type: ts.Type, prefix: string): string[][
     });
 }
 
-/** An object with keys of its own: no class, and no free keys. */
+/** Whether a type is an object with fixed keys, rather than a class or a map. */
 function isPlain(type: ts.Type): boolean {
     return (type.flags & ts.TypeFlags.Object) !== 0 && type.getStringIndexType() === undefined && !type.isClass();
 }

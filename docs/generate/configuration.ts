@@ -36,7 +36,7 @@ export function allKeys(schema: JsonSchema): Key[] {
     return keysOf(schema).flatMap(keysFrom);
 }
 
-/** Sections and other objects that are only there to hold keys. */
+/** Whether a key only groups other keys, like a section. */
 export function isGroup({ isRequired, schema }: Key): boolean {
     const holds = schema.properties !== undefined || schema.oneOf !== undefined;
     return holds && (isRequired || schema.default !== undefined);

@@ -11,7 +11,7 @@ import type { Context, HostScope } from "../../maintenance/phases/hostScope";
 import { purposeOf } from "../../maintenance/report/availability/looks";
 import { code, head, table } from "./markdown";
 
-/** Titles name the host, and nothing else of the run. */
+/** A minimal scope for the phases' titles, which read only the host's name. */
 const HOST = { host: { name: "HOST" }, notes: { read: () => undefined } } as unknown as HostScope<Context>;
 
 function rows(sequence: Sequence<Context>): string[][] {
@@ -38,7 +38,7 @@ function titleOf({ command, where }: Action<Context>): string {
     return where === undefined ? command : `${command} ${where}`;
 }
 
-/** Of hosts that live, and of which nothing is gone yet. */
+/** The removal sequence of each role, for a healthy host on which no step has run yet. */
 function departures(): Action["sequences"] {
     const roles = ["worker", "control-plane", "load-balancer"] as const;
     const whole = { onHost: true, node: true, nodeReady: true };

@@ -47,7 +47,7 @@ function jsonSchema(schema: z.ZodType, override?: (schema: Record<string, unknow
     }) as JsonSchema;
 }
 
-/** For an editor, which shows descriptions only. */
+/** Appends a key's unit and whether it can be changed later to its description, the only text that editors show. */
 function inWords(schema: Record<string, unknown>): void {
     const { description, unit, later } = schema as JsonSchema;
     if (description === undefined) return;

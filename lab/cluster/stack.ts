@@ -14,7 +14,8 @@ interface StackFile {
 
 /** Creates the cluster's stack if it is missing, and writes its configuration if that has changed. */
 export async function writeClusterStack(cluster: ClusterConfigInput): Promise<void> {
-    // The usual program refuses this layer; it would otherwise delete Cilium.
+    // The profile `cilium` has its own Pulumi program. The default program refuses its layer, because it would delete
+    // Cilium.
     const layer = (await labProfile()).cilium ? "cilium" : "cluster";
     const before = await writeStack(stackName(), { "quorate:layer": layer, "quorate:cluster": cluster });
     if (before["quorate:sshPrivateKey"] !== undefined) return;

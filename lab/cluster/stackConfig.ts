@@ -10,7 +10,7 @@ import { type LabRole, labNetwork } from "../topology";
 
 type Role = ClusterConfigInput["hosts"][number]["role"];
 
-/** A bastion has none: it belongs to no cluster. */
+/** The cluster role for each lab role. A bastion belongs to no cluster. */
 export const ROLES: Readonly<Record<Exclude<LabRole, "bastion">, Role>> = {
     loadBalancer: "load-balancer",
     etcd: "etcd",

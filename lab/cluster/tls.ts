@@ -5,7 +5,7 @@ import { run } from "../process";
 import { cachePath } from "../settings";
 import { labNetwork } from "../topology";
 
-/** In the cache, so that a client trusts every lab of the machine, a test's too. */
+/** The cache entry with the CA. All labs on this machine share it, so a client has to trust only one CA. */
 const ENTRY = "tls-1";
 
 /** The CA of the applications' certificate. Its key is discarded, and nothing outside the lab trusts it. */

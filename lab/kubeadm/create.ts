@@ -121,7 +121,7 @@ async function startWorkloads(config: ClusterConfig): Promise<void> {
     await retried(["wait", "--for=condition=Ready", "nodes", "--all", "--timeout=60s"]);
     if (hostsWithRole(config, "worker").length === 0)
         await retried(["taint", "nodes", "--all", "node-role.kubernetes.io/control-plane-"]);
-    // Both pods were placed on the first node that was Ready.
+    // Restart CoreDNS to spread its pods: both were scheduled on the first node that became Ready.
     await rollout("restart", "deployment/coredns");
     await retried(["apply", "--filename", "-"], webManifest());
     await installOrdinary({ hasIngress: false });

@@ -12,9 +12,9 @@ import { aptInstall, onHost, putFile } from "./hostShell";
 import { CONTAINERD_VARIABLES } from "./nodes";
 import type { Part } from "./part";
 
-/** The hosts that differ from the others. */
+/** The hosts that get a firewall or a slow boot. */
 export const HISTORY = { ufw: ["w1", "lb2"], firewalld: ["cp3"], slowBoot: ["w2"] } as const;
-/** How long a slow host stays silent in each boot. */
+/** How long the slow host stays unreachable in each boot. */
 export const SLOW_BOOT_SECONDS = 65;
 /** The vendor's key as the hosts have it: expired. */
 export const VENDOR_KEYRING = "/etc/apt/keyrings/vendor.asc";
@@ -25,7 +25,7 @@ const UNLIMITED = [labNetwork.gateway, findHost("bastion").address, findHost("cp
 const SITE_SOURCE = `install -D -m 0644 ${SITE_REPOSITORY}/Release.key /etc/apt/keyrings/site.asc
 echo 'deb [signed-by=/etc/apt/keyrings/site.asc] file:${SITE_REPOSITORY} ./' >/etc/apt/sources.list.d/site.list`;
 
-/** Packages with an update each. The vendor's key expires after apt has last fetched its lists. */
+/** Installs old versions of two packages, and then replaces the vendor's repository key with an expired one. */
 const OLD_PACKAGES = `${SITE_SOURCE}
 install -m 0644 ${VENDOR_REPOSITORY}/Release.key ${VENDOR_KEYRING}
 echo 'deb [signed-by=${VENDOR_KEYRING}] file:${VENDOR_REPOSITORY} ./' >/etc/apt/sources.list.d/vendor.list

@@ -56,7 +56,8 @@ async function install({ config, progress }: Site): Promise<void> {
     const archive = await ensureImage(progress);
     for (const [index, host] of hostsWithRole(config, "control-plane").entries()) {
         await importImage(host, archive);
-        // admin.conf gets its permissions only after `kubeadm init` has reached the VIP.
+        // The first host uses super-admin.conf: admin.conf gets its RBAC permissions only after `kubeadm init` has
+        // reached the VIP.
         const kubeconfig = index === 0 ? "/etc/kubernetes/super-admin.conf" : KUBECONFIG;
         const variables = kubeVipVariables(config.endpoint.address, `https://${host.address}:6443`);
         await onHost(host, putFile(`/etc/kubernetes/manifests/${NAME}.yaml`, staticPod(variables, kubeconfig)));

@@ -93,6 +93,6 @@ export function cniScript(subnet: string): string {
         { type: "portmap", capabilities: { portMappings: true } },
     ];
     const content = JSON.stringify({ cniVersion: "1.0.0", name: "cbr0", plugins }, undefined, 2);
-    // In place: containerd does not notice a file that is moved into the directory.
+    // Write the file in place, because containerd does not notice a file that is moved into the directory.
     return putFile("/etc/cni/net.d/10-flannel.conflist", content);
 }

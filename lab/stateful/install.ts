@@ -63,7 +63,7 @@ function adaptToLab({ kind, metadata, spec }: Manifest): void {
         container.imagePullPolicy = "IfNotPresent";
         // Every drain may restart an operator, which is slow on a tenth of a shared core.
         delete container.resources?.limits;
-        // As `quorate doctor` advises.
+        // `quorate doctor` advises a CPU request for MetalLB's speaker.
         if (metadata.name === "speaker") container.resources = { requests: { cpu: "100m" } };
     }
 }

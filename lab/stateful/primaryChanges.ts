@@ -3,7 +3,7 @@ import { kubectl } from "../cluster/kubectl";
 import { DATABASE } from "./database";
 
 const RECONNECT_MS = 200;
-/** A watch whose connection is lost without a reset would never end. */
+/** The timeout ends a watch whose connection was lost without a TCP reset. */
 const WATCH = ["--watch", "--request-timeout=30s"];
 const FIELDS = '{"status|"}{.status.currentPrimary}|{.status.targetPrimary}|{.status.phase}{"\\n"}';
 

@@ -95,7 +95,8 @@ export function interruptedJob(
         [REPLACE, () => replaceJob(cluster, first, { evenHealthy: true, abort })],
         [RENEW_EXPIRED, () => expiredCertificatesJob(cluster, { host: [] })],
         [DEFRAG, () => defragJob(cluster, { force: first === "--force" })],
-        // The locks of quorate 0.1.0 do not say how much to keep, and a compaction cannot be undone.
+        // A lock from quorate 0.1.0 does not record `--keep`, and a compaction cannot be undone, so such a lock is only
+        // released.
         [
             COMPACT,
             () => (rest[0] ? compactJob(cluster, { keep: Duration.parse(rest[0]) }) : releaseJob(cluster, command)),

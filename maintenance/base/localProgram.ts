@@ -53,7 +53,7 @@ export function runProgram(
             cancelTimeout();
             resolve({ code, exit: signal ?? `exit status ${code}`, ...output });
         });
-        // The program need not read its input.
+        // Ignore EPIPE, because the program need not read its input.
         child.stdin.on("error", () => undefined);
         child.stdin.end(input);
     });

@@ -26,7 +26,10 @@ function failed({ namespace, name, last }: BackupSchedule): Finding | undefined 
     });
 }
 
-/** A backup takes time, so it counts as overdue only when the following one is also due. */
+/**
+ * A finding if a schedule's backup is overdue. A backup takes time, so that is only the case once the following one is
+ * due as well.
+ */
 function overdue({ namespace, name, schedule, createdAt, completedAt }: BackupSchedule, now: Date): Finding[] {
     const subject = `Velero's schedule ${namespace}/${name}`;
     const next = dueBy(schedule);

@@ -38,9 +38,9 @@ export const expiredCertificates: Check<Observation> = {
         const hosts = expiredHosts(view);
         const { hosts: members } = memberHosts(view);
         const hasServer = hosts.some((host) => members.includes(host) || host in view.facts.apiServers.direct);
-        // Without the API, only servers can be renewed.
+        // While the API is down, only the certificates of API servers and etcd members can be renewed.
         if (hosts.length === 0 || !(hasServer || isApiUp(view.facts))) return [];
-        // While the API is up, a renewal is a rolling update with gates.
+        // While the API is up, a renewal is a rolling update, whose gates need every host to be reachable.
         const wait = Object.values(view.facts.units).every(({ answered }) => answered)
             ? ""
             : "once every host is reachable, ";

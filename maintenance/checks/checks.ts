@@ -58,7 +58,7 @@ export const STATUS: readonly Check<SharedFacts & Observation & { readonly unfil
     maintenanceLease,
     hostServices,
     manifestCopies,
-    // First, because a leader with a slow disk makes the other members time out.
+    // The first etcd check, because a leader with a slow disk makes the other members time out.
     etcdDisks,
     etcdQuorum,
     etcdMembers,

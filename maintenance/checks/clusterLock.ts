@@ -32,7 +32,7 @@ function unreadable(locks: Observation["facts"]["hostLocks"]): Finding[] {
     return Object.entries(locks).flatMap(([subject, answer]) => {
         const why = answer.answered ? answer.value : answer.why;
         if (typeof why !== "string") return [];
-        // A file that cannot be parsed is still a lock.
+        // A lock file that cannot be parsed still counts as a lock.
         return (answer.answered ? problem : warning)({
             subject,
             found: `its host lock cannot be read (${why})`,

@@ -9,7 +9,7 @@ export const daemonSets: Check<Observation> = {
 
     findings({ facts }) {
         const { daemonSets = [], nodes = [] } = valueOf(facts.kubernetes) ?? {};
-        // Each of these accounts for one unready pod.
+        // Each node that is not Ready explains one unready pod.
         const down = nodes.filter(({ ready }) => !ready);
         return daemonSets
             .filter(({ desired, ready }) => ready < desired)

@@ -3,7 +3,7 @@ import { isServing } from "../cluster/downServers";
 import type { SharedFacts } from "../facts/sharedFacts";
 import { type Check, joinWithAnd, warning } from "./check";
 
-/** `unfiltered` still has what the cluster reports about hosts that are out of service. */
+/** Reports drained hosts. It reads `unfiltered`, the facts that still include hosts that are out of service. */
 export const drainedHosts: Check<{ readonly unfiltered?: SharedFacts }> = {
     name: "drained",
     title: "no host is drained",

@@ -83,7 +83,10 @@ function latencyFindings(subject: string, disk: MemberDisk, successor: string | 
     return [warning({ subject, found, expected, next })];
 }
 
-/** At least twice as fast. Members that share their storage differ only by chance, and a leadership transfer gains nothing. */
+/**
+ * Whether a disk is at least twice as fast as the leader's. Members that share storage differ only by chance, so a
+ * leadership transfer would gain nothing.
+ */
 function isClearlyFaster(disk: MemberDisk, leader: MemberDisk): boolean {
     if (isSlowNow(disk)) return false;
     if (isSlowNow(leader))

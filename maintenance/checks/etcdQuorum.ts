@@ -30,7 +30,7 @@ export const etcdQuorum: Check<Observation> = {
             ...(empty.length > 0 ? [`no data on ${joinWithAnd(empty)}`] : []),
             ...unstarted.map(({ id, peerUrls }) => `voter ${id} at ${peerUrls.join()} has never started`),
         ];
-        // Unreachable from this machine, a majority may still be serving its users.
+        // If this machine cannot reach a majority of the members, they may still have quorum.
         const isUnknown =
             unreachable.length >= needed && !Object.values(view.facts.etcd.status).some(({ answered }) => answered);
         return [
@@ -44,7 +44,10 @@ export const etcdQuorum: Check<Observation> = {
     },
 };
 
-/** Where only voters that never started keep the others from a quorum. Removing one needs a quorum too. */
+/**
+ * Advice for when quorum is lost only because of voting members that never started. They must be started first, because
+ * removing a member needs a quorum too.
+ */
 function withoutUnstarted(view: Observation, unstarted: readonly EtcdMember[]): string {
     const { unreachable } = memberHosts(view);
     const start = `start etcd at ${joinWithAnd(unstarted.flatMap(({ peerUrls }) => peerUrls))} with --initial-cluster-state=existing`;

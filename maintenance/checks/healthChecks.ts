@@ -23,7 +23,7 @@ export const healthChecks: Check<
             ),
 };
 
-/** An API that is down is reported by other checks. */
+/** Reports health checks that could not be evaluated, unless the API is down, which other checks report. */
 export const healthChecksRead: Check<Observation> = {
     name: "health-checks-read",
     title: "the health checks can be evaluated",

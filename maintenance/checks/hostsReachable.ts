@@ -5,7 +5,7 @@ import type { SharedFacts } from "../facts/sharedFacts";
 import { withoutName } from "../base/withoutName";
 import { problem, type Check } from "./check";
 
-/** The login had worked, and then a command timed out. */
+/** Matches the error of a host that accepted the login, and then timed out running a command. */
 const SLOW = /timed out after \S+ running/;
 const REFUSED = /ECONNREFUSED|Connection refused/;
 

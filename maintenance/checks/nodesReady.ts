@@ -36,7 +36,10 @@ export const nodesGoingDown: Check<DisruptionFacts> = {
     },
 };
 
-/** For a change that tolerates a stale boot ID. A boot ID that belongs to another node is still a finding. */
+/**
+ * Reports a host whose boot ID belongs to another node, which means that SSH reaches the wrong machine. Used for
+ * changes that tolerate a stale boot ID.
+ */
 export const misdirectedNodes: Check<SharedFacts> = {
     name: "misdirected-nodes",
     title: "SSH reaches no other node in place of one that goes",

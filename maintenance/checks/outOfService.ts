@@ -4,7 +4,7 @@ import { querySucceeded, type QueryResult } from "../facts/queryResult";
 import type { Observation } from "../facts/clusterFacts";
 import { warning, type Check } from "./check";
 
-/** The only finding about a worker that is out of service. */
+/** Reports each worker that is out of service. No other check reports anything about such a worker. */
 export const outOfService: Check<Pick<Observation, "inventory">> = {
     name: "out-of-service",
     title: "every worker is in service",

@@ -41,7 +41,7 @@ const CAUSES: readonly Cause[] = [
         blocks: [ANY_CHANGE, "the lock is released"],
     },
     {
-        // etcd is queried with the file's hosts and paths.
+        // etcd is queried with the cluster file's hosts and paths, so an outdated file can explain etcd findings.
         matches: problemOf("cluster-file"),
         explains: ({ check }, cause, { facts }) =>
             [...ETCD, "etcd-quorum"].includes(check) &&
@@ -113,7 +113,7 @@ const CAUSES: readonly Cause[] = [
         blocks: [GATED_CHANGE, "the Lease is released"],
     },
     {
-        // A run stops services and cordons nodes on purpose.
+        // A run in progress stops services and cordons nodes on purpose, so advice to undo that is held back.
         matches: ({ kind }) => kind === "live-lease",
         explains: () => false,
         blocks: [

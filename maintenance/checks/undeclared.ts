@@ -18,7 +18,7 @@ export const undeclared: Check<Observation> = {
 };
 
 function nodes({ inventory, facts }: Observation): Finding[] {
-    // The check cluster-file reports them.
+    // With a cluster file, the check `cluster-file` already reports undeclared nodes.
     if (!distributionOf(inventory).pinsHosts) return [];
     const declared = inventoryNodes(inventory).map(({ name }) => name);
     return (valueOf(facts.kubernetes)?.nodes ?? [])

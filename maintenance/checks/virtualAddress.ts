@@ -17,7 +17,7 @@ export const virtualAddress: Check<SharedFacts> = {
 function owner({ inventory, addressOwners, unreachable }: SharedFacts): Finding[] {
     const vip = vipOf(inventory);
     const hasNoOwner = addressOwners.length === 0;
-    // An unreachable host may hold it.
+    // A host that is unreachable may hold the VIP.
     const mayBeElsewhere = hasNoOwner && vip?.candidates.some((host) => host in unreachable);
     if (vip === undefined || addressOwners.length === 1 || mayBeElsewhere) return [];
     const drained = (inventory.drained ?? [])
@@ -33,7 +33,7 @@ function owner({ inventory, addressOwners, unreachable }: SharedFacts): Finding[
     ];
 }
 
-/** They block only the owner's maintenance. */
+/** Reasons why the VIP cannot move. They block only the maintenance of its current owner. */
 function obstacles({
     inventory,
     addressOwners,
@@ -53,7 +53,7 @@ function successor(view: SharedFacts & PlannedDisruption): Finding[] {
     if (view.allowsDowntime && view.inventory.loadBalancers.length === 1) return [];
     const out = view.inventory.loadBalancers.filter(({ host }) => !staysUp(view, host)).map(({ host }) => host);
     const isServing = view.balancers.some(({ balancer, unreachable }) => staysUp(view, balancer) && unreachable === "");
-    // Without backends there is nothing to query; the VIP's move checks such a host.
+    // A load balancer without backends cannot be queried here. It is checked when the VIP moves.
     const hasOther = view.inventory.loadBalancers.some(
         ({ host, backends }) => backends.length === 0 && staysUp(view, host) && !(host in view.unreachable),
     );

@@ -26,7 +26,7 @@ export function admitCommand(command: Command): void {
         throw new RefusedError(name, [`${creator} created ${inventory.clusterName}`, limit.reason], limit.instead);
 }
 
-/** Adds to a command's description what differs with `--cluster`. Lists of commands stay as they are. */
+/** Appends to a command's help how it behaves with `--cluster`. Its summary in lists of commands stays unchanged. */
 export function describeLimits(command: Command): void {
     const note = clusterFileNote(nameOf(command));
     const description = command.description();

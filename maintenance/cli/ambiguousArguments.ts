@@ -15,8 +15,8 @@ export function warnOfAmbiguity(command: Command, words: readonly string[], warn
 }
 
 /**
- * An option is cumulative if its result differs from that of its last value alone. Values may be secret, and are not
- * printed.
+ * Warns if an option is repeated, but only its last value counts. An option accumulates if its result differs from that
+ * of the last value alone. Values may be secret, so they are not printed.
  */
 function warnOfDroppedValues(command: Command, option: Option, warn: Warn): void {
     const given: string[] = [];
@@ -30,7 +30,10 @@ function warnOfDroppedValues(command: Command, option: Option, warn: Warn): void
     });
 }
 
-/** An option with choices refuses an argument, and one with the argument's name means the same. */
+/**
+ * Whether a variadic option may swallow the command's arguments. An option with choices would reject them, and for one
+ * with the argument's name it makes no difference.
+ */
 function mayTakeArguments({ registeredArguments }: Command, option: Option): boolean {
     const isOpenList = option.variadic && option.argChoices === undefined;
     return isOpenList && registeredArguments.some((argument) => argument.name() !== option.name());

@@ -41,7 +41,10 @@ export function accessTo(
 
 const ROUTE_TIMEOUT = Duration.seconds(2);
 
-/** Falls back to the control planes' sshd. On a machine that reaches the endpoint, a tunnel would only hide that its name is broken. */
+/**
+ * Connects directly, and falls back to an SSH tunnel through a control plane. The endpoint's name is not tunneled if
+ * this machine reaches its address, because that would hide a broken DNS name.
+ */
 export function clusterDial(direct: Dial, inventory: ClusterInventory, ssh: Omit<Relays, "hosts">): Dial {
     const tunneled = withSshFallback(direct, { ...ssh, hosts: inventoryHosts(inventory, "control-plane") });
     const { name, address } = inventory.endpoint;

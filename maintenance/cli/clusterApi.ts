@@ -32,7 +32,7 @@ export async function withClusterApi<T>(
     }
     const outputs = await readStackOutputs(outputsSource(options));
     let remote: Promise<Remote & Tunnels> | undefined;
-    // A tunnel needs no sudo.
+    // Drop the sudo options: a tunnel needs no root.
     const { askSudoPassword, sudoPasswordFile, ...login } = options;
     const tunnels: Tunnels = {
         connect: async (...target) => (await (remote ??= openRemote(login, io, outputs.inventory))).connect(...target),

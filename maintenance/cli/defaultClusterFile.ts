@@ -13,7 +13,7 @@ const OWN_KIND = /\bkind["']?:\s*["']?ClusterFile\b/;
 type Options = Readonly<Record<string, unknown>>;
 const hasKubeconfig = ({ kubeconfig, context }: Options) => (kubeconfig ?? context) !== undefined;
 
-/** When a command needs no description of the cluster, and so does not take the default. */
+/** By command, whether it can run without a cluster file. In that case `./cluster.yaml` is not used by default. */
 const NEEDS_NONE: Readonly<Record<string, (options: Options, args: readonly string[]) => boolean>> = {
     doctor: (options, args) =>
         args.length === 0 && !options["bundle"] && (hasKubeconfig(options) || options["namespace"] !== undefined),
@@ -38,7 +38,7 @@ export function defaultClusterFile(): string | undefined {
 function ownerOfClusterFile(path: string): number | undefined {
     try {
         const stats = statSync(path);
-        // Without the zero bytes of UTF-16.
+        // Removing zero bytes makes the pattern match in UTF-16 files too.
         const isOwn =
             stats.isFile() &&
             stats.size <= MAX_BYTES &&

@@ -2,7 +2,7 @@ import type { EventEmitter } from "node:events";
 import { type Command, Help, Option } from "commander";
 
 const COMMON = "Common options:";
-/** Always listed as common options, as are those that a command's examples use. */
+/** These are always listed as common options, as are those that a command's examples use. */
 const ALWAYS_COMMON = ["--stack", "--cluster", "--dry-run", "--yes"];
 /** Up to this many options fit on a screen, and keep their groups. */
 const FEW_OPTIONS = 10;

@@ -75,7 +75,7 @@ function poolWorkers(pools: readonly string[], named: readonly string[], serving
     throw new ConfigError("command line", [{ path: "--pool", message }]);
 }
 
-/** Never empty. */
+/** The nodes that match a label selector; never empty. @throws ConfigError */
 async function matchingNodes(selector: string, cluster: MaintenanceCluster): Promise<readonly string[]> {
     const { nodes } = cluster.ports(undefined, () => undefined);
     const names = await nodes.matching(selector).catch((error: unknown) => {

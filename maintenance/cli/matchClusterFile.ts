@@ -16,9 +16,12 @@ import type { ClusterOptions } from "./options/commonOptions";
 /** Which differences stop a command; the others are warnings. */
 export const REFUSES = {
     all: () => true,
-    /** For commands that need only SSH: the Nodes may be what a restore has to repair. */
+    /**
+     * Only differences that affect etcd's data. For commands that need only SSH: wrong Nodes may be what a restore has
+     * to repair.
+     */
     data: ({ affectsData }: FileDifference) => affectsData,
-    /** An interrupted run must always be able to finish. */
+    /** No difference stops the command, because an interrupted run must always be able to finish. */
     none: () => false,
 } as const;
 
@@ -53,7 +56,8 @@ export async function matchedRemote(
     if (distributionOf(inventory).pinsHosts) return remote;
     const comparison = await compareClusterFile(outputs, remote, options, io);
     const command = options.commandName ?? "the command";
-    // Lost and reinstalled hosts differ from the file, and these commands deal with them. Nothing is sent to such a host.
+    // Commands that repair etcd members tolerate differences of single hosts: a lost or reinstalled host is what they
+    // repair. No command is sent to such a host.
     const isTolerated = ({ subject }: FileDifference) =>
         MEMBER_COMMANDS.includes(command) && inventory.hosts.some(({ name }) => name === subject);
     requireMatch(command, comparison, (difference) => refuses(difference) && !isTolerated(difference), io);

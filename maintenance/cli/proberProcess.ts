@@ -105,7 +105,7 @@ export function startProber(
  */
 export async function checkCertificates(options: RunOptions, io: Io): Promise<void> {
     const { probeIngress, probeIngressHost, probeCaFile } = options;
-    // A timer may have nothing to do, or a run to finish.
+    // Skip this for an unattended run, which may have nothing to do, or an earlier run to finish.
     if (!options.probe || options.unattended) return;
     const secure = applicationsOf(probeIngress, probeIngressHost).filter(
         ({ url }) => /^(https|wss):/i.test(url) && URL.canParse(url),

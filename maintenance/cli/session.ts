@@ -1,4 +1,4 @@
-// Loaded now: at its first use, it would hold up requests that are in flight.
+// Imported eagerly: loading it at first use would delay requests in flight.
 import "@kubernetes/client-node";
 import * as actions from "../actions/actions";
 import { Duration } from "../../model/duration";
@@ -137,7 +137,7 @@ export async function probedSession(cluster: MaintenanceCluster, options: Sessio
     return {
         ...session,
         async startProber(folder, write) {
-            // A run that resumes during its outage learns the route only when the API is back.
+            // Check again: a run that resumes during its own API outage learns the route only when the API is back.
             isIndirect ||= await checkRoute();
             return (isIndirect ? ofApplication : direct)?.(folder, write);
         },

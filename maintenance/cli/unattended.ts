@@ -45,7 +45,8 @@ export function runRolling<O extends Options>(command: RollingCommand<O>, option
         withCluster(options, io, (cluster) => command.run(cluster, { ...options, ...added }, io));
     if (!options.unattended) return start({});
     const name = scheduleName(command.name, options);
-    // A cluster file that no longer matches prevents a new run, but not the rollback of the previous one.
+    // Open the cluster even if its cluster file no longer matches. That prevents a new run, but not the rollback of the
+    // previous one.
     return withCluster(
         options,
         io,
@@ -86,7 +87,7 @@ class Invocation {
         const earlier = this.supervisor.fault;
         try {
             await this.rollBackDeadRun().catch((error: unknown) => {
-                // The run of another timer is alive. That blocks this one only if it is due.
+                // Another timer's run holds the lock. That is an error only if this invocation is due.
                 if (!(error instanceof LockHeldError)) throw error;
                 this.log(`the cluster is under maintenance by ${error.holder}`);
             });
@@ -104,7 +105,7 @@ class Invocation {
         }
     }
 
-    /** Shows the plan also outside the window, and writes nothing. */
+    /** The dry run. It shows the plan even outside the maintenance window, and writes nothing. */
     private async preview(): Promise<number> {
         const state = await this.ports.unattended.read();
         const pause = activePause(state, this.ports.clock.now());
@@ -114,7 +115,9 @@ class Invocation {
         return this.startAffordable({ waitingSince: state.schedules[this.schedule.name]?.waitingSince });
     }
 
-    /** The lock refuses this while the run's process is alive. */
+    /**
+     * Rolls back an earlier unattended run whose process has died. The lock refuses this while that process is alive.
+     */
     private async rollBackDeadRun(): Promise<void> {
         const { cluster, options, supervisor, io } = this;
         const runId = await this.ownRunWithLock();
@@ -123,7 +126,8 @@ class Invocation {
         const abort = { ...options, run: runId, probe: false, supervisor };
         await workOnRun(withoutDeclared(cluster, options), abort, io, async (execution) => {
             if (!supervisor.ownRuns.isUnfinished(runId)) {
-                // It has stopped, before its process died or while this one waited for the lock.
+                // Nothing to roll back: the run had already stopped, before its process died or while this one waited
+                // for the lock.
                 execution.journal.close();
                 if (execution.journal.entries.at(-1)?.kind === "end") await execution.lock.release();
                 return EXIT.ok;
@@ -138,7 +142,10 @@ class Invocation {
         });
     }
 
-    /** After `quorate unlock`, the operator has taken over. An API that is down may be the run's own outage. */
+    /**
+     * The unattended run from this machine that still holds the lock, if any. After `quorate unlock` there is none,
+     * because the operator has taken over. If the API is down, that may be the run's own outage.
+     */
     private ownRunWithLock(): Promise<string | undefined> {
         const { ownRuns } = this.supervisor;
         const own = ownRuns.list();
@@ -166,7 +173,10 @@ class Invocation {
         return this.startAffordable({ yes: true, supervisor, waitingSince });
     }
 
-    /** The peers of a host that is out of service would have the whole plan refused, so they are planned only when no other host is due. */
+    /**
+     * Starts the run with the hosts that can be maintained now. Including the peers of a host that is out of service
+     * would get the whole plan refused, so they are planned only when no other host is due.
+     */
     private async startAffordable(added: Partial<Options>): Promise<number> {
         const { cluster, options } = this;
         const { inventory } = withoutDeclared(withoutDrained(cluster, await readDrains(cluster)), options);

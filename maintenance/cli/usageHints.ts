@@ -1,6 +1,9 @@
 import type { Command } from "commander";
 
-/** What users of kubectl type, what to type instead, and the option that the command must have for that. */
+/**
+ * Hints for kubectl habits: the error that they cause, what to type instead, and the option that the command must have
+ * for the hint to apply.
+ */
 const HINTS: readonly (readonly [error: RegExp, hint: string, needs?: string])[] = [
     [
         /^error: unknown command 'cordon'/,

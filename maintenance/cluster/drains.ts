@@ -1,7 +1,10 @@
 import { z } from "zod";
 import { type ClusterInventory, type DrainedHost, FENCE_STAGES, hasApiServer, hasMember } from "../../model/inventory";
 
-/** By host, what `quorate drain` leaves for `quorate undrain`, which may run days later on another machine. */
+/**
+ * The drained hosts by name, with what `quorate undrain` needs to return each. It may run days later, on another
+ * machine.
+ */
 export const drainRecordSchema = z.record(
     z.string(),
     z.looseObject({
@@ -16,7 +19,10 @@ export const drainRecordSchema = z.record(
         downIn: z.array(z.string()),
         /** The journal notes that the verification needs. */
         notes: z.record(z.string(), z.string()),
-        /** Only for a host that was declared dead. `method` is who turns it off; `unattended` marks a timer's repair. */
+        /**
+         * Only for a host that `quorate fence` has declared dead. `method` is who powers it off, and `unattended` marks
+         * a repair by a timer.
+         */
         fence: z
             .looseObject({
                 stage: z.enum(FENCE_STAGES),
@@ -46,15 +52,21 @@ export interface DrainStore {
 
 /** The services of a drained host. */
 export interface DrainedServices {
-    /** Cancels its safety timers, and stops the etcd and keepalived units that others have set up. A boot starts everything again. */
+    /**
+     * Keeps a drained host's services down: cancels the timers that would restart them, and stops etcd and keepalived
+     * units from another installer. A boot starts everything again.
+     */
     hold(host: string): Promise<void>;
-    /** Starts such a unit, if the host has it. */
+    /** Starts a unit that `hold` has stopped, if the host has it. */
     start(host: string, service: "etcd" | "keepalived"): Promise<void>;
 }
 
 /** The record of drained hosts, and their services. */
 export interface DrainControl extends DrainStore, DrainedServices {
-    /** Takes them out of rotation again: a load balancer that restarts forgets that. Only for a run that skips a drained host. */
+    /**
+     * Takes the drained hosts out of rotation again, because a restarted load balancer forgets that. Only set for a run
+     * that skips a drained host.
+     */
     withdraw?(): Promise<void>;
 }
 

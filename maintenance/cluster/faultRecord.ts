@@ -1,6 +1,9 @@
 import { z } from "zod";
 
-/** By run ID, what has to be healthy before a later run may take the cluster for its baseline. */
+/**
+ * By run ID, what a run may have broken. It must recover before a later run may use the cluster's state as its
+ * baseline.
+ */
 export const faultRecordSchema = z.record(
     z.string(),
     z.object({
@@ -9,9 +12,15 @@ export const faultRecordSchema = z.record(
             z.object({
                 host: z.string(),
                 unready: z.array(z.string()),
-                /** Only where a baseline excuses ingress servers: the backends in which the node was down before. */
+                /**
+                 * The ingress backends in which the node was already down. Only for runs whose baseline tolerates such
+                 * servers.
+                 */
                 downIn: z.array(z.string()).optional(),
-                /** Only with the operator's CNI plugin, until the run has verified the node: its pod network before. */
+                /**
+                 * What the node reached on the pod network before the run. Only with the operator's own CNI plugin, and
+                 * only until the run has verified the node.
+                 */
                 reached: z
                     .object({ dns: z.boolean(), silentNodes: z.array(z.string()).readonly().optional() })
                     .optional(),

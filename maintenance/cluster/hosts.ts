@@ -90,7 +90,7 @@ export interface HostReadings {
      */
     rebootRequired(host: string): Promise<boolean | undefined>;
     packageState(host: string): Promise<PackageState>;
-    /** That part of `packageState` alone, which is much cheaper to read. */
+    /** What may reboot the host without quorate. Much cheaper to read than the whole `packageState`. */
     automaticReboots(host: string): Promise<readonly AutomaticReboot[]>;
     /**
      * Why the host would not come back as it is, such as a configuration that HAProxy rejects.
@@ -216,6 +216,6 @@ export interface ControlPlaneServices {
 /** What one command reads of a host's services. */
 export interface HostServices {
     readonly units: UnitStates;
-    /** Empty on other hosts. */
+    /** Empty unless the host is a control plane. */
     readonly controlPlane: ControlPlaneServices;
 }

@@ -13,7 +13,7 @@ export interface ManualEdit {
 export interface KubeadmAddon {
     readonly name: Addon;
     readonly image: string;
-    /** Then only kubelet can pull its image. */
+    /** Whether it has imagePullSecrets, in which case only kubelet can pull its image. */
     readonly hasPullSecrets: boolean;
     /** Why quorate must not change it, as in `Helm manages it`. */
     readonly leftAlone?: string | undefined;
@@ -73,7 +73,7 @@ export interface KubeadmReadings {
     addonEdits(controlPlane: string, addon: Addon): Promise<readonly ManualEdit[]>;
 }
 
-/** The rest of that upgrade is a `ReleaseControl` and an `AddonControl`. */
+/** The kubeadm-specific operations of an upgrade. Activating the release uses `ReleaseControl` and `AddonControl`. */
 export interface KubeadmControl extends KubeadmReadings {
     /** Pulls the images that the node lacks. @throws RemoteError with the image and the runtime's error */
     pull(node: string, images: readonly string[], report: Report): Promise<void>;

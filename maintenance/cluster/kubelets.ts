@@ -7,7 +7,10 @@ export const LONGEST_PAUSE: Duration = Duration.seconds(20);
 /** Leaves time for the evictions in the longest pause. */
 export const LONGEST_SIGTERM_DELAY: Duration = Duration.seconds(15);
 
-/** `paused`: the host resumes kubelet after that many milliseconds. `unsafe`: a retry would not help. */
+/**
+ * The result of pausing kubelet. `paused`: the host resumes it after that many milliseconds. `retry`: not possible
+ * right now. `unsafe`: a retry would not help.
+ */
 export type PauseResult =
     | { readonly kind: "paused"; readonly milliseconds: number }
     | { readonly kind: "retry" | "unsafe"; readonly reason: string };

@@ -28,7 +28,7 @@ export interface StrandedPods {
     readonly leaving: readonly string[];
     /** The pods that tolerate the taint, except DaemonSet and static pods. */
     readonly tolerating: readonly string[];
-    /** The PVCs of the former. */
+    /** The PVCs of the pods that the taint deletes. */
     readonly claims: readonly string[];
     /** The DaemonSet and static pods that were not ready before, by their keys in a run's baseline. */
     readonly unready: readonly string[];

@@ -30,7 +30,10 @@ export interface EvictablePod {
     readonly serves: boolean;
     /** Each of its containers has a preStop hook with the `sleep` action, for at least this many seconds. */
     readonly sleepSeconds?: number;
-    /** It has a preStop hook or a sidecar. kubelet times such a termination itself, and so counts a pause as grace period. */
+    /**
+     * Set if it has a preStop hook or a sidecar. kubelet then tracks the grace period itself, so a pause of kubelet
+     * uses part of it up.
+     */
     readonly isTimedByKubelet?: true;
     readonly requests: Resources;
 }
@@ -45,11 +48,16 @@ export interface ServingPod extends PodIdentity {
     readonly node: string;
     /** `namespace/DaemonSet/name`, or `namespace/Pod/name` for a static pod; undefined for a pod that a drain evicts. */
     readonly nodeWorkload?: string | undefined;
-    /** If it is not ready, one of its Services sends its requests to a ready endpoint on another node. */
+    /**
+     * Whether one of its Services has a ready endpoint on another node, which takes over when this pod is not ready.
+     */
     readonly isReplaceable: boolean;
-    /** One of its Services has a UDP port, and no traffic policy that relies on a terminating endpoint. */
+    /** Whether one of its Services has a UDP port, and no traffic policy that relies on a terminating endpoint. */
     readonly servesUdp: boolean;
-    /** It is behind a NodePort with `externalTrafficPolicy: Local`, whose load balancer has no `healthCheckNodePort` to ask. */
+    /**
+     * Whether it is behind a NodePort with `externalTrafficPolicy: Local`, which has no `healthCheckNodePort` for a
+     * load balancer to probe.
+     */
     readonly hasLocalNodePort: boolean;
 }
 
@@ -79,7 +87,7 @@ export interface PodFault {
     readonly text: string;
     /** The workload has fewer ready pods than it wants. */
     readonly isDegraded?: boolean;
-    /** It may only be a pod that is starting. */
+    /** Whether the fault is so recent that the pod may only be starting. */
     readonly isRecent: boolean;
 }
 
@@ -113,7 +121,10 @@ export interface BudgetView {
 
 /** Where a storage operator that manages PDBs by failure domain keeps its data. */
 export interface StorageLayout {
-    /** By pod UID. After the first eviction in a domain, the operator allows the others there, and blocks all other domains. */
+    /**
+     * The failure domain of each pod, by UID. After the first eviction in a domain, the storage operator allows the
+     * others there, and blocks all other domains.
+     */
     readonly domains: Readonly<Record<string, string>>;
     /** UIDs of its pods that are bound to a node and hold no data. */
     readonly dataless: readonly string[];

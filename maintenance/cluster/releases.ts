@@ -80,7 +80,7 @@ export interface ReleaseControl extends ReleaseReadings {
     snapshot(label: string, report: Report): Promise<string>;
     prepare(host: string, change: ReleaseChange, reporter: Reporter): Promise<void>;
     activate(host: string, change: ReleaseChange, reporter: Reporter): Promise<void>;
-    /** May leave kubelet stopped until {@link restart}. */
+    /** Activates the staged kubelet settings. May leave kubelet stopped until {@link restart}. */
     activateKubelet(host: string, change: KubeletChange, reporter: Reporter): Promise<void>;
     /** Reverts this run's {@link activateKubelet}, and restarts kubelet. */
     rollBackKubelet(host: string, change: KubeletChange, reporter: Reporter): Promise<void>;

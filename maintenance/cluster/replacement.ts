@@ -16,6 +16,9 @@ export interface Replacement {
     setDataAside(host: string, id: string): Promise<void>;
     /** Starts a new member without data. @param members all members, in the format of `--initial-cluster` */
     begin(host: string, members: string): Promise<void>;
-    /** On another installer's host: once the learner has caught up, leaves it to that installer's own configuration. */
+    /**
+     * On another installer's host: waits until the learner has caught up, and then returns it to that installer's own
+     * configuration.
+     */
     finishJoin(host: string): Promise<void>;
 }

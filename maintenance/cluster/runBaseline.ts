@@ -2,7 +2,7 @@ import { z } from "zod";
 import { groupBy } from "../../model/groupBy";
 import type { PodFault } from "./pods";
 
-/** In a journal's settings. */
+/** The baseline as a journal's settings store it. */
 export const runBaselineSchema = z.object({
     /** By `namespace/Kind/name`, the ready pods of each workload that lacked some. */
     ready: z.record(z.string(), z.number()),

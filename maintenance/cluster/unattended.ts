@@ -45,12 +45,12 @@ export function activePause({ pause }: UnattendedState, now: Date): Pause | unde
     return pause && now.getTime() < Date.parse(pause.until) ? pause : undefined;
 }
 
-/** Follows "unattended runs are". */
+/** Describes a pause. Completes the sentence "unattended runs are ...". */
 export function pauseText({ by, reason, until }: Pause): string {
     return `paused by ${by} until ${until}: ${reason}`;
 }
 
-/** Follows "unattended runs are". */
+/** Describes a fault. Completes the sentence "unattended runs are ...". */
 export function faultText({ runId, reason }: RunFault): string {
     return `stopped since run ${runId}: ${reason}`;
 }

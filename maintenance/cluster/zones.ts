@@ -2,7 +2,7 @@ import { groupBy } from "../../model/groupBy";
 import type { ClusterInventory } from "../../model/inventory";
 import type { NodeView } from "./nodes";
 
-/** What zones are read from. */
+/** The facts from which each host's zone is determined. */
 export interface ZoneFacts {
     readonly inventory: Pick<ClusterInventory, "hosts">;
     readonly nodes: readonly Pick<NodeView, "name" | "zone">[];

@@ -34,7 +34,7 @@ import {
 } from "./previousFile";
 import { type Login, resolveOn } from "./reachHosts";
 
-/** Where to look, and what only the operator knows. */
+/** The input of discovery: access to the cluster, and the settings that cannot be discovered. */
 export interface DiscoveryRequest {
     readonly api: ApiCaller;
     readonly access: Pick<ClusterAccess, "server" | "certificateAuthority">;

@@ -42,7 +42,10 @@ export async function withEtcdHosts(
     });
 }
 
-/** @param mayBeLost one server that can be read is enough */
+/**
+ * The hosts of the etcd members that the API servers use.
+ * @param mayBeLost whether it is enough that one of them is reachable
+ */
 async function usedByApiServers(login: Login, nodes: FoundNodes, mayBeLost: boolean): Promise<FoundHost[]> {
     const controlPlanes = nodes.filter(({ entry }) => entry.role === "control-plane");
     if (controlPlanes.every(({ found }) => found["etcd"])) return controlPlanes;

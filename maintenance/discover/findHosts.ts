@@ -58,7 +58,7 @@ export async function findNodes(login: Login, nodes: readonly ListedNode[]): Pro
     return [first, ...others, ...workers.map((host) => (host.failure === undefined ? host : guessed(host)))];
 }
 
-/** A node with the address and layout that its host shows. */
+/** A node's host entry, with the address and layout that were found on the host. */
 export function nodeHost({ name, role, address = "", runtime }: ListedNode, reached: Reached): FoundHost {
     const advertised = reached.found["api.advertise-address"] ?? "";
     const layout = { runtimeUnit: UNITS[runtime], ...(role === "control-plane" && observedLayout(reached.found)) };
@@ -118,8 +118,8 @@ function allFound(results: readonly (FoundHost | string)[], next = FIX_SSH): Fou
 }
 
 /**
- * The source address of the host's route to the nodes. A VIP with a longer prefix would be that source; the host's
- * nearest address is then used instead.
+ * A host's own IP address: the source address of its route to the nodes. If that source is a VIP, which happens when
+ * the VIP has a longer prefix, the host's closest other address is used.
  */
 async function ownAddress(login: Login, reached: Reached): Promise<string | undefined> {
     const { source, addresses = "" } = reached.found;

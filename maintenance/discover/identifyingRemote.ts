@@ -5,12 +5,12 @@ import { type FileDifference, UPDATE_FILE } from "../cluster/fileDifference";
 import { type Comparison, hasAddress, hostDifferences, otherMachine } from "./differences";
 import { describeHost, type HostDescription } from "./hostDescription";
 
-/** What hosts are checked against. */
+/** The cluster file's expectations, against which each machine is identified. */
 export interface Identification {
     readonly inventory: ClusterInventory;
     readonly comparison: Comparison;
     readonly timeout: Duration;
-    /** Which differences in the layout block a host. Another machine always does. */
+    /** Whether a difference in its layout blocks a host. A different machine is always blocked. */
     readonly refuses: (difference: FileDifference) => boolean;
 }
 
@@ -20,7 +20,8 @@ export interface Identification {
  */
 export function identifyingRemote(remote: Remote & Tunnels, wanted: Identification): Remote & Tunnels {
     const verified = new Set(wanted.comparison.verified);
-    // Commands share no pending query: a fenced one checks the lock first, which may need a command on the same host.
+    // Each command sends its own identity query. A shared one could deadlock: a fenced command first checks the lock,
+    // which may need a command on the same host.
     const verify = async ({ name }: RemoteHost): Promise<void> => {
         const host = wanted.inventory.hosts.find((each) => each.name === name);
         if (host === undefined || verified.has(name)) return;

@@ -32,8 +32,8 @@ export interface CompletedHosts {
 }
 
 /**
- * Adds the hosts of all members that etcd lists, also without quorum. A host that cannot be read gets the role and layout of the one
- * whose member has listed it, so that `quorate recover` knows what is lost.
+ * Adds the hosts of all members in etcd's member list, which is available even without quorum. An unreachable host gets
+ * the role and layout of the host that listed it, so that `quorate recover` knows what is lost.
  * @param identify the entry of a host that SSH has reached; undefined if it is not a server of this cluster
  */
 export async function withListedMembers(
@@ -109,7 +109,7 @@ async function locate(
     const etcdEndpoint = source.entry.layout?.etcdEndpoint?.replace(`//${source.entry.address}:`, `//${address}:`);
     const assumed: HostInput["layout"] = { ...source.entry.layout, etcdEndpoint };
     if (identified !== undefined) {
-        // A unit that is down shows no layout.
+        // Start from the assumed layout, because none can be read from an etcd unit that is down.
         const layout = { ...assumed, ...identified.entry.layout, ...observedLayout(identified.found) };
         return { ...identified, entry: { ...identified.entry, layout } };
     }

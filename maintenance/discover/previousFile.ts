@@ -19,7 +19,10 @@ export function refuseOtherCluster(previous: PreviousFile, found: Pick<ClusterFi
     );
 }
 
-/** The load balancer hosts to inspect again. Those behind a hook need not run anything that discovery knows. */
+/**
+ * The load balancer hosts of the previous file that are inspected again. Those behind a hook are skipped, because they
+ * may run software that discovery does not know.
+ */
 export function knownBalancers(previous: PreviousFile): string[] {
     const names = balancerHosts(previous).map(({ name }) => name);
     const keepalived = previous.balancers?.keepalived?.flatMap(({ hosts }) => hosts) ?? [];

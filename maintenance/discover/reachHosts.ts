@@ -24,18 +24,18 @@ export interface Login {
 export interface Reached {
     readonly destination: string;
     readonly found: HostDescription;
-    /** The login of its destination, or else of its entry in `known`. */
+    /** The SSH user and port: from its destination, or else from its entry in `known`. */
     readonly ssh?: HostInput["ssh"];
 }
 
 /** A host to look for. */
 export interface Wanted {
     readonly name: string;
-    /** Tried after the name. */
+    /** Tried if SSH does not reach the host by its name. */
     readonly address?: string | undefined;
     /** Why the host that responded is another one; undefined if it is the right one. */
     readonly mismatch?: (found: HostDescription) => string | undefined;
-    /** See `describeScript`. */
+    /** An IP address. The host also reports the source address of its route to it. */
     readonly peer?: string | undefined;
     readonly withManifests?: boolean;
 }
@@ -48,7 +48,10 @@ export function knownHost(
     return hosts?.find((host) => host.name === name) ?? hosts?.find((host) => host.address === address);
 }
 
-/** Tries the operator's destination, or else the file's, the name and the address. Returns the failure of each if none is the host. */
+/**
+ * Connects to a host. Tries the operator's destination if there is one, and otherwise the cluster file's destination,
+ * the name and the address. If none leads to the host, returns their errors.
+ */
 export async function reach(login: Login, { name, address, mismatch, ...query }: Wanted): Promise<Reached | string> {
     const given = new Map(Object.entries(login.destinations)).get(name);
     const { ssh: saved, address: before = name } = knownHost(login.known, { name, address }) ?? {};
@@ -69,10 +72,13 @@ export async function reach(login: Login, { name, address, mismatch, ...query }:
     return failures.join("; ");
 }
 
-/** The hosts through which the API may be reachable before its nodes are known. By default, the kubeconfig's server itself. */
+/**
+ * The hosts through which an SSH tunnel may reach the API before the nodes are known. By default, the kubeconfig's
+ * server itself.
+ */
 export function relayHosts(login: Login, balancers: readonly string[], server: string): RemoteHost[] {
     const hostname = URL.canParse(server) ? new URL(server).hostname : "localhost";
-    // The operator's own tunnel.
+    // A server on loopback is already a tunnel that the operator has opened.
     if (/^(localhost$|127\.|\[::1])/.test(hostname)) return [];
     const given = (text: string): RemoteHost => {
         const { destination, ...ssh } = parseDestination(text);

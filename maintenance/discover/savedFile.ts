@@ -62,7 +62,10 @@ export function openSavedFile(path: string): SavedFile {
     };
 }
 
-/** Discovery omits defaults, but one that the operator has written out stays. @param effective `found` with all defaults */
+/**
+ * Keeps the default values that the operator has written out, although discovery omits defaults.
+ * @param effective `found` with all defaults
+ */
 function withWrittenDefaults(found: unknown, written: unknown, effective: unknown): unknown {
     if (Array.isArray(found) && Array.isArray(written) && Array.isArray(effective)) {
         const entries = new Map(written.map((entry, index) => [entryKey(entry, index), entry]));

@@ -104,7 +104,10 @@ function nodeName(found: HostDescription): string | undefined {
     }
 }
 
-/** Only a hint: --initial-cluster has the members at the time that one joined. */
+/**
+ * The etcd peers in --initial-cluster that are not among these hosts. This is only a hint, because that flag lists the
+ * members at the time when one of them joined.
+ */
 function omittedPeers(hosts: readonly FoundHost[]): string[] {
     const peers = hosts.flatMap(({ found }) => found["etcd.initial-cluster"]?.match(/(?<=\/\/)[\d.]+(?=:)/g) ?? []);
     return [...new Set(peers)]

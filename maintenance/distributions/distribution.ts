@@ -10,25 +10,41 @@ export interface Distribution {
     readonly remedies: Remedies;
     /** Why a command is refused, and what to do instead; undefined if it works. */
     limitOf(command: string): { readonly reason: string; readonly instead: string } | undefined;
-    /** A stack issues the kubeconfig, and stores the inventory in the cluster. */
+    /** Whether a Pulumi stack issues the kubeconfig, and stores the inventory in the cluster. */
     readonly hasStack: boolean;
-    /** The inventory determines each host's key and name. Otherwise hosts are identified, and compared with the cluster file. */
+    /**
+     * Whether the inventory pins each host's SSH key and name. Otherwise each machine is identified, and compared with
+     * the cluster file.
+     */
     readonly pinsHosts: boolean;
-    /** Otherwise any version may change at any time, and upgrades come from packages. */
+    /**
+     * Whether the inventory declares component versions. Otherwise they may change at any time, and upgrades come from
+     * packages.
+     */
     readonly declaresVersions: boolean;
-    /** Others have configured the API servers and load balancers, so maintenance may fail requests. */
+    /**
+     * Whether another installer has configured the API servers and load balancers, so that maintenance may fail
+     * requests.
+     */
     readonly hasAvailabilityGaps: boolean;
-    /** kured and the like cause a warning instead of a refusal. */
+    /** Whether other reboot tools, such as kured, cause a warning instead of a refusal. */
     readonly toleratesRebooters: boolean;
-    /** Its configuration has no priority that quorate can lower, so it is stopped to move the VIP. */
+    /**
+     * Whether keepalived is stopped to move the VIP, because its configuration has no priority that quorate can lower.
+     */
     readonly stopsVipDaemon: boolean;
-    /** quorate writes the API servers' manifests, so a recovery can change their --etcd-servers. */
+    /** Whether quorate writes the API servers' manifests, so that a recovery can change their --etcd-servers. */
     readonly writesManifests: boolean;
     readonly defaultsToNodeProxies: boolean;
-    /** The name or address that nodes use for the endpoint, and a second name that must work from anywhere. */
+    /**
+     * The name or address that nodes use for the endpoint, and optionally a second name that must work from anywhere.
+     */
     endpointNames(endpoint: ClusterInventory["endpoint"]): readonly [string, (string | undefined)?];
     readonly snapshots: {
-        /** The hosts have the snapshot program and its policy. Otherwise each call carries the program. */
+        /**
+         * Whether the snapshot script and its policy are installed on the hosts. Otherwise the script is sent with each
+         * call.
+         */
         readonly areInstalled: boolean;
         /** @throws ConfigError for a cluster that takes no snapshots */
         require(inventory: ClusterInventory): void;
@@ -45,10 +61,10 @@ export interface Distribution {
     };
 }
 
-/** The only reader of `installer`. */
+/** The distribution of a cluster. No other code reads `installer`. */
 export function distributionOf({ installer }: Pick<ClusterInventory, "installer">): Distribution {
     return { quorate: QUORATE, kubeadm: KUBEADM, kubespray: KUBESPRAY }[installer ?? "quorate"];
 }
 
-/** Advice that works on this cluster. */
+/** The advice texts for this cluster's installer. */
 export const remediesFor = (cluster: Pick<ClusterInventory, "installer">): Remedies => distributionOf(cluster).remedies;

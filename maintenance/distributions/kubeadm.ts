@@ -12,7 +12,9 @@ import { MANUAL_RESTORE, SHOW_API_VERSION, uninstalledCall } from "../../steps/s
 import { RefusedError } from "../base/refusedError";
 import type { Distribution } from "./distribution";
 
-/** A restore into another cluster rewrites the encryption file and the add-ons. */
+/**
+ * Why a snapshot is not restored to another cluster: that would rewrite the installer's encryption file and add-ons.
+ */
 const ONLY_SAME_CLUSTER =
     "with another installer's cluster, a snapshot is restored only to the cluster that took it; move objects with `quorate export` and `quorate import`";
 

@@ -2,7 +2,7 @@ import type { V1Pod } from "@kubernetes/client-node";
 import { controllerOf } from "../adapters/kubernetes/podView";
 import type { Diagnosis } from "./diagnosis";
 
-/** By container name, what a lack of CPU time does. Neither kubeadm nor MetalLB's manifest sets a request. */
+/** The effect of CPU starvation, by container name. Neither kubeadm nor MetalLB's manifest sets a CPU request. */
 const EFFECTS: ReadonlyMap<string, string> = new Map([
     ["kube-proxy", "it can route to pods that have already stopped"],
     ["speaker", "MetalLB can take it for dead, and move its addresses"],

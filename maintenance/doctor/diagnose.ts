@@ -14,7 +14,7 @@ import { nodeShutdownCause } from "./nodeShutdown";
 import { type PodCause, podCause, refusalCause } from "./podRules";
 import { dnsCause, dnsSubject, podsOf, serviceCause } from "./serviceRules";
 
-/** What the operator asks about. */
+/** The object that the operator wants diagnosed. */
 export interface Focus {
     readonly kind: string;
     readonly name: string;
@@ -148,10 +148,10 @@ async function podDiagnoses(
             shutdown ??
             podCause({ pod, events: eventsByUid.get(pod.metadata?.uid ?? "") ?? [], claimEvents, now, remedies });
         if (!cause || (!scope && isIgnored(pod, cause))) return [];
-        // One taint releases all pods of a node.
+        // Group them by node, because one out-of-service taint releases all of a node's pods.
         if (shutdown) return [{ pod, subject, cause, group: pod.spec?.nodeName }];
         const host = hostOf(pod.spec?.nodeName);
-        // No fault of a node accounts for these.
+        // These causes are independent of the node, so they are reported even if the node has a fault.
         if (host === undefined || ["finalizer", "start-error", "out-of-memory"].includes(cause.rule))
             return [{ pod, subject, cause, group: pod.metadata?.ownerReferences?.[0]?.uid }];
         host.affects.push(subject);

@@ -58,7 +58,7 @@ export interface Examination extends ApiObjects {
     readonly now: number;
     /** A text says why a host could not be examined. Workers that are out of service are absent. */
     readonly hosts: Readonly<Record<string, HostState | string>>;
-    /** Only from nodes that resolve names themselves. */
+    /** DNS queries from pods. Only for nodes on which the host itself can resolve names. */
     readonly podQueries?: readonly PodQuery[];
     /** Why the objects could not be read; empty if they could. */
     readonly apiError: string;

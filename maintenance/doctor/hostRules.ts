@@ -30,7 +30,7 @@ type Rule = (examined: ExaminedHost) => Cause | undefined;
 
 /** Above it, kubelet evicts pods (`nodefs.available<10%`). */
 const FULL_PERCENT = 90;
-/** etcd warns from 1 s, and a new certificate is not valid yet on a clock that is behind. */
+/** The tolerated clock skew. etcd warns from 1 s, and a host whose clock is behind rejects new certificates. */
 const MAX_SKEW_SECONDS = 2;
 
 const KERNEL_ERRORS: readonly (readonly [RegExp, string])[] = [
@@ -276,7 +276,7 @@ const RULES: readonly Rule[] = [
     uninitialized,
 ];
 
-/** The rule that accounts for the pods of a worker that is known to be down. */
+/** The rule name for a worker that is known to be down. The symptoms of its pods are listed under it. */
 export const OUT_OF_SERVICE = "out-of-service";
 
 function outOfService({ inventory }: Examination, host: string): Cause {

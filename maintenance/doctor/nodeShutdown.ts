@@ -6,8 +6,8 @@ import type { Examination } from "./examination";
 const TAINT = OUT_OF_SERVICE_TAINT.key;
 
 /**
- * A terminating pod that keeps its name or its volumes from its replacement, on a host that shows no sign of life. That may
- * also be a network partition, in which the taint would start a second writer. Pure.
+ * Diagnoses a terminating pod on an unresponsive host, whose name or volumes its replacement needs. The cause may also
+ * be a network partition, in which case the out-of-service taint would start a second writer. Pure.
  */
 export function nodeShutdownCause(
     { metadata, spec }: V1Pod,

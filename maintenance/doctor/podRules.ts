@@ -36,7 +36,7 @@ function eventsLike({ events }: PodCase, reason: RegExp, message = /./): string[
 const terminating: Rule = (podCase) => {
     const { pod, now } = podCase;
     const { deletionTimestamp, finalizers = [], name } = pod.metadata ?? {};
-    // That time is the end of its grace period.
+    // `deletionTimestamp` is the end of the pod's grace period.
     const late = Math.round(secondsSince(deletionTimestamp, now));
     if (late < GRACE_SECONDS.terminating) return undefined;
     const evidence = [`its grace period ended ${late} s ago`, ...eventsLike(podCase, /^Failed(KillPod|PreStopHook)/)];

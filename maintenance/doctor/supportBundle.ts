@@ -20,7 +20,7 @@ const OMITTED = new Set([
     "volumeAttributes",
 ]);
 
-/** What a log line or an event may quote all the same. */
+/** Patterns of secrets that a log line or an event may still contain, each with its replacement. */
 const SECRETS: readonly (readonly [RegExp, string])[] = [
     [/-----BEGIN [A-Z ]*PRIVATE KEY-----[^]*?(-----END [A-Z ]*-----|$)/g, "[redacted]"],
     [/\beyJ[\w-]{8,}\.[\w-]{8,}\.?[\w-]*|AGE-SECRET-KEY-\w+|\b[a-z0-9]{6}\.[a-z0-9]{16}\b(?![.-]\w)/g, "[redacted]"],

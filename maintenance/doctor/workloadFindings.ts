@@ -42,11 +42,11 @@ export function workloadFindings(gathered: WorkloadFacts): WorkloadFinding[] {
 
 /** Removes what would mislead on this cluster. */
 function applicable(facts: WorkloadFacts): WorkloadFacts {
-    // If the nodes are unknown, every pod seems to have no other node.
+    // If the nodes could not be listed, every pod would seem unable to move, so drop those findings.
     const obstacles = facts.obstacles
         .filter(({ isBound }) => !(isBound && facts.failures.has("v1/nodes")))
         .map((each) => (each.isBound && facts.nodes.length === 1 ? { ...each, why: "there is no other node" } : each));
-    // Only quorate's drain has --surge.
+    // Advise --surge only on clusters that quorate can drain.
     return { ...facts, obstacles, singles: facts.manager === undefined ? facts.singles : [] };
 }
 

@@ -4,7 +4,7 @@ import { ownerKey } from "../cluster/evictionQueues";
 import type { WorkloadFacts } from "./workloadFacts";
 import { type WorkloadFinding, workloadFindings } from "./workloadFindings";
 
-/** Something that the report says nothing about. */
+/** Something that could not be checked, and why. */
 export interface NotChecked {
     readonly what: string;
     readonly why: string;
@@ -35,7 +35,7 @@ export interface WorkloadRequest {
     readonly options: string;
 }
 
-/** What cannot be checked without each resource. */
+/** By resource, what cannot be checked if it cannot be read. */
 const NEEDED_FOR: Partial<Record<keyof Resources, string>> = {
     "v1/pods": "any workload",
     "v1/nodes": "capacity, and pods that can run on only one node",
@@ -48,7 +48,7 @@ const NEEDED_FOR: Partial<Record<keyof Resources, string>> = {
     "discovery.k8s.io/v1/endpointslices": "preStop hooks, and DaemonSets behind a Service",
     "policy/v1/poddisruptionbudgets": "PodDisruptionBudgets",
 };
-/** The other resources are owners of pods. */
+/** What cannot be checked without any other resource: those are all owners of pods. */
 const REPLICAS = "the number of replicas that a workload should have";
 
 const ALWAYS: readonly NotChecked[] = [
@@ -80,7 +80,7 @@ function otherNamespaces({ namespace }: WorkloadFacts, { isConfined }: WorkloadR
 }
 
 function unread({ failures }: WorkloadFacts): NotChecked[] {
-    // Without pods, nothing else matters.
+    // If pods cannot be read, report only that.
     const relevant = [...failures].filter(([resource]) => resource === "v1/pods" || !failures.has("v1/pods")).sort();
     return [...groupBy(relevant, ([resource]) => NEEDED_FOR[resource] ?? REPLICAS)].map(([what, same]) => ({
         what,

@@ -6,9 +6,9 @@ import type { Paint } from "../report/paint";
 import { HEADINGS, type WorkloadFinding } from "./workloadFindings";
 import type { WorkloadReport } from "./workloadReport";
 
-/** One line of a terminal of 24 stays for the prompt. */
+/** A terminal has 24 lines, and one is left for the prompt. */
 const SCREEN_LINES = 23;
-/** A heading and a workload for each of the six effects, however much was not checked. */
+/** The lines reserved for findings: a heading and a workload for each of the six effects. */
 const MIN_FINDING_LINES = 12;
 
 /** The findings that share a heading and a fix. */
@@ -40,7 +40,10 @@ function title({ context, namespace, nodes, workloads, impact, complete }: Workl
     return `${size} ${workloads === 0 ? "There is no pod to evict." : "No risk found for a drain."}`;
 }
 
-/** Shares out the lines: first one workload of each effect, then one of each section, then the others in turn. */
+/**
+ * How many workloads each section shows. The lines go first to one workload of each effect, then to one of each
+ * section, and then round-robin.
+ */
 function shownRows(sections: readonly Section[], lines: number): Map<Section, number> {
     const firstOfEffect = [...groupBy(sections, ([first]) => first?.effect).values()].flatMap((own) => own.slice(0, 1));
     const ordered = [...new Set([...firstOfEffect, ...sections])];

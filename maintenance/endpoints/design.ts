@@ -1,6 +1,6 @@
 import type { ClusterInventory, InventoryLoadBalancer } from "../../model/inventory";
 
-/** A point in a host's maintenance. */
+/** The step of a host's maintenance before which the VIP is moved away. */
 export type MovePoint = "drain" | "api-stop";
 
 /** A VIP that quorate moves. */
@@ -36,11 +36,13 @@ export function vipOf({ endpoint, loadBalancers, hosts }: ClusterInventory): Vip
     if (endpoint.kind === "external") return undefined;
     if (endpoint.kind === "kube-vip") {
         const candidates = hosts.filter(({ role }) => role === "control-plane").map(({ name }) => name);
-        // A package upgrade may restart a proxy behind the VIP before the API server stops.
+        // With a proxy behind the VIP, move it before the drain too: a package upgrade may restart the proxy before the
+        // API server stops.
         const movesBefore: MovePoint[] = loadBalancers.length > 0 ? ["drain", "api-stop"] : ["api-stop"];
         return { candidates, movesBefore, words: KUBE_VIP_WORDS };
     }
-    // Package updates, which may restart keepalived, follow the drain; a certificate renewal has no drain.
+    // Move it before the drain, because package updates may restart keepalived. A standalone keepalived also needs
+    // `api-stop`, because a certificate renewal has no drain.
     const movesBefore: MovePoint[] = endpoint.kind === "keepalived" ? ["drain", "api-stop"] : ["drain"];
     return { candidates: loadBalancers.map(({ host }) => host), movesBefore, words: KEEPALIVED_WORDS };
 }
@@ -72,7 +74,7 @@ export function unitOf(balancer: InventoryLoadBalancer, program: "haproxy" | "ke
 
 /** How the kinds of load balancers differ. */
 export interface BalancerTraits {
-    /** If false, it may lack an admin socket, and then lists no servers. */
+    /** Whether its servers can always be listed. A hand-written HAProxy may lack the admin socket for that. */
     readonly alwaysListsServers: boolean;
     /** Whether it accepts API connections on its host's own address. */
     readonly isDirect: boolean;

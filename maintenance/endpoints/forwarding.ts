@@ -21,7 +21,10 @@ import { type EndpointContext, runOn } from "./context";
 import { addressesOf, possibleOwners, vipOwners } from "./owners";
 import type { Vip } from "./vip";
 
-/** keepalived moves the VIP after three missed advertisements, which by default are at most a second apart. */
+/**
+ * The timeout for the VIP to move. keepalived moves it after three missed advertisements, which by default are at most
+ * a second apart.
+ */
 const MOVE_DEADLINE = Duration.seconds(20);
 const POLL = Duration.milliseconds(200);
 /** How long to wait for responses in flight and nearly finished downloads. */
@@ -77,7 +80,7 @@ class VipMove {
 
     async release(host: string, now: boolean): Promise<void> {
         const { vip, context } = this;
-        // Do this first, because an interrupted election may have left the VIP without an owner.
+        // Rejoin the election first, because an interrupted move may have left the VIP without an owner.
         if (!vip.choosesOwner && (await vipOwners(context)).length === 0) await vip.rejoin(host);
         let owner = await this.awaitOwner();
         if (now && owner !== host) {
@@ -92,7 +95,7 @@ class VipMove {
         const successors = leaving.includes(owner) ? await this.vip.successors(owner, leaving, this.report) : [];
         const next = await this.move(owner, successors);
         for (const host of leaving) {
-            // An earlier attempt may have been interrupted.
+            // Finish the move, in case an earlier attempt was interrupted.
             if (host !== owner) await this.finish(host, next);
             await this.vip.resign(host, [], this.report);
         }
@@ -119,8 +122,8 @@ class VipMove {
     private async complete(from: string, owner: string): Promise<void> {
         await this.vip.moved?.(from);
         await this.finish(from, owner);
-        // Do this last: if a candidate announced the VIP and then lost the election, clients send to it for some
-        // seconds.
+        // Remove the other candidates' forwarding rules last: if one announced the VIP and then lost the election,
+        // clients still send to it for some seconds.
         for (const name of possibleOwners(this.context.inventory))
             if (name !== from && name !== owner) await this.removeRule(name).catch(unlessUnreachable);
     }
@@ -163,7 +166,7 @@ class VipMove {
         }
     }
 
-    /** If a host cannot forward, the VIP still moves. */
+    /** Makes each successor forward the previous owner's connections. If a host cannot forward, the VIP still moves. */
     private async startForwarding(from: string, successors: readonly string[]): Promise<void> {
         const { vip, endpoint, context } = this;
         if (vip.cannotForward) return;

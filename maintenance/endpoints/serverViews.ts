@@ -17,7 +17,9 @@ export function serverViews(
     );
 }
 
-/** The servers of one backend. Their session counts include those in its companion backends. */
+/**
+ * The servers of one backend. Their session counts include the sessions in its copies, such as the fallback backend.
+ */
 export function serversOf(backend: string, servers: readonly BalancerServer[]): BalancerServer[] {
     const names = backendNames(backend);
     const sessions = ({ name }: BalancerServer): number =>

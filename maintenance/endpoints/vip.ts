@@ -12,9 +12,9 @@ export interface Vip {
      * @throws RefusedError if no host that stays could serve it
      */
     successors(owner: string, leaving: readonly string[], report: Report): Promise<readonly string[]>;
-    /** What `successors` would refuse now, unless other checks report that. */
+    /** The reasons why `successors` would refuse now, except those that other checks report. */
     obstacles?(owner: string): Promise<readonly VipObstacle[]>;
-    /** Keeps several successors from taking the VIP at once. The removal of their forwarding rules undoes it. */
+    /** Keeps several successors from taking the VIP at the same time. Removing their forwarding rules undoes it. */
     narrowElection?(successors: readonly string[]): Promise<void>;
     /** Makes a host give up the VIP. The VIP must find an owner even if the quorate process dies. */
     resign(host: string, successors: readonly string[], report: Report): Promise<void>;

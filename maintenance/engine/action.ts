@@ -34,25 +34,31 @@ export interface Action<C extends Context = RollingContext> {
     };
     /** Only for an action that may stop what no other host can take over. */
     readonly downtime?: Downtime<C>;
-    /** Fences the ports and adds what the settings ask for. Without it, every phase is fenced as a whole. */
+    /**
+     * Prepares a run: wraps its ports so that each change verifies the cluster lock, and adds what the settings ask
+     * for, such as hooks. If omitted, the lock is verified around each phase.
+     */
     equip?(run: PlanRun<C>, guard: Guard): PlanRun<C>;
-    /** Marks hosts that are still to be changed, or removes the mark. Failures are warnings. */
+    /** Sets or removes a marker, such as a taint, on hosts that are still to be changed. Failures are warnings. */
     markPending?(run: PlanRun<C>, hosts: readonly string[], isPending: boolean): Promise<void>;
     /** Removes all those marks at the end of a run. */
     cleanUp?(run: PlanRun<C>): Promise<void>;
-    /** Without it, each step starts as soon as the previous one has finished. */
+    /** Decides when the next hosts may start. If omitted, each step starts as soon as the previous one has finished. */
     readonly scheduler?: Scheduler<C>;
-    /** Whether a resumed run rolls back the hosts that it still can, so that it waits for the cluster before them again. */
+    /**
+     * Whether a resumed run first rolls back its hosts in progress where possible, and then waits for a healthy cluster
+     * before it starts them again.
+     */
     startsOver?(run: PlanRun<C>): Promise<boolean>;
     /** Which of a step's remaining hosts are changed next, concurrently. By default all of them. */
     nextBatch?(run: PlanRun<C>, left: readonly string[]): Promise<readonly string[]>;
     /** Whether the run continues without a host that was rolled back for this reason. */
     skips?(run: PlanRun<C>, because: Error): boolean;
-    /** Without it, `quorate abort` keeps the lock for as long as a host is stuck. */
+    /** Lets `quorate abort` give up on a stuck host. If omitted, it keeps the lock for as long as the host is stuck. */
     readonly stuckHosts?: StuckHosts<C>;
     /** Describes what is wrong with the cluster after the last host; empty if it is healthy. */
     verify?(run: PlanRun<C>, hosts: readonly string[]): Promise<string>;
-    /** The last line of a run. Without it, the cause of a rollback is thrown. */
+    /** The last line that a run prints. If omitted, the cause of a rollback is thrown instead. */
     summary?(outcome: RunOutcome): string;
 }
 
@@ -87,7 +93,7 @@ export type HostRunContext<C extends Context = RollingContext> = C & {
     readonly action: Action<C>;
     /** The action's sequences, including the operator's hooks. */
     readonly sequences: Sequences<C>;
-    /** Fences each phase; missing when the ports are fenced. */
+    /** Verifies the cluster lock around each phase. Missing if the ports do that themselves. */
     readonly guard?: Guard;
 };
 
@@ -125,7 +131,7 @@ export interface Downtime<C extends Context = RollingContext> {
     outages(context: C, step: Step, host: string): readonly Outage[];
     /** Whether the operator has passed `--accept-downtime`. */
     isAccepted(context: C): boolean;
-    /** Needs no option, because the released command did not. */
+    /** A part whose outage needs no `--accept-downtime`, because earlier versions of the command did not require it. */
     readonly implied?: HostPart;
     /** Checks over SSH that no API server is ready. */
     isApiDown(context: C): Promise<boolean>;

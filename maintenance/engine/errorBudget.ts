@@ -9,7 +9,7 @@ import { hostsLeft } from "./runPlan";
 import type { ProberResult, Prober } from "./prober";
 import type { Session } from "./session";
 
-/** Ends the reason for such a stop. Stored in journals. */
+/** The suffix of the reason when the error budget stops a run. Journals store it, so it must not change. */
 const CONSEQUENCE = ", so no further host starts";
 
 /**
@@ -33,8 +33,9 @@ export async function stopForBudget<C extends Context>(
 }
 
 /**
- * An operator who selects a single host may be curing the failures, as with `quorate undrain`. An outage that needs no `--accept-downtime`
- * is announced by the plan, and fails requests that the prober does not excuse.
+ * Whether failed requests are expected, so that the error budget does not stop the run. A run for a single host may be
+ * fixing the failures, as `quorate undrain` does. An outage that needs no `--accept-downtime` is announced by the plan,
+ * but the prober still counts it.
  */
 function expectsFailures<C extends Context>(run: PlanRun<C>): boolean {
     const { downtime } = run.action;
@@ -84,7 +85,11 @@ export function budgetAdvice<C extends Context>(
     ];
 }
 
-/** Twice what the remaining hosts would fail at the same rate, rounded up to one digit. @param ratio of remaining to measured hosts */
+/**
+ * The error budget to suggest: twice the failures expected for the remaining hosts, rounded up to one significant
+ * digit.
+ * @param ratio remaining hosts divided by measured hosts
+ */
 function allowanceFor(counts: RequestCounts | undefined, ratio: number): number {
     const { failed = 0, accepted = 0, allowed = 0 } = counts ?? {};
     const expected = Math.max(10, 2 * Math.max(failed - accepted, allowed) * Math.max(1, ratio));

@@ -80,7 +80,7 @@ export function executePlan<C extends Context>(execution: Execution<C>): Promise
 
 /** Rolls back what a journal records and returns the exit status. @throws Error that says what to do when a host is stuck */
 export function rollBackRun(execution: Execution): Promise<number> {
-    // Only an operator decides that a host stays out of service.
+    // An unattended run never abandons a stuck host. Only an operator may decide to leave it out of service.
     const mayAbandon = execution.session.supervisor === undefined;
     const next = `\`quorate abort\` again${mayAbandon ? ", which releases the lock even if the same phase still fails" : ""}`;
     return execute({ ...execution, isAborting: true }, next, async (run) => {
@@ -189,7 +189,10 @@ function recordEnd(
     session.notifier?.add(`${text}\n${measured?.summary ?? ""}`.trim(), { state, verdict });
 }
 
-/** A run does not continue without its prober, except to end its own outage or to abort. If no host is in progress, it leaves nothing behind. */
+/**
+ * Starts the prober. If that fails, the run stops, unless it is aborting or has to end its own outage. If no host is in
+ * progress, it also releases the lock.
+ */
 async function startProber<C extends Context>(
     { folder, session, lock, isAborting }: Execution<C>,
     run: PlanRun<C>,
@@ -238,7 +241,7 @@ function withAdvice<C extends Context>(error: unknown, run: PlanRun<C>, next: st
     return new Error(`${errorLine(error)}; ${stopped}`, { cause: error });
 }
 
-/** For an operator who is about to kill the process. */
+/** Describes what the run would leave half done, for an operator who is about to kill the process. */
 export function leftBehind({ action, journal, runId }: Pick<PlanRun<Context>, "action" | "journal" | "runId">): string {
     const records = runState(journal.entries);
     const inProgress = hostsIn(journal.entries, ["away", "back"]).map((key) => {

@@ -72,7 +72,7 @@ export class HostRun<C extends Context> {
             batch: this.sequence.lockstep ? step.hosts : batch,
             outages: context.action.downtime?.outages(context, step, key),
             ...shared,
-            // Notes of an earlier attempt that was rolled back do not count.
+            // `runState` omits the notes of an earlier attempt that was rolled back.
             notes: {
                 read: (name, of = key) => runState(journal.entries)[of]?.notes[name],
                 write: (name, value) => journal.append({ kind: "note", host: key, key: name, value }),
@@ -124,7 +124,7 @@ export class HostRun<C extends Context> {
     async rollBack(because?: Error): Promise<void> {
         const { away } = this.sequence;
         const begun = this.record()?.begun ?? [];
-        // Without a journal, any of them may have run.
+        // In mode `undo` there is no journal to tell which phases have run, so all that could have are rolled back.
         const phases =
             this.step.mode === "undo"
                 ? away.flat().filter((phase: Phase<HostScope<C>>) => phase.shouldRun?.(this.scope) ?? true)

@@ -17,7 +17,7 @@ const REFUSALS: readonly number[] = [EXIT.usage, EXIT.unhealthy, EXIT.locked];
 const sentSchema = z.array(z.object({ command: z.string(), key: z.string(), at: z.number() }));
 type Sent = z.output<typeof sentSchema>;
 
-/** The warnings of a refusal come and go while its cause stays. */
+/** Warning lines are ignored when failures are compared, because they vary while the cause stays the same. */
 const WARNING_LINES = /\n {2}warning: .*/g;
 
 /** One command line. */
@@ -27,15 +27,15 @@ interface Invocation {
     readonly command: string;
     /** The file or stack of the cluster. */
     readonly source: string;
-    /** It reports neither a start nor that there was nothing to do. */
+    /** An unattended invocation reports neither its start nor that there was nothing to do. */
     readonly unattended: boolean;
 }
 
 /** Collects what a command does, and sends one final notice, whatever the outcome. */
 export class Notifier {
-    /** Its source, until its name is known. */
+    /** The cluster's name, or its file or stack until the name is known. */
     cluster: string;
-    /** The run that accounts for a failure, so that later refusals count as repetitions. */
+    /** The ID of the run that has caused a failure, so that later refusals because of it count as repetitions. */
     cause: string | undefined;
     /** Whether the final notice is sent even if its failure is a repetition. */
     hasNews = false;

@@ -9,7 +9,7 @@ export interface Notice {
     readonly runId: string;
     readonly state: "started" | "finished" | "refused" | "stopped";
     readonly text: string;
-    /** These three are only in the final notice. */
+    /** `command`, `exitCode` and `verdict` are set only in the final notice. */
     readonly command?: string;
     readonly exitCode?: number;
     readonly verdict?: "within budget" | "over budget" | "inconclusive" | "not measured";

@@ -31,7 +31,10 @@ export interface Step {
     readonly hosts: readonly string[];
     /** The zone of its hosts when the plan was made. */
     readonly zone?: string;
-    /** After an interruption: `finish` rolls nothing back, whatever happens; `undo` only rolls back the phases before the change. */
+    /**
+     * For a step that cleans up after an interruption. `finish` never rolls back, and `undo` only rolls back the phases
+     * before the change.
+     */
     readonly mode?: "finish" | "undo" | undefined;
 }
 

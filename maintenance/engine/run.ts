@@ -50,19 +50,22 @@ export interface Proposal<C extends Context> {
     readonly plan: Plan;
     /** What `--dry-run` and the prompt show. A rolling run that does not ask prints it, too. */
     readonly text: string;
-    /** Precedes the text of a plan with steps, unless the run has started. */
+    /** Printed above the plan, if the plan has steps and the run has not started. */
     readonly heading?: string;
-    /** Follows the text. */
+    /** Printed below the plan. */
     readonly notice?: string;
     /** The plan for `-o json`; by default a {@link PlanSummary}. */
     readonly data?: object;
     /** For an action that takes the host lock. */
     readonly hostLock?: HostLockRequest;
-    /** Outside it, no host is started. */
+    /** The maintenance window. No host is started outside it. */
     readonly window?: Window | undefined;
     readonly lanes?: Execution["lanes"];
     readonly nodeEvents?: Execution["nodeEvents"];
-    /** For steps that only make a complete plan possible. Called after them; the job then keeps its host lock, and is planned again. */
+    /**
+     * Set if the steps only prepare for the real plan. It is called after them, and the job is then planned again while
+     * it keeps its host lock.
+     */
     readonly replan?: () => void;
     /** What a finished run prints: on standard output if it has data, else on standard error. May throw instead. */
     result?(): { readonly text: string; readonly data?: object };
@@ -111,7 +114,8 @@ export async function run<C extends Context>(job: Job<C>, session: Session): Pro
 
     const code = await lock.hold(async () => {
         const proposal = await unlessStopped(current, session).catch(async (error: unknown) => {
-            // If this fails too, the Lease still says that its run has changed nothing.
+            // Ignore a failed release: the Lease records that this run has changed nothing, so the next run can take it
+            // over.
             await lock.release(Duration.seconds(0)).catch(() => undefined);
             throw error;
         });
@@ -225,8 +229,8 @@ function preview<C extends Context>(proposal: Proposal<C>, session: Session): nu
 }
 
 /**
- * What a {@link hostJob} proposes. By default, its host lock goes on every reachable etcd host, and takes over that of
- * the same command.
+ * The proposal of a {@link hostJob}. By default, its host lock is written to every reachable etcd host, and replaces a
+ * lock of the same command.
  */
 export type HostProposal<Settings> = Omit<Proposal<RecoveryContext<Settings>>, "context" | "plan" | "hostLock"> & {
     readonly settings: Settings;
@@ -261,14 +265,20 @@ export function hostJob<Settings>(
 
 const CLEAN_UP = { lockstep: true, away: [], change: undrainApiServers, back: [] } as const;
 
-/** Comes first when the lock is taken over from a defragmentation, whose marker would be released with it. */
+/**
+ * A first step that returns API servers to rotation, if the lock is taken over from a command that may have drained
+ * them, such as a defragmentation. Releasing the lock would erase the record of that drain.
+ */
 function cleanUpSteps({ replaced, storedState }: LockState): Step[] {
     const isNeeded =
         replaced.some((lock) => !isUnfinished(lock)) || [...storedState.values()].some((each) => each.isDrained);
     return isNeeded ? [{ sequence: "clean-up", hosts: [...storedState.keys()], mode: "finish" }] : [];
 }
 
-/** Any two majorities share a host, where the second lock fails. */
+/**
+ * The hosts to lock, which must be a majority: any two majorities share a host, on which the second command fails to
+ * get the lock.
+ */
 function reachableMajority(
     subject: string,
     inventory: ClusterInventory,

@@ -64,7 +64,7 @@ export function openDisplay(options: DisplayOptions, io: Io): Display {
     };
 }
 
-/** Without `counts`, they are printed as lines. */
+/** A display without `counts` gets the request counts as plain lines. */
 type Shown = Pick<Display, "reporter" | "close"> & Partial<Pick<Display, "counts">>;
 
 function openLines({ stderr }: Io): Shown {

@@ -79,7 +79,7 @@ export async function abortRun<C extends Context>(run: PlanRun<C>, mayAbandon = 
     }
     if (failures.length > 0) throw fail(run, failures);
     for (const key of abandoned.keys()) run.reporter.hostEnded(subjectOf(key), "failed", "it is still stuck");
-    // A change that had to be finished may have failed its verification.
+    // A host that had to be finished may have failed its verification, and been rolled back instead.
     const failed = hostsIn(run.journal.entries, ["put-back"]).filter((key) => finished.includes(key));
     await cleanUpRun(run, "aborted");
     return {
@@ -92,7 +92,7 @@ export async function abortRun<C extends Context>(run: PlanRun<C>, mayAbandon = 
 /** Runs the steps in the plan's order, except that a step with a deferred host is tried again after the others. */
 async function runSteps<C extends Context>(run: PlanRun<C>): Promise<Stopped | undefined> {
     const { scheduler } = run.action;
-    // An interrupted step may have overtaken earlier ones.
+    // Resume interrupted steps first. They may have overtaken earlier steps that were deferred.
     const begun = run.plan.steps.filter((step) => step.mode === undefined && isBegun(run, keysOf(run, step)));
     let open = [...new Set([...begun, ...run.plan.steps])];
     for (;;) {
@@ -199,7 +199,10 @@ async function runBatch<C extends Context>(run: PlanRun<C>, step: Step, batch: r
     return outcomes.flatMap((outcome) => (outcome.status === "fulfilled" ? [outcome.value] : []));
 }
 
-/** The loss of the lock outweighs the failures that it has caused. */
+/**
+ * Reports the stuck hosts, and returns the error to throw. A lost lock takes precedence over the failures that it has
+ * caused.
+ */
 function fail({ reporter }: { readonly reporter: RunReporter }, failures: readonly unknown[]): unknown {
     const stuck = failures.filter((failure) => failure instanceof HostRunFailed);
     for (const { host, message } of stuck) reporter.hostEnded(host, "failed", message);

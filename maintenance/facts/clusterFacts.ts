@@ -31,7 +31,7 @@ export interface ClusterFacts {
     readonly fileDifferences?: readonly FileDifference[];
     /** The systemd units of every host. A failed query means that SSH is unreachable. */
     readonly units: ByHost<UnitStates>;
-    /** Of every host; empty unless it is a control plane. */
+    /** The state of the etcd watchdog and the static pod manifests; empty for hosts other than control planes. */
     readonly controlPlaneServices: ByHost<ControlPlaneServices>;
     /**
      * The certificates of every control plane and worker, and of the operator's kubeconfig under the name `KUBECONFIG`.
@@ -54,7 +54,7 @@ export interface ClusterFacts {
      * The snapshot status of every control plane; undefined until its timer has run. Empty without a snapshot policy.
      */
     readonly snapshots: ByHost<SnapshotCheck | undefined>;
-    /** Of control planes and etcd hosts; a text is the reason why a lock file cannot be parsed. */
+    /** The host lock of each control plane and etcd host. A string is the reason why a lock file cannot be parsed. */
     readonly hostLocks: ByHost<RestoreLock | string | undefined>;
     /** The cluster lock's Lease. */
     readonly lease: QueryResult<LeaseRecord | undefined>;
@@ -65,7 +65,7 @@ export interface ClusterFacts {
     readonly podBridges: ByHost<readonly string[]>;
     /** Why the cluster's DNS resolves no name for each control plane; empty if it does. Only with quorate's pod network. */
     readonly dnsFailures: ByHost<string>;
-    /** Of nodes and etcd hosts; undefined where none is recorded. */
+    /** The active release of each node and etcd host; undefined if none is recorded. */
     readonly activeReleases: ByHost<Release | undefined>;
     /** By host, the kubelet fields that wait for a drain. */
     readonly stagedKubeletFields: ByHost<readonly string[]>;

@@ -3,7 +3,10 @@ import { drainOf, markDrained } from "../cluster/drains";
 import { valueOf } from "./queryResult";
 import type { ClusterFacts, Observation } from "./clusterFacts";
 
-/** Observes the hosts that are in service. Only the cluster knows which are drained, so with any, it is observed twice. */
+/**
+ * Observes the hosts that are in service. The list of drained hosts is stored in the cluster, so if there are any, a
+ * second pass observes it without them.
+ */
 export async function gatherInService(
     whole: ClusterInventory,
     gather: (inventory: ClusterInventory) => Promise<ClusterFacts>,
@@ -11,7 +14,7 @@ export async function gatherInService(
     const all = await gather(inService(whole));
     const inventory = inService(markDrained(whole, valueOf(all.drains) ?? {}));
     if (inventory.drained === undefined) return { inventory, facts: all };
-    // These show whether a drained host gets traffic again.
+    // Keep the load balancers' facts from the first pass, which show whether a drained host gets traffic again.
     const balancers = Object.fromEntries(Object.entries(all.balancers).filter(([host]) => !drainOf(inventory, host)));
     return { inventory, facts: { ...(await gather(inventory)), balancers, balancerAddresses: all.balancerAddresses } };
 }

@@ -29,7 +29,7 @@ export function isOtherApiServerReady(context: Pick<Scope, "host" | "inventory" 
 /** @throws RefusedError if the cluster has other API servers, and none of them is ready */
 export async function requireOtherApiServer(scope: Scope): Promise<void> {
     const others = otherControlPlanes(scope);
-    // A host removal and a repair have no `outages`, and rules of their own.
+    // Skip host removals and repairs, which have no `outages` and apply their own rules.
     if (scope.outages === undefined || others.length === 0) return;
     const none = `no other API server is ready; check ${others.join(" and ")}`;
     await refuseIfPersistent(scope, async () => ((await isOtherApiServerReady(scope)) ? "" : none));

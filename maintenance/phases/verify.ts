@@ -5,7 +5,7 @@ import type { CheckResult } from "../cluster/hosts";
 import { awaitNonePending, summary } from "./awaitNonePending";
 import type { HostScope } from "./hostScope";
 
-/** The journal note in which `quorate undrain` has what failed before the drain. */
+/** The journal note, for `quorate undrain`, with the verifications that already failed before the drain. */
 export const FAILED_BEFORE_NOTE = "failed-before";
 
 /** The journal note with the keys of the failures at which a verification has timed out. */

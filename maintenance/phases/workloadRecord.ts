@@ -21,7 +21,7 @@ export interface WorkloadRecord extends Workload {
     readonly guarded?: readonly string[];
     /** By UID, the PDBs that selected exactly one of those pods. */
     readonly primaries?: Readonly<Record<string, string>>;
-    /** Added by the drain: the scheduler found no other node for a replacement. */
+    /** Set by the drain if the scheduler has found no other node for a replacement pod. */
     readonly waitsForNode?: boolean;
 }
 
@@ -73,10 +73,7 @@ export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | 
     await notes.write(WORKLOADS_NOTE, JSON.stringify(records));
 }
 
-/**
- * If a workload has recovered since the plan, it must return to its current count. If it got worse, the planned count
- * still applies. Undefined means all pods.
- */
+/** The number of ready pods to require: the higher of the planned and the current count. Undefined means all pods. */
 function stricter(before: number | undefined, now: number | undefined): number | undefined {
     return before === undefined || now === undefined ? undefined : Math.max(before, now);
 }
@@ -87,8 +84,8 @@ export function parseWorkloads(note = "[]"): readonly WorkloadRecord[] {
 }
 
 /**
- * The record of a pod's workload; that of the run's baseline if the pod came later. If it has bound pods here and a PDB, `bound` also has
- * those on the other hosts of the batch: the PDB decides how many may be down.
+ * The record of a pod's workload, or its baseline if the pod appeared later. If the workload has a PDB and pods bound
+ * to this node, `bound` includes those on the batch's other hosts, because the PDB limits them together.
  */
 export function workloadOf(scope: HostScope, { namespace, owner }: Workload): WorkloadRecord {
     const { notes, settings, host, batch } = scope;

@@ -33,7 +33,7 @@ async function inspect({ host, boots, managesPackages }: Restart, hosts: HostRea
         ? []
         : await hosts.packageState(host).then(
               (state) => bootFindings(host, state),
-              // They are checked again when the reboot is ordered.
+              // A failed query is only a warning: the packages are checked again right before the reboot.
               (error: unknown) =>
                   hostFindings("warning", host, [
                       `its packages could not be checked (${withoutName(errorLine(error), host)})`,

@@ -36,11 +36,11 @@ export interface PlannedRun extends RollingContext, Planned {
     readonly runId: string;
     readonly action: Action;
     readonly settings: RunSettings;
-    /** The cluster including the workers that the run skips only because they are down. */
+    /** The cluster as it is declared, including workers that the run skips only because they are down. */
     readonly declared: Omit<RollingContext, "settings">;
     /** What the plan was made from. */
     readonly facts: DisruptionFacts;
-    /** Whether a step that runs the sequence of its role drains its hosts. Otherwise the planner evaluates the cluster's health. */
+    /** Whether the action drains its hosts. If not, its planner evaluates the cluster's health itself. */
     readonly drains: boolean;
     readonly restarts: readonly Restart[];
     /** The runs that `--accept-faults` names. */
@@ -48,6 +48,9 @@ export interface PlannedRun extends RollingContext, Planned {
     readonly isUnattended: boolean;
     /** Prints what a check is waiting for. */
     readonly report: Report;
-    /** What is left of a timeout that started with the planning, so that waits do not add up. */
+    /**
+     * How much is left of a timeout that started when planning did. All checks count from that moment, so that their
+     * waits do not add up.
+     */
     remaining(timeout: Duration): Duration;
 }

@@ -15,7 +15,7 @@ export function drainedPeerFindings({
     readonly plan: Plan;
     readonly inventory: ClusterInventory;
 }): readonly Finding[] {
-    // A step without hosts changes the whole cluster, and counts on every control plane and etcd member having been changed.
+    // A step without hosts changes the whole cluster, and requires that every control plane and etcd member takes part.
     const isClusterWide = plan.steps.some(({ hosts }) => hosts.length === 0);
     const servers = inventory.hosts.filter(
         ({ role }) => isClusterWide && (role === "control-plane" || role === "etcd"),

@@ -6,7 +6,7 @@ import { plannedHosts, plannedNodes } from "../engine/plan";
 import { remainingFaults } from "../facts/disruption/remainingFaults";
 import type { PlannedRun, PreflightCheck } from "./check";
 
-/** For pods that are starting. */
+/** How long pods that are starting get to become ready. */
 const SETTLING = Duration.seconds(30);
 
 /** What an earlier run has broken has recovered, or the operator has accepted it. Otherwise it would enter the new run's baseline. */
@@ -46,14 +46,16 @@ export const earlierFaults: PreflightCheck = {
 };
 
 /**
- * The runs whose fault records the new run deletes if the preflight passes. Call it before the preflight, so that it names no run
- * that the check has not seen. The check reports a failed query.
+ * The earlier runs whose fault records the new run deletes if its preflight passes. Call it before the preflight, so
+ * that it lists no run that the check has not seen. A failed query is ignored here, because the check reports it.
  */
 export async function runsToSettle(run: PlannedRun): Promise<string[]> {
     return applies(run) ? run.ports.faultRecord.read().then(Object.keys, () => []) : [];
 }
 
-/** To a run that drains or upgrades a node, and to an unattended run that changes any host. */
+/**
+ * Whether the check applies: to a run that drains or upgrades a node, and to an unattended run that changes any host.
+ */
 function applies({ plan, drains, isUnattended }: PlannedRun): boolean {
     return isUnattended ? plannedHosts(plan).length > 0 : drains && plannedNodes(plan).length > 0;
 }

@@ -17,7 +17,7 @@ import type { PreflightCheck } from "./check";
 export interface Gate {
     readonly name: string;
     readonly timeout: Duration;
-    /** It defers the drain of single nodes. Any other gate blocks all hosts. */
+    /** Whether it defers only the drain of single nodes. Any other gate blocks all hosts. */
     readonly isPerNode: boolean;
     /** @throws Error if the gate cannot be evaluated */
     blockers(): Promise<readonly Blocker[]>;
@@ -91,7 +91,7 @@ export function undeferred(hosts: readonly string[], findings: readonly GateFind
     return hosts.filter((name) => !findings.some(({ host }) => host === name));
 }
 
-/** The way past these gates. */
+/** Advice for a run that these gates block. */
 export function gateAdvice(findings: readonly GateFinding[]): string {
     const names = [...new Set(findings.map(({ gate }) => gate.name))];
     return `resolve this, or start a run with \`--ignore-gate ${names.join()}\``;

@@ -36,7 +36,7 @@ const FORBIDDEN = blocker(
     "allow these credentials to list nodehealthchecks.remediation.medik8s.io",
 );
 
-/** On other nodes, a run restarts kubelet at most. */
+/** The nodes that the run cordons. On all others, it at most restarts kubelet. */
 function cordonedNodes({ action, plan }: PlannedRun): ReadonlySet<string> {
     const steps = plan.steps.filter((step) =>
         allPhases(sequenceFor(action.sequences, step)).some(({ name }) => name === cordon.name),

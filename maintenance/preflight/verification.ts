@@ -16,13 +16,16 @@ import { verifyNetwork } from "../phases/node/verifyNetwork";
 import type { RunSettings } from "../phases/runSettings";
 import type { PlannedRun } from "./check";
 
-/** Outlasts a dropped connection or an API server that restarts. */
+/** How long failures are retried, to ride out a dropped connection or an API server restart. */
 const RETRY_FOR = Duration.seconds(15);
 const PARALLEL = 20;
 
 /** What a run verifies after its changes. */
 export interface Verification {
-    /** The sequences that return the hosts of the plan to service. Missing if they are out of service, so that nothing can be tried. */
+    /**
+     * The phase sequences whose verifications are tried in advance. Missing if the hosts are already out of service, so
+     * that nothing can be tried.
+     */
     readonly sequences?: Sequences;
     /** The nodes from which the run probes the pod network. */
     readonly probed: readonly string[];
@@ -98,7 +101,7 @@ interface Trial {
     readonly host: InventoryHost;
     readonly phase: Phase<HostScope>;
     readonly failures: Failures;
-    /** Why it could not be made. */
+    /** Why the attempt could not be made. */
     readonly error?: string;
 }
 

@@ -68,7 +68,8 @@ function requestTargets(url: HttpEndpoint, protocol: Protocol, total: number, pl
         const half = { ...requestOf(method, url, plan), protocol, rate, counted: true };
         const naive = method !== "GET" && protocol === "HTTP/1.1";
         const prefix = `${protocol === "HTTP/2" ? "h2-" : ""}${method === "GET" ? "" : `${method.toLowerCase()}-`}`;
-        // At a low rate, more connections would be idle for longer than a naive client keeps them.
+        // At a low rate, use fewer connections. Otherwise each would be idle for longer than a naive client keeps it
+        // open.
         const channels = naive ? Math.min(KEEP_ALIVE_CONNECTIONS, Math.ceil(rate)) : KEEP_ALIVE_CONNECTIONS;
         return [
             { ...half, name: `${prefix}new`, connection: "new", channels: 1 },

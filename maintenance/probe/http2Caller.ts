@@ -31,7 +31,7 @@ export function http2Caller(connection: Target["connection"], moment: () => Mome
                 : connectionFor(request, channel).send(request, timeout));
             const left = () => timeout - (moment().awake - first.start.awake);
             const retriedOnFreshConnection = first.unprocessed === "refused";
-            // Other requests could use up a shared connection, and there is only one more attempt.
+            // Retry on a new connection: other requests could use up a shared one, and there is only one retry.
             const second = retriedOnFreshConnection ? await sendOnNew(request, left()) : first;
             const fellBack = second.unprocessed === "no HTTP/2";
             const last = fellBack ? await exchange(request, false, left(), moment) : second;

@@ -24,7 +24,7 @@ export async function prepareIngress(
     const withHttp2 = new Set<string>();
     for (const application of applicationsOf(plan.ingressUrl, plan.ingressHost)) {
         const endpoint = parseEndpoint(application.url, application.host);
-        // A server that is down may offer HTTP/2 when it is back; if it does not, the client falls back.
+        // If the server is down, assume that it offers HTTP/2. The client falls back to HTTP/1.1 if it does not.
         if (endpoint.secure && (await firstHandshake(await prepared(endpoint), timeout)) !== false)
             withHttp2.add(JSON.stringify(application));
     }

@@ -6,11 +6,14 @@ import { exchange } from "./httpExchange";
 
 type Server = Pick<ApiSession, "host" | "port">;
 
-/** Well within an API server's shutdown delay. */
+/** The interval of the readiness check. It must be well below an API server's shutdown delay. */
 export const READY_CHECK_MS = 1000;
 const TIMEOUT_MS = 3000;
 
-/** All API servers if the kubeconfig names one of them only because the installer sets up no shared endpoint; otherwise none. */
+/**
+ * The API servers that the prober may switch between. That is all of them if the kubeconfig names a single server only
+ * because the installer sets up no shared endpoint, and otherwise none.
+ */
 export function serversToFollow(inventory: ClusterInventory, used: Server): Server[] {
     if (!distributionOf(inventory).defaultsToNodeProxies || used.host !== inventory.endpoint.address) return [];
     const servers = inventoryHosts(inventory, "control-plane").map((each) => ({

@@ -35,9 +35,9 @@ export async function chooseApplication(
     routes: readonly IngressRoute[],
     succeeds: (application: Application) => Promise<boolean>,
 ): Promise<SuggestedApplication | undefined> {
-    // Other paths are regular expressions.
+    // Skip paths that are regular expressions.
     const literal = routes.filter(({ path }) => /^\/[\w./~%-]*$/.test(path));
-    // A load balancer may also send to an application's NodePort.
+    // Also try `/` without a host name, because a load balancer may forward straight to an application's NodePort.
     const candidates = [...literal.slice(0, MAX_TRIED), { hostHeader: undefined, path: "/" }].flatMap(
         ({ hostHeader, path }) => originsOf(inventory).map((origin) => ({ url: `${origin}${path}`, hostHeader })),
     );

@@ -2,7 +2,7 @@ import { activePause, type Pause, type RunFault, type UnattendedState } from "..
 
 /** The state of unattended runs, as `-o json` prints it. Times are ISO 8601, UTC. */
 export interface UnattendedReport {
-    /** Null once it has expired. */
+    /** Null if there is no pause, or it has expired. */
     readonly pause: Pause | null;
     readonly fault: RunFault | null;
     readonly schedules: readonly {

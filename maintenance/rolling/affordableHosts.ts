@@ -29,7 +29,7 @@ export function affordableHosts(
  */
 export function selectionAdvice(run: PlannedRun, byRole: boolean): string {
     const { inventory, plan } = run;
-    // A step without hosts is part of a change that no control plane may miss.
+    // A step without hosts belongs to a cluster-wide change, from which no control plane may be left out.
     if (plan.steps.some(({ hosts }) => hosts.length === 0)) return "";
     const [planned, outages] = [plannedHosts(plan), unacceptedOutages(run)];
     const hosts = affordableHosts(inventory, planned, (name) => outages.some(({ host }) => host === name));

@@ -55,7 +55,10 @@ export async function awaitWorkloads(run: PlanRun, next: readonly string[]): Pro
     return awaitAll(run, [healthCondition(run, returned.length > 0)]);
 }
 
-/** The newest record of each workload, also from hosts that were rolled back. The operator has accepted the loss of any other host. */
+/**
+ * The newest record of each workload, including those from hosts that were rolled back. Hosts that have left the
+ * inventory are ignored, because the operator has accepted their loss.
+ */
 export function recordedWorkloads({ journal, inventory }: PlanRun): { host: string; record: WorkloadRecord }[] {
     const present = new Set(inventory.hosts.map(({ name }) => name));
     const all = journal.entries.flatMap((entry) =>
@@ -70,14 +73,15 @@ export function recordedWorkloads({ journal, inventory }: PlanRun): { host: stri
 function workloadConditions({ settings, reporter }: PlanRun, record: WorkloadRecord, isNew: boolean): Condition[] {
     const { policy, deadlines, baseline } = settings;
     const isBound = record.bound.length > 0 || record.waitsForNode === true;
-    // The other policies continue without a replacement that is not ready.
+    // Only policy `block` waits for a replacement on another node. The other policies continue without it.
     if (!isBound && policy !== "block") return [];
     const long = deadlines.health ?? HEALTH_TIMEOUT;
     if (kindToAwait(record.owner) !== undefined) {
         const workload = isBound ? record : { ...record, readyBefore: baseline?.ready[ownerKey(record)] };
         return [async ({ pods }) => pending(await pods.unsettled([workload]), isBound ? long : deadlines.drain)];
     }
-    // A custom resource may never replace its pod, like a workflow. One that pins and guards its pods has to, unless all are gone.
+    // A custom resource, such as a workflow, may never replace its pod. One with a PDB and pods bound to the node must,
+    // unless all its pods are gone.
     const isGuarded = isNew && isBound && record.hasBudget;
     const timeout = isNew ? Math.min(deadlines.ready.milliseconds, long.milliseconds) : 0;
     const condition: Condition = async ({ pods }, waited) => {
@@ -91,7 +95,10 @@ function workloadConditions({ settings, reporter }: PlanRun, record: WorkloadRec
     return [condition];
 }
 
-/** A pod that is broken before the reboot would keep its node cordoned afterwards. The gate reports a node that is down. */
+/**
+ * Waits for the DaemonSet and static pods of a next host. One that is broken before the reboot would keep the node
+ * cordoned afterwards. A node that is down is left to the gate.
+ */
 function nodeCondition({ settings: { baseline, deadlines } }: PlanRun, host: string): Condition {
     return async ({ nodes }) => {
         if (baseline === undefined || !(await nodes.node(host))?.ready) return [];
@@ -120,7 +127,10 @@ function pending(texts: readonly string[], timeout: Duration): Pending[] {
     return texts.map((text) => ({ text, timeout }));
 }
 
-/** Each condition has to hold once: a large cluster always has some rollout in progress. */
+/**
+ * Waits until each condition has held once. They need not hold at the same time, because a large cluster always has
+ * some rollout in progress.
+ */
 async function awaitAll(
     { ports, stop, reporter, settings }: PlanRun,
     conditions: readonly Condition[],

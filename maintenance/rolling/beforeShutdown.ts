@@ -17,7 +17,8 @@ export const BEFORE_SHUTDOWN: Readonly<Record<InventoryHost["role"], Steps>> = {
     worker: [[before], ...DRAIN, [moveLeaderAway], [moveServiceAddresses], [again]],
     "control-plane": [
         [before],
-        // This comes first: it reloads HAProxy on the host, which resets the states of its servers (TRAPS 20).
+        // The VIP moves first, because that reloads HAProxy on the host, which resets the states of its servers (TRAPS
+        // 20).
         [handOverAddress],
         ...DRAIN,
         [moveLeaderAway, withdrawApi],

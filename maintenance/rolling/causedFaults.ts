@@ -16,7 +16,7 @@ import { drainedHosts, plannedNodes } from "../engine/plan";
 import type { PlanRun } from "../engine/action";
 import type { RunSettings } from "../phases/runSettings";
 
-/** For an API server that restarts. */
+/** How long API errors are retried, in case an API server is restarting. */
 const SETTLING = Duration.seconds(30);
 
 /** Before these hosts are touched, records in the cluster what they may break: the process can die at any time. */
@@ -40,7 +40,7 @@ export async function recordRemainingFaults(run: PlanRun, returned: readonly str
     await store(
         run,
         async () => {
-            // The run itself may have recorded a host as drained.
+            // Read the drained hosts again, because this run may have added one.
             const inventory = markDrained(run.inventory, await run.ports.drains.read());
             return (await remainingFaults(disruptedBy(run, [], []), inventory, run.ports)).remaining;
         },
@@ -56,7 +56,7 @@ function withoutVerified(record: FaultRecord, verified: readonly string[]): Faul
     );
 }
 
-/** The nodes that the journal has cordoned and their workloads, added to those that come next. */
+/** What the run may have broken: the nodes that its journal has cordoned and the next nodes, with their workloads. */
 function disruptedBy(run: PlanRun, nextNodes: readonly string[], nextWorkloads: Disrupted["workloads"]): Disrupted {
     const { baseline, reachable, healthWarnings: before }: RunSettings = run.settings;
     const verified = hostsIn(run.journal.entries, ["done"]);

@@ -3,7 +3,7 @@ import { hostLocks, lockableHosts, servingHosts } from "../cluster/recoveryPorts
 import type { Downtime } from "../engine/action";
 import type { RollingContext } from "../phases/hostScope";
 
-/** Completes the {@link Downtime} of a rolling action. */
+/** The {@link Downtime} of a rolling action with these outages. */
 export function rollingDowntime(outages: Downtime["outages"]): Downtime {
     return {
         outages,
@@ -14,7 +14,7 @@ export function rollingDowntime(outages: Downtime["outages"]): Downtime {
                 hostLocks(lockableHosts(inventory), (name) => hosts.hostLock(name)),
                 reachesCluster(inventory, hosts),
             ]);
-            // With a host lock, the outage is that of a restore or a recovery.
+            // If a host lock exists, the outage belongs to a restore or a recovery, and not to this run.
             return isConnected && serving.length === 0 && locks.length === 0;
         },
     };

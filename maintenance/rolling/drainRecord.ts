@@ -43,7 +43,7 @@ export function recordAbandoned(scope: HostScope, reason: string): Promise<void>
     );
     return update(scope, (earlier) => {
         const first = firstEntry(scope);
-        // That note applies only after a boot, which the previous boot ID shows.
+        // The note of node-local pods is kept only with the boot ID, because it applies only after a reboot.
         const notes = {
             ...first.notes,
             ...(bootId && nodeLocalPods && { [LOCAL_PODS_NOTE]: nodeLocalPods }),
@@ -58,7 +58,7 @@ export function recordFence(scope: HostScope, fence: Fence): Promise<void> {
     const { drain }: DrainSettings = scope.settings;
     return update(scope, (earlier) => {
         const entry = earlier ?? { ...firstEntry(scope), bootId: "" };
-        // An operator who fences the host again takes it over from the timer.
+        // An operator who fences the host again takes it over from the unattended repair.
         const declared = fence.stage === "declared" && drain && { by: drain.by, reason: drain.reason ?? entry.reason };
         return Promise.resolve({ ...entry, ...declared, fence });
     });
@@ -68,7 +68,8 @@ function firstEntry({ host, ports, notes, settings, runId }: HostScope) {
     const { drain, baseline, reachable, failedBefore }: DrainSettings = settings;
     const reached = reachable?.[host.name];
     const failed = failedBefore?.[host.name];
-    // The other workloads have moved, and will have changed by the time the host returns.
+    // Keep only the workloads that wait for this node. The others have moved, and will have changed by the time it
+    // returns.
     const waiting = parseWorkloads(notes.read(WORKLOADS_NOTE)).filter(
         (each) => each.bound.length > 0 || each.waitsForNode,
     );
@@ -99,7 +100,8 @@ export async function restoreNotes({ host, ports, notes, settings }: HostScope):
         return notes.write(FAILED_BEFORE_NOTE, JSON.stringify(accepted));
     }
     for (const [key, value] of Object.entries(entry.notes)) {
-        // That note requires new containers, which only a boot brings.
+        // Skip the note of node-local pods unless the host has rebooted: it makes the verification require new
+        // containers.
         if (key !== LOCAL_PODS_NOTE || bootId !== entry.bootId) await notes.write(key, value);
     }
 }
@@ -116,8 +118,9 @@ function update(scope: HostScope, change: (entry: Entry | undefined) => Promise<
     return retryUntilAccepted(scope, wait, async () => {
         const { [host.name]: before, ...others } = await ports.drains.read();
         const after = await change(before);
-        // The entry of a fenced host that was removed would keep older versions from reading the record. While its node
-        // exists, the inventory may only be outdated, and `quorate undrain` needs the entry to remove the taint.
+        // Also drop the entries of fenced hosts that were removed, which would keep older versions from reading the
+        // record. Keep one while its node exists: the inventory may only be outdated, and `quorate undrain` needs the
+        // entry to remove the taint.
         const unknown = Object.keys(others).filter((name) => others[name]?.fence && !known.includes(name));
         const nodes = unknown.length === 0 ? [] : await ports.nodes.list({ withRequests: false });
         const removed = unknown.filter((name) => !nodes.some((node) => node.name === name));

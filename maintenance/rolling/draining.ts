@@ -123,28 +123,33 @@ export const DRAINING: Pick<
             satisfied: (why) => why === "",
         });
         if (refusal !== "") {
-            // Without the API, the run stays open. Admission control that rejects the change must not keep the cluster locked.
+            // This throws if the API is down, so that the run stays open. A rejection by admission control is only a
+            // warning, so that the cluster does not stay locked.
             await run.ports.nodes.list({ withRequests: false });
             const command = `kubectl taint nodes --all ${AVOIDED_TAINT}-`;
             run.reporter.warn(`the run's taints could not be removed (${refusal}); fix this, then run \`${command}\``);
         }
         await recordRemainingFaults(run);
     },
-    // Pods have moved since the plan was made.
+    // Forms the next batch from fresh facts, because pods have moved since the plan was made.
     async nextBatch({ inventory, plan, ports, runId }, left) {
         const wanted = { drained: left, sentinelOf: [], underWay: [] };
         const surveyed = { ...ports, ...ports.survey?.() };
         const facts = await gatherDisruptionFacts(inventory, surveyed, wanted)
             .then(async (found) => ({ ...found, ...(await queryPods(found.pods, left, surveyed, true)) }))
             .catch(() => undefined);
-        // A batch of one host can start whenever its gate passes.
+        // Without facts, take a single host, whose own gate decides when it may start.
         if (facts === undefined) return left.slice(0, 1);
         const isInPlace = !drainedHosts(plan).some((name) => left.includes(name));
         return batches(left, facts, { maxParallelWorkers: left.length, runId, isInPlace })[0] ?? [];
     },
 };
 
-/** Returns why the API refused; empty on success. The plan also knows nodes that have left the configuration. @throws LockLostError */
+/**
+ * Sets or removes the taint on the plan's nodes, including those that have left the configuration. Returns why the API
+ * refused; empty on success.
+ * @throws LockLostError
+ */
 async function setTaints({ plan, ports }: PlanRun, hosts: readonly string[], isPending: boolean): Promise<string> {
     const nodes = drainedHosts(plan).filter((name) => hosts.includes(name));
     try {

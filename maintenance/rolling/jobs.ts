@@ -81,9 +81,12 @@ type Planner<Result> = (context: RollingContext, runId: string, report: Report) 
 
 /** What the preflight needs to know about a plan. */
 interface Scope {
-    /** Missing for a run that only returns a host to service, which no check may prevent. */
+    /**
+     * The input of the disruption checks. Missing for a run that only returns a host to service, which no check may
+     * prevent.
+     */
     readonly disruption?: Pick<PlannedRun, "facts" | "drains" | "restarts">;
-    /** Missing if the run requires what held before an earlier drain. */
+    /** What is tried before the run. Missing if the run instead requires what worked before an earlier drain. */
     readonly verification?: Verification | undefined;
 }
 
@@ -144,7 +147,7 @@ export function leaseJob(
             const settings: RunSettings = {
                 ...own.settings,
                 ...(disruption && { baseline: disruption.facts.baseline }),
-                // A resumed run reads again which servers are drained.
+                // Do not store drained servers here: a resumed run reads them from the cluster again.
                 outOfService: context.inventory.outOfService?.filter(
                     (name) => !drainOf(context.inventory, name)?.duties.length,
                 ),
@@ -188,7 +191,7 @@ export function leaseJob(
     };
 }
 
-/** The hosts that a new run counts on, and the workers that are down. */
+/** The hosts that a new run relies on, and the workers that are down. */
 interface InService extends Pick<PlannedRun, "declared"> {
     readonly context: RollingContext;
     readonly skipped: readonly DownWorker[];
@@ -224,7 +227,10 @@ async function withoutDownWorkers(
     };
 }
 
-/** `pulumi up` does not keep the lock during its steps, and no step runs for a moment between two of them. */
+/**
+ * Refuses while `pulumi up` runs a step, during which it does not hold the lock. Checks three times, because no step
+ * runs for a moment between two steps.
+ */
 async function refuseDuringUp({ inventory, ports: { hosts, clock } }: Omit<RollingContext, "settings">): Promise<void> {
     let asked: readonly string[] = sharedHosts(inventory);
     for (let attempt = 1; attempt <= 3; attempt++) {

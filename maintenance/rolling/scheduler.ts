@@ -37,7 +37,7 @@ async function withoutDeferred(run: PlanRun, hosts: readonly string[]): Promise<
 }
 
 function mayOvertake(run: ScheduledRun, step: Step, deferred: readonly Step[]): boolean {
-    // The hosts of a role finish one zone before the next.
+    // Hosts of one role finish one zone before they start the next.
     if (deferred.some(({ role, zone }) => role === step.role && zone !== step.zone)) return false;
     if (deferred.length === 0 || run.action.isOrdered?.(run) !== true) return true;
     return [step, ...deferred].every(({ role }) => role === "worker");
@@ -71,7 +71,7 @@ async function delay(run: PlanRun): Promise<Stopped | undefined> {
 }
 
 async function awaitCluster(run: ScheduledRun, next: readonly string[]): Promise<string> {
-    // The action's conditions may no longer hold after a wait for the gates.
+    // Loop, because the action's own conditions may no longer hold after a wait for the gates.
     for (;;) {
         const why = await run.action.awaitNext?.(run, next);
         if (why) return why;

@@ -30,7 +30,7 @@ export async function servingPodLines(run: PlannedRun): Promise<string[]> {
     }
 }
 
-/** The operator shuts the host down, at a time that the run does not know. */
+/** After `quorate drain`, the operator shuts the host down, at a time that the run does not know. */
 function isDrainOnly({ action }: PlannedRun): boolean {
     return action.name === "drain";
 }

@@ -11,7 +11,7 @@ import { awaitBalancer } from "../phases/traffic/awaitBalancer";
 import { TIMED_OUT_NOTE } from "../phases/verify";
 import { recordAbandoned } from "./drainRecord";
 
-/** For a phase that has already had its whole timeout. */
+/** The timeout for repeating a phase that has already used its whole timeout once. */
 const SECOND_WAIT = Duration.seconds(30);
 
 /** An aborted rolling run records a stuck host as drained, so that other runs skip it and `quorate undrain` verifies it. */
@@ -26,7 +26,7 @@ export const STUCK_HOSTS: StuckHosts = {
             await recordAbandoned(withShortTimeouts(scope), reason);
         } catch (error) {
             if (!(error instanceof DeadlineError)) throw error;
-            // If the API responds, it has rejected the record. That must not keep the cluster locked.
+            // If the API responds now, it has rejected the record. That must not keep the cluster locked.
             await ports.drains.read();
             return `it stays out of service, and could not be recorded as drained (${error.lastObservation}); \`quorate status\` shows what to revert by hand`;
         }
@@ -38,7 +38,7 @@ export const STUCK_HOSTS: StuckHosts = {
 };
 
 function withShortTimeouts(scope: HostScope): HostScope {
-    // The lock cannot be released before the API is back.
+    // Keep the full timeouts while the API is down, because the lock cannot be released before it is back.
     if (scope.outages?.some(stopsApi)) return scope;
     const { deadlines } = scope.settings;
     const cap = (timeout: Duration): Duration =>
@@ -52,9 +52,12 @@ function withShortTimeouts(scope: HostScope): HostScope {
     };
 }
 
-/** A node is out of service while the run's cordon is in place, and any other host while it fails its verification. */
+/**
+ * Whether the host is out of service: a node while the run's cordon is in place, and any other host while it fails its
+ * verification.
+ */
 async function isOutOfService(scope: HostScope): Promise<boolean> {
-    // A step of the whole cluster has no host.
+    // A cluster-wide step has no host.
     const host = scope.host as HostScope["host"] | undefined;
     if (host === undefined) return false;
     if (isNode(host)) return scope.hasFinished(cordon.name) && !scope.hasFinished(uncordon.name);

@@ -8,7 +8,7 @@ import { fetchChecksum, fetchDigest, type Source } from "./upstream";
 
 /** How many patch numbers in a row may be absent: projects skip a few, and mirrors skip many. */
 const LOOKAHEAD = 10;
-/** Ends the search at a server that has a response for every version. */
+/** The highest patch number to try. It ends the search if a server responds to every version. */
 const MAX_PATCH = 200;
 
 /** What a release needs. @throws Error for a prerelease, a partial version, or a version that quorate refuses */
@@ -47,7 +47,8 @@ export async function newestPatch(component: Component, version: string, source:
         if (missing === undefined) found = patch;
         firstMissing ??= missing;
     }
-    // Otherwise a wrong URL would look like a cluster that is up to date.
+    // Fail if not even the current release is there. Otherwise a wrong URL would look like a cluster that is up to
+    // date.
     if (found === undefined) {
         throw new LookupError(
             `the source lacks checksum files or images for ${version} and for every later patch release (${firstMissing})`,

@@ -88,7 +88,7 @@ async function pullToken(challenge: string, source: string, ca: string | undefin
 function bodyOf({ status, body }: HttpResponse, url: string): Buffer {
     if (status === 200) return body;
     if (status === 404) throw new LookupError(`${url}: HTTP 404`, "absent");
-    // Not taken for an absent file: a rate limit would then hide the newest release.
+    // A 403 does not count as an absent file, because a rate limit would then hide the newest release.
     if (status === 403)
         throw new Error(`${url}: HTTP 403; if the source responds so for absent files, use --pin COMPONENT=VERSION`);
     throw status === 401

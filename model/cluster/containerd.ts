@@ -20,7 +20,8 @@ const runtimeSchema = z
         error: "has a field without a value, or with a NUL character or invalid Unicode; remove it",
     })
     .superRefine((fields, context) => {
-        // containerd would ignore it, and run a pod that asks for a sandbox with runc.
+        // Reject misspelled fields: containerd would ignore them, and run a pod that asks for a sandbox with plain
+        // runc.
         for (const key of Object.keys(fields).filter((each) => each === "type" || /[A-Z-]/.test(each))) {
             const meant = /type$/i.test(key) ? "runtime_type" : `options.${key}, or a field in snake_case`;
             context.addIssue({

@@ -94,7 +94,7 @@ export function dnsProblems({ dns, network }: ClusterConfig): ConfigProblem[] {
     ];
 }
 
-/** The PDB lets a drain evict even the only replica. */
+/** Warns about a single CoreDNS replica. Its PDB lets a drain evict even the only one. */
 export function dnsWarnings({ dns }: ClusterConfig): ConfigProblem[] {
     if (dns?.replicas !== 1) return [];
     const message =

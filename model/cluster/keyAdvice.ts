@@ -4,7 +4,7 @@ import { similarKubeletField } from "./kubeletFields";
 import { similarKubeProxyField } from "./kubeProxy";
 import { REGISTRY_PASSWORDS } from "./registries";
 
-/** The stack's secret for the credentials of each section. */
+/** For each section, the stack secret in which its credentials belong. */
 const SECRETS: readonly (readonly [section: RegExp, secret: string])[] = [
     [/^(registries|artifacts)\b/, REGISTRY_PASSWORDS],
     [/^snapshots\b/, SNAPSHOT_SECRETS],

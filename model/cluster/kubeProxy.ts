@@ -109,7 +109,10 @@ export function hasKubeProxyFields({ kubeProxy }: ProxyConfig): boolean {
     return Object.keys(kubeProxy?.extraConfig ?? {}).length > 0;
 }
 
-/** flannel does not implement Services, and a kube-proxy that is not installed has no settings. */
+/**
+ * Reports problems of a cluster without kube-proxy: flannel needs it for Services, and its settings would have no
+ * effect.
+ */
 export function kubeProxyProblems(config: ClusterConfig): ConfigProblem[] {
     if (hasKubeProxy(config)) return [];
     const needsCni =

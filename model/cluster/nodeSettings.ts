@@ -121,7 +121,10 @@ export function cloudProviderKeys({ controlPlanes, pools }: ClusterConfig): stri
     );
 }
 
-/** kubelet requests its serving certificate for all addresses of its Node, and the approver knows only the configured one. */
+/**
+ * Warns about a cloud provider together with verified kubelets. kubelet requests its serving certificate for all
+ * addresses of its Node, and the approver accepts only the configured one.
+ */
 export function cloudProviderWarnings(config: ClusterConfig): ConfigProblem[] {
     if (!securityOf(config).verifyKubelets) return [];
     const message =

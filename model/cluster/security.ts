@@ -121,7 +121,7 @@ export type SecurityConfig = Pick<ClusterConfig, "security" | "metricsServer"> &
     readonly network: Pick<ClusterConfig["network"], "mode">;
 };
 
-/** Without {@link withPresetOf}, a configuration counts as that of a new cluster. */
+/** The effective preset. The default is that of a new cluster; {@link withPresetOf} keeps an existing cluster's. */
 export function securityPreset({ security }: Pick<ClusterConfig, "security">): SecurityPreset {
     return security?.preset ?? "hardened";
 }
@@ -152,14 +152,17 @@ export interface OptionalAddon {
     /** The configuration key that turns it on or off. */
     readonly key: string;
     readonly isEnabled: boolean;
-    /** False if only the preset asks for it. A site that cannot run it then gets a warning instead of an error. */
+    /**
+     * Whether the user has enabled it explicitly. If only the preset does, a site that cannot run it gets a warning
+     * instead of an error.
+     */
     readonly isExplicit: boolean;
 }
 
 /** Every optional add-on, enabled or not. */
 export function optionalAddons(config: SecurityConfig): readonly OptionalAddon[] {
     const { verifyKubelets, networkPolicy } = securityOf(config);
-    // Without one, metrics-server could not start, and its APIService would break API discovery.
+    // Without a pod network, metrics-server could not start, and its APIService would break API discovery.
     const hasPodNetwork = !hasOwnCni(config);
     return [
         {

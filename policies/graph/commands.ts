@@ -55,7 +55,7 @@ function commandsAndScripts(resource: GraphResource): readonly HostText[] {
     });
     const script = stdinOf(resource)?.script;
     const steps = script === undefined ? [] : expandSteps(script);
-    // One step's files make the whole input a secret.
+    // If any step writes a component's `files`, the whole input is a secret.
     const place = steps.some(hasExtraFiles) ? SECRET_SCRIPT : SCRIPT;
     return [...texts, ...steps.map((step) => ({ resource, place, text: step }))];
 }

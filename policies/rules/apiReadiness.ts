@@ -4,7 +4,7 @@ import { nameOf } from "../graph/resource";
 import { apiBackends } from "./apiBackends";
 import { resourceRule } from "./rule";
 
-/** TRAPS 18. */
+/** Background: trap 18 in docs/development/traps.md. */
 export const apiReadiness = resourceRule({
     name: "api-readiness-check",
     wants: "Load balancers check `/readyz` on the API servers.",

@@ -7,7 +7,7 @@ import { at } from "../graph/value";
 import { isReplicated } from "../graph/workloads";
 import { type Finding, stackRule } from "./rule";
 
-/** TRAPS 31. */
+/** Background: trap 31 in docs/development/traps.md. */
 export const budgetAllowsEviction = stackRule({
     name: "budget-allows-eviction",
     wants: "A PodDisruptionBudget allows at least one eviction.",

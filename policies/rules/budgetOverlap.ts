@@ -3,7 +3,7 @@ import { isBudget, selects } from "../graph/selectors";
 import { makesPods, workloadsOf } from "../graph/workloads";
 import { stackRule } from "./rule";
 
-/** TRAPS 31. */
+/** Background: trap 31 in docs/development/traps.md. */
 export const budgetOverlap = stackRule({
     name: "budget-overlap",
     wants: "No pod is selected by two PodDisruptionBudgets.",

@@ -5,7 +5,7 @@ import { resourceRule } from "./rule";
 
 const PATH = ["spec", "unhealthyPodEvictionPolicy"];
 
-/** TRAPS 31. The remediation only allows evicting pods that serve nothing. */
+/** The remediation is safe: it only allows evicting pods that serve nothing (TRAPS 31). */
 export const budgetUnhealthyPods = resourceRule({
     name: "budget-unhealthy-pods",
     wants: "A PodDisruptionBudget allows eviction of pods that are not ready.",

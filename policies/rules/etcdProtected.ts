@@ -21,7 +21,7 @@ const DESTROYING_COMMANDS = [
     { what: "deletes etcd's data", pattern: /\brm\s[^\n]*\/var\/lib\/etcd\b/ },
 ];
 
-/** TRAPS 57, 58. */
+/** Background: traps 57 and 58 in docs/development/traps.md. */
 export const etcdProtected = resourceRule({
     name: "etcd-protected",
     wants: "Resources that create etcd, or that remove it when they are deleted, are protected.",

@@ -4,7 +4,7 @@ import { nameOf } from "../graph/resource";
 import { isReplicated, usesRecreate } from "../graph/workloads";
 import { stackRule } from "./rule";
 
-/** TRAPS 32. Follows Ingress, Service and pods through the stack, and the autoscaler where there is one. All pods of a Service count. */
+/** Follows each Ingress through its Service to the pods and any autoscaler. All pods of a Service count (TRAPS 32). */
 export const ingressReplicas = stackRule({
     name: "ingress-replicas",
     wants: "A workload behind an Ingress has at least two replicas.",

@@ -13,7 +13,7 @@ import { type Change, resourceRule } from "./rule";
 /** The time that the remediation leaves the application after its preStop hook: Kubernetes' default grace period. */
 const OWN_SECONDS = 30;
 
-/** TRAPS 32. The remediation only gives pods more time, so it cannot cut anything short. */
+/** The remediation is safe: it only gives pods more time (TRAPS 32). */
 export const preStopFitsGrace = resourceRule({
     name: "pre-stop-fits-grace",
     wants: "A pod's termination grace period is longer than its preStop hook.",

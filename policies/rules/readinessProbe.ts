@@ -2,7 +2,7 @@ import { at, isAbsent } from "../graph/value";
 import { containerName, isServiceKind, servingContainers, workloadOf } from "../graph/workloads";
 import { resourceRule } from "./rule";
 
-/** TRAPS 32, 63. */
+/** Background: traps 32 and 63 in docs/development/traps.md. */
 export const readinessProbe = resourceRule({
     name: "readiness-probe",
     wants: "Every container with ports has a readiness probe.",

@@ -4,7 +4,10 @@ import { nameOf } from "../graph/resource";
 import { isReplicated, usesRecreate, workloadsOf } from "../graph/workloads";
 import { stackRule } from "./rule";
 
-/** TRAPS 32. Zero replicas is deliberate. Workloads behind an Ingress, and autoscalers, have their own rules. */
+/**
+ * Skips workloads with zero replicas, which is deliberate. Workloads behind an Ingress, and autoscalers, have their own
+ * rules (TRAPS 32).
+ */
 export const replicas = stackRule({
     name: "replicas",
     wants: "A Deployment or StatefulSet has at least two replicas.",

@@ -34,7 +34,7 @@ export const spreadOverNodes = stackRule({
             })),
 });
 
-/** Also true while the answer is unknown. */
+/** Whether the pod has anti-affinity or a spread constraint across nodes. Also true if that is unknown in a preview. */
 function isSpread(podSpec: Value): boolean {
     const antiAffinity = at(podSpec, "affinity", "podAntiAffinity");
     const terms = AFFINITIES.map((kind) => at(antiAffinity, kind));

@@ -3,7 +3,7 @@ import { loadScript, RELEASE_LIBRARY } from "../hostScript";
 import { maintenanceScript, RETRY, STEP_FUNCTIONS, UNLOAD } from "../maintenanceScript";
 import { MANIFESTS } from "../manifests/manifestScripts";
 
-/** Covers closing the connections, and Pulumi's start of the next step. */
+/** How long the drain lasts at most: enough to close the connections, and for Pulumi to start the next step. */
 const DRAIN_SECONDS = 120;
 
 /** Prints `restart` if the settings with this hash are yet to be applied, and change the API server's manifest. */

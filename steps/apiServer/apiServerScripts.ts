@@ -10,7 +10,7 @@ export const START_API_SERVER_UNIT = "quorate-start-api-server";
 
 /** Longer than the grace period of the API server's static pod, after which kubelet would kill it (TRAPS 18). */
 const STOP_SECONDS = 150;
-/** The shorter timeout for an API server that has lost its etcd. */
+/** The shorter stop timeout for an API server that has lost its connection to etcd. */
 const ORPHAN_SECONDS = 10;
 /** From the start of kubelet until the API server is ready, on a busy host. */
 const START_SECONDS = 120;
@@ -34,7 +34,7 @@ export interface ApiServerHost {
 }
 
 const OWN_HOST: ApiServerHost = { address: "127.0.0.1" };
-/** The function `api_flag`. */
+/** Defines the shell function `api_flag`, which reads a flag of the host's API server. */
 export const API_FLAG = loadScript(__dirname, "apiFlag.sh");
 const READYZ = loadScript(__dirname, "readyz.sh");
 

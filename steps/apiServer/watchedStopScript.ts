@@ -2,7 +2,10 @@ import type { ClusterInventory } from "../../model/inventory";
 import { loadScript } from "../hostScript";
 import { END_SERVERS, maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
 
-/** The maximum leaves time to start an API server within the 40 s after which nodes are NotReady. */
+/**
+ * Bounds of the wait for the endpoint to fail over. The maximum leaves time to restart the API server within the 40 s
+ * after which nodes become NotReady.
+ */
 const FAILOVER_SECONDS = { min: 10, max: 20, margin: 3 };
 
 /** Prints the addresses at which a node's kubelet reaches the API. */

@@ -58,7 +58,7 @@ export const KNOWN_DIGESTS: ReadonlyMap<string, string> = new Map(
 /** The catalogue has no release that was published after this day, such as `2026-09-25`. */
 export const CATALOGUE_DATE: string = catalogue.date;
 
-/** For lookups whose result does not depend on the version. */
+/** A placeholder version, for lookups whose result does not depend on it. */
 export const ANY_VERSION = "1.0.0";
 
 const BINARIES = [
@@ -173,7 +173,7 @@ export function releaseDownloads(versions: Versions, mirror?: string, given?: Ch
 
 /** What one version of a component needs from the catalogue. */
 export interface ComponentArtifacts {
-    /** The other components have placeholders. */
+    /** The component's version. All other components have placeholders. */
     readonly versions: Versions;
     readonly files: readonly UpstreamFile[];
     readonly images: readonly Image[];
@@ -205,7 +205,10 @@ export function completeVersions(component: Component): readonly string[] {
         .map(({ versions }) => String(versions[component]));
 }
 
-/** The release within a version that has the suffix of a package or image, such as `1.36.3-1.1`. No upstream file has that version. */
+/**
+ * Strips a package or image suffix: `1.36.3` for `1.36.3-1.1`, under which upstream publishes no file. Undefined if
+ * there is no suffix.
+ */
 export function withoutPackageSuffix(versions: Versions, component: Component): string | undefined {
     return /^([^-]+)-(?!alpha|beta|rc)/.exec(String(versions[component]))?.[1];
 }
@@ -215,7 +218,10 @@ export function pinCommand(choice: string, stack = "STACK"): string {
     return `\`quorate versions --stack ${stack} --pin ${choice}\``;
 }
 
-/** A version's missing values, after a problem that offers the newest complete release of each minor version. */
+/**
+ * The problems for a version with missing checksums or digests. The first one suggests the newest complete release of
+ * each minor version.
+ */
 export function incompleteVersion(
     versions: Versions,
     component: Component,

@@ -42,7 +42,7 @@ export function digestProblems(config: Settings): ConfigProblem[] {
     const all = neededImages(config, "control-plane");
     const references = all.map(({ reference }) => reference);
     const missing = all.filter((image) => digestOf(image, artifacts.digests) === undefined);
-    // releaseProblems reports these versions.
+    // Versions that also lack checksums are already reported by releaseProblems.
     const reported = filesWithoutChecksum(versions, artifacts.checksums).map(({ component }) => component);
     return [
         ...[...groupBy(missing, ({ version }) => version)].flatMap(([component, itsImages]) => {

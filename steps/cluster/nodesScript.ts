@@ -14,7 +14,10 @@ const INGRESS_LABEL = "node-role.kubernetes.io/ingress";
 const CONTROL_PLANE_LABEL = "node-role.kubernetes.io/control-plane";
 const OUT_OF_SERVICE_TAINT = "quorate.dev/out-of-service=:NoSchedule";
 
-/** `kubeadm join` owns the label, too, so applying without it is not enough. Any other value is a run's or the operator's. */
+/**
+ * Removes kubeadm's load balancer exclusion label from control planes. `kubeadm join` also owns the label, so an apply
+ * without it would not. Only the empty value is removed: any other is a run's or the operator's.
+ */
 const REMOVE_EXCLUSION = `wait_for 60 "the control planes to lose the label ${EXCLUSION_LABEL}" \\
     kubectl --request-timeout=30s label nodes -l ${CONTROL_PLANE_LABEL},${EXCLUSION_LABEL}= ${EXCLUSION_LABEL}-`;
 

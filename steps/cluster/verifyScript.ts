@@ -36,9 +36,9 @@ export function renderVerify(config: ClusterConfig, recorded?: ClusterInventory)
                 .filter((host) => isInService(host) || isRecordedMachine(recorded, host))
                 .map(machine),
             out_of_service: outOfService,
-            // Their rollouts stall unless this step runs again.
+            // With workers out of service, a DaemonSet's rollout stalls unless this step runs again after a change.
             ...(outOfService.length > 0 && { daemon_sets: daemonSetsDigest(config) }),
-            // These rerun the step, which waits for the new pods.
+            // A change to these settings reruns the step, which then waits for the new pods.
             ...(config.endpoint.localBalancer && { local_balancer: true }),
             ...(config.dns?.replicas !== undefined && { dns_replicas: config.dns.replicas }),
             kube_proxy_digest: changesKubeProxy ? kubeProxyDigest(config) : "",
@@ -77,8 +77,8 @@ function dnsSettings(config: ClusterConfig): ShellSettings {
 }
 
 /**
- * The configuration with only the machines that the verification's output lists, because `pulumi up --target` may skip
- * that step. A host whose new machine is not listed keeps the recorded one, which a later `up` has to remove. Earlier
+ * The configuration, reduced to the machines that the verification step has printed, because `pulumi up --target` may
+ * skip that step. If a host's new machine is not listed, the recorded one is kept, for a later `up` to remove. Earlier
  * versions printed no hosts, or only names and keys.
  */
 export function verifiedConfig(config: ClusterConfig, said: string, recorded?: ClusterInventory): ClusterConfig {

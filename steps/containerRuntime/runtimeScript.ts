@@ -26,7 +26,7 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig, pool?: Pool
     const { registries = [], kubelet, network, versions } = config;
     const proxy = proxyEnvironment(config);
     const balancers = balancerHosts(config);
-    // A load balancer's step on the same host writes the same file.
+    // If the host is also a load balancer, that step writes the same file, so both must use the same rules.
     const rules = balancers.some((host) => host.role === role) ? balancingNodeRules : nodeRules;
     const extra = dropIns(config.containerd, pool?.containerd);
     return {
@@ -36,12 +36,12 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig, pool?: Pool
             ...extra.settings,
             ...REMOVE_REGISTRIES.settings,
             has_registries: hasRegistries(config),
-            // A mirror's images are pinned, so containerd need not know it before its next start.
+            // Images from a mirror are pinned by digest, so containerd needs no restart to learn about that mirror.
             loads_registries: registries.length > 0,
             status_seconds: nodeTimes(config)?.nodeStatusInterval.wholeSeconds ?? KUBELET_STATUS_SECONDS,
             proxy,
             proxy_file: proxyDropInPath("containerd.service"),
-            // Reruns the step when a revert of the staged keys activates the images that were staged with them.
+            // Reruns the step when the release changes, because reverting a staged release can activate other images.
             release: releaseLines(declaredRelease(config)),
             units: hasOwnCni({ network }) ? [] : POD_NETWORK_UNITS,
         },

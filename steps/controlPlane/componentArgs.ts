@@ -70,7 +70,10 @@ export function apiServerArgs(config: ClusterConfig): Argument[] {
     });
 }
 
-/** The accepted issuers follow in the manifest's patch. Without `api-audiences`, all issuers would be audiences. */
+/**
+ * The API server's flags for service account tokens. Further accepted issuers are added by the manifest's patch.
+ * Without `api-audiences`, every issuer would be an audience.
+ */
 function tokenFlags(config: ClusterConfig): Readonly<Record<string, string>> {
     const [issuers, audiences] = [issuersOf(config), audiencesOf(config)];
     if (issuers.length === 1 && audiences.length === 1) return {};

@@ -12,7 +12,10 @@ export const SETTINGS_DIRECTORY = "/etc/kubernetes/quorate";
 
 const EXTRA_DIRECTORY = `${SETTINGS_DIRECTORY}/files`;
 
-/** The hashes of the files of 0.1.0. They keep their plain names, or existing API servers would restart for nothing. */
+/**
+ * The hashes of the files that quorate 0.1.0 wrote. Those files keep their names without a hash, or existing API
+ * servers would restart needlessly.
+ */
 const RELEASED = ["106731474a3b", "0b13b16a43e5"];
 
 /** A short hash that names one version of some settings. */

@@ -16,7 +16,10 @@ import { settingsFiles } from "./settingsFiles";
 /** kubeadm's phases, by whether they change the host or the cluster. */
 const HOST_PHASES = ["certs", "kubeconfig", "etcd", "kubelet-start"];
 const CLUSTER_PHASES = ["upload-config", "bootstrap-token", "addon"];
-/** Replaced by quorate's own: preflight, manifests, waiting, labels and taints, certificates carried as a secret. */
+/**
+ * kubeadm phases that quorate's own steps replace: preflight, manifests, waiting, labels and taints, and the upload of
+ * certificates.
+ */
 const UNUSED_PHASES = [
     "preflight",
     "control-plane",
@@ -51,7 +54,8 @@ export function renderPki(config: ClusterConfig, first: HostConfig): HostScript 
             cluster: config.name,
             members: members.map(peerUrl).join(","),
             others: controlPlanes.filter(({ name }) => name !== first.name).map(({ address }) => address),
-            // What a new machine receives depends on whether the cluster has been bootstrapped by now.
+            // Reruns the step for a new machine, because what it receives depends on whether the cluster has been
+            // bootstrapped.
             machines: machines([...new Set([...controlPlanes, ...members])]),
         },
         files: [...settingsFiles(config, first), ...(external ? [etcdConfigFile(config, first)] : [])],
@@ -181,8 +185,8 @@ export function renderInitialise(config: ClusterConfig, first: HostConfig, editi
 }
 
 /**
- * A control plane's last step, once the cluster is bootstrapped. @param isFirst it applies the add-ons and the nodes'
- * labels
+ * A control plane's last step, once the cluster is bootstrapped.
+ * @param isFirst whether this host applies the add-ons and the nodes' labels
  */
 export function renderFinalize(config: ClusterConfig, isFirst = true): HostScript {
     const [snapshots, has_approver] = [takesSnapshots(config), securityOf(config).verifyKubelets];

@@ -100,7 +100,7 @@ function clusterConfiguration(config: ClusterConfig, extraEtcdArgs: readonly Arg
     };
 }
 
-/** Every API server knows all members. */
+/** kubeadm's settings for external etcd. Every API server gets all members as endpoints. */
 function externalEtcd(config: ClusterConfig) {
     const pki = "/etc/kubernetes/pki";
     return {

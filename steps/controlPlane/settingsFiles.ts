@@ -45,7 +45,7 @@ function patchFile(config: ClusterConfig, component: Extensible): HostFile {
     const name = STATIC_PODS[component];
     const path = extraFiles(config, component)?.directory;
     const volumeMounts = [{ name: "extra", mountPath: EXTRA_FILES, readOnly: true }];
-    // The first issuer signs. `args` follow kubeadm's flags, however its version sorts those.
+    // The first issuer signs tokens, so the others go into `args`, which always follow kubeadm's own flags.
     const accepted = component === "apiServer" ? issuersOf(config).slice(1) : [];
     const args = accepted.map((issuer) => `--service-account-issuer=${issuer}`);
     const spec = {

@@ -39,8 +39,8 @@ export const COMPARE = maintenanceScript(
 );
 
 /**
- * Replaces the bootstrap step `found` in a repair. It includes the shell library, because the host's copy may be from
- * an earlier release.
+ * What a repair runs instead of the bootstrap step, `found`. It includes the shell library, because the host's copy may
+ * be from an earlier release.
  */
 export const RECONCILE_CONTROL_PLANE: HostScript = {
     step: "reconcile",

@@ -5,8 +5,8 @@ import { maintenanceScript, OWN_SERVERS, RETRY, UNLOAD } from "../maintenanceScr
 /** What a drill does to one host. */
 export interface Fault {
     /**
-     * `crash` kills, and suspends what restarts. `partition` drops etcd's peer traffic, `isolate` all traffic. `disk` fills the
-     * file system of etcd's data.
+     * `crash` kills the process, and keeps it from being restarted. `partition` drops etcd's peer traffic, and
+     * `isolate` all traffic. `disk` fills the file system of etcd's data.
      */
     readonly kind: "kill" | "crash" | "hang" | "stop" | "partition" | "isolate" | "reset" | "disk" | "cpu" | "memory";
     /** The static pods that are killed or hang. */

@@ -9,7 +9,7 @@ const PROGRAM = `${LIBRARY_DIRECTORY}/etcd-watchdog`;
 
 /** The step that runs the watchdog of external etcd on a control plane; see watchdog.sh. It restarts nothing else. */
 export function renderEtcdWatchdog({ etcd }: ClusterConfig): HostScript {
-    // Sites with slow disks or networks have raised the election timeout.
+    // The watchdog's timeout follows etcd's election timeout, which sites with slow disks or networks have raised.
     const seconds = etcd.electionTimeout.wholeSeconds;
     const unit = `[Unit]
 Description=Keeps the API server away from unresponsive etcd members

@@ -13,7 +13,9 @@ export const KEEPALIVED_RETURN = "quorate-keepalived-return";
 const TIMERS = { return_unit: KEEPALIVED_RETURN, early_unit: "quorate-keepalived-early" };
 /** Every timer that starts keepalived. */
 export const KEEPALIVED_TIMERS: readonly string[] = Object.values(TIMERS);
-/** Short, because the VIP may have found no other owner. */
+/**
+ * After this time a stopped keepalived starts again by itself. Short, because the VIP may have found no other owner.
+ */
 const EARLY_SECONDS = 15;
 const RETURN_SECONDS = 600;
 
@@ -64,7 +66,10 @@ export function stopKeepalivedScript(unit: string | undefined, readyzUrl = ""): 
     return maintenanceScript("stop-keepalived", settings, PROCESS, load("stopKeepalived.sh"));
 }
 
-/** Once another host has the VIP: a stopped unit returns only with a boot, or after ten minutes. */
+/**
+ * Run once another host has the VIP. Cancels the early restart, so that keepalived starts only at the next boot, or
+ * after ten minutes.
+ */
 export const POSTPONE_KEEPALIVED = maintenanceScript(
     "postpone-keepalived",
     {},

@@ -108,7 +108,7 @@ export function renderAccept(host: HostConfig, config: ClusterConfig, acceptance
             needed_mib: FREE_MEBIBYTES[host.role],
             allow_cgroup_v1: config.kubelet.allowCgroupV1,
             earliest_year: EARLIEST_YEAR,
-            // A CNI plugin of the operator's may need no bridge.
+            // The operator's own CNI plugin may not need br_netfilter.
             modules: NODE_MODULES.filter((name) => name !== "br_netfilter" || !hasOwnCni(config)),
             bundle: bundle?.directory ?? "",
             bundle_sha256: bundle?.sha256sums ?? "",

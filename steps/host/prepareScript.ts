@@ -36,8 +36,8 @@ const NODE_SYSCTLS = {
     "kernel.panic": 10,
 };
 /**
- * Not for nodes: there, an outgoing connection from a component's port or a NodePort would keep that component from
- * listening when it restarts.
+ * The sysctls of a dedicated load balancer. On a node, the wide port range would let an outgoing connection occupy a
+ * component's port or a NodePort.
  */
 const BALANCER_SYSCTLS = { "net.ipv4.ip_nonlocal_bind": 1, "net.ipv4.ip_local_port_range": "1024 65000" };
 
@@ -90,7 +90,7 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
                 mode: "0644",
                 content: `pods=${config.network.pods}\n${runsOwnCni ? "cni=own\n" : ""}`,
             },
-            // For `quorate upgrade`, which runs package managers and kubeadm.
+            // The proxy variables for `quorate upgrade`, which runs package managers and kubeadm.
             { path: "/var/lib/quorate/proxy", mode: "0600", content: proxyEnvironment(config).join("\n") },
             sysctls({ ...(balances && !node && BALANCER_SYSCTLS), ...(node && nodeSysctls(config, host)) }),
             ...(modules.length === 0 ? [] : [modulesFile(modules)]),

@@ -58,7 +58,7 @@ export function stopKubeVipScript(pid: number, electionSeconds: number, address 
  * @param stop the script that stops the API server
  */
 export function withoutKubeVipScript(stop: string): string {
-    // The second call finds a container that kubelet was just starting.
+    // The second `end_kube_vip` stops a container that kubelet was just starting during the first.
     const steps = `(\n${STOP_KUBELET}) && end_kube_vip && (\n${stop}) && end_kube_vip`;
     const settings = { control_plane: KUBE_VIP_SETTINGS.controlPlane.join("|") };
     return maintenanceScript("stop-api-server", settings, RETRY, load("end.sh"), steps);

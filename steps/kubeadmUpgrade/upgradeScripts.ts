@@ -59,7 +59,10 @@ export function pullScript(images: readonly string[]): string {
     );
 }
 
-/** The CRI's ImageStatusRequest and PullImageRequest have an ImageSpec as field 1, which has the image as field 1. */
+/**
+ * Encodes the protobuf request for an image. The CRI's ImageStatusRequest and PullImageRequest both have an ImageSpec
+ * as field 1, whose field 1 is the image.
+ */
 function imageRequest(image: string): string {
     const varint = (value: number): number[] => (value < 128 ? [value] : [(value % 128) + 128, ...varint(value >> 7)]);
     const firstField = (value: Buffer): Buffer => Buffer.from([0x0a, ...varint(value.length), ...value]);

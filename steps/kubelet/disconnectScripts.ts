@@ -5,7 +5,10 @@ const UNIT = "quorate-reconnect-kubelet";
 /** Longer than the withdrawal of endpoints and the longest SIGTERM delay together. */
 export const RECONNECT_SECONDS = 60;
 
-/** Keeps a worker's kubelet from the API until the next boot, or for a minute if no shutdown starts. Idempotent. */
+/**
+ * Blocks a worker's kubelet from reaching the API until the next boot, or for a minute if no shutdown starts.
+ * Idempotent.
+ */
 export const DISCONNECT_KUBELET: string = maintenanceScript(
     "disconnect-kubelet",
     { unit: UNIT, table: "quorate_kubelet", seconds: RECONNECT_SECONDS },

@@ -18,7 +18,7 @@ export function nodeLeaseFunctions(inventory: ClusterInventory, node: string): s
 export function keepNodeReadyScript(inventory: ClusterInventory, node: string): string {
     const times = {
         poll_seconds: 5,
-        // Until then, a renewal by kubelet may precede its stop.
+        // For this long, a renewal of the Lease may still come from the kubelet that is being stopped.
         stop_seconds: 20,
         lifetime_seconds: KUBELET_RETURN_SECONDS + API_SERVER_START_DEADLINE.wholeSeconds,
     };

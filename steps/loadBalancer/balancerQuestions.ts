@@ -5,7 +5,8 @@ import { shellQuote } from "../shellQuote";
 /** Prints the states of a load balancer's units, and then the listening addresses, one per line. */
 export function balancerStatesScript(balancer: InventoryLoadBalancer): string {
     const stoppable = "keepalivedUnit" in balancer ? balancer.keepalivedUnit : undefined;
-    // A keepalived that the run has stopped counts as active: the run starts it only when the rest serves.
+    // A keepalived that the run has stopped counts as active, because the run starts it only once the other units
+    // serve.
     const states = balancerUnits(balancer).map((unit) =>
         unit === stoppable
             ? `systemctl is-active --quiet ${KEEPALIVED_RETURN}.timer && echo active || systemctl is-active ${unit}`

@@ -24,12 +24,12 @@ export const CERTIFICATE_FILES = {
 
 export const CERTIFICATE_USER = "/etc/haproxy/quorate/certificateUser.lua";
 
-/** The header with the seal. */
+/** The header in which Pound sends that secret. */
 export const SEAL_HEADER = "X-Quorate-Seal";
 
 const bindFor = (socket: string) => `    bind unix@${socket} user ${POUND_USER} mode 600 proto h1`;
 
-/** Balances over all servers, and retries on another one where that is safe. */
+/** Backend settings that balance over all servers, and retry a safe request on another one. */
 const RESENDING = `    mode http
     balance leastconn
     retry-on conn-failure empty-response

@@ -251,11 +251,11 @@ function httpFrontend({ responseTimeout, resetsForwardedFor, appendsForwardedFor
         "    http-request set-header X-Forwarded-Proto http",
         // After a reload, an idle connection stays open until a response can say `Connection: close`: no client retries a POST.
         "    option idle-close-on-response",
-        // Also the idle timeout, so it bounds that wait.
+        // This is also the keep-alive timeout, so it bounds how long an idle connection delays a reload.
         "    timeout http-request 10s",
         `    timeout client ${responseTimeout}`,
         "    acl reads method GET HEAD OPTIONS",
-        // HTTP/2 does not say at first whether a body follows.
+        // With HTTP/2, the headers do not show whether a body follows, so assume that one does.
         "    acl sends fc_http_major 2",
         ...["content-length", "transfer-encoding", "upgrade"].map((name) => `    acl sends req.hdr(${name}) -m found`),
     ];

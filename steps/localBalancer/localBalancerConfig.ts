@@ -14,7 +14,7 @@ export const LOOPBACK = "127.0.0.1";
 
 export const LOCAL_END_SESSIONS = "/etc/haproxy/quorate/endLocalSessions.lua";
 
-/** It serves only the node's own components: kubelet, kube-proxy and the pod network. */
+/** Small limits, because it serves only the node's own components: kubelet, kube-proxy and the pod network. */
 const LIMITS = ["nbthread 1", "maxconn 1000"];
 
 /**

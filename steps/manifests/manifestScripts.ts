@@ -3,7 +3,10 @@ import { OWN_SERVERS } from "../maintenanceScript";
 
 const load = (name: string): string => loadScript(__dirname, name).trimEnd();
 
-/** The one writer of static pod manifests; enough to hold one, or to override its etcd endpoints. */
+/**
+ * The shell functions through which every static pod manifest is written. They suffice to park a manifest, or to
+ * override its etcd endpoints.
+ */
 export const WRITE_MANIFESTS = load("write.sh");
 
 /** The function `manifest_copies`. */
@@ -15,7 +18,7 @@ export const MANIFESTS = [WRITE_MANIFESTS, load("render.sh"), MANIFEST_COPIES].j
 /** The function `is_serving`. */
 export const IS_SERVING = [OWN_SERVERS.trimEnd(), load("serving.sh")].join("\n");
 
-/** For a step that changes manifests while kubelet runs. */
+/** The shell functions for a step that changes manifests while kubelet runs. */
 export const APPLY_MANIFESTS = [MANIFESTS, IS_SERVING, load("apply.sh")].join("\n");
 
 /** The function `verify_leaders`. Needs steps.sh and {@link IS_SERVING}. */

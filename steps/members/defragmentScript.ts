@@ -7,7 +7,7 @@ import { nodeLeaseFunctions } from "../kubelet/nodeLeaseScripts";
 import { maintenanceScript } from "../maintenanceScript";
 import { AS_POD, MEMBER } from "./memberProcess";
 
-/** Only a last resort: a defragmentation fails when it stops making progress. */
+/** Only a last resort: the script itself fails as soon as a defragmentation stops making progress. */
 export const DEFRAGMENT_DEADLINE = Duration.parse("24h");
 
 /** Defragments the host's member, and keeps kubelet from killing it meanwhile (TRAPS 8). */

@@ -50,7 +50,7 @@ export function renderAddons(config: ClusterConfig): HostScript {
         hasBaseline: true,
         settings: {
             manifest,
-            // Reruns the step when a revert of the staged keys activates the images that were staged with them.
+            // Reruns the step when the release changes, because reverting a staged release can activate other images.
             release: releaseLines(declaredRelease(config)),
             enabled: enabled.map(({ name, key }) => `${name} ${key} ${imageOf(name)}`),
             disabled: addons.flatMap(({ name, isEnabled }) =>
@@ -62,7 +62,7 @@ export function renderAddons(config: ClusterConfig): HostScript {
             ...kubeProxySettings(config),
             corefile_sha256: createHash("sha256").update(corefile(config)).digest("hex"),
             corefile_loaded: loadedHash(corefile(config)),
-            // Reruns the step when the operator has followed its warning.
+            // Reruns the step when the operator enables an add-on explicitly, as this step's warning advises.
             required: enabled.flatMap(({ name, isExplicit }) => (isExplicit ? [name] : [])),
         },
         prelude: loadScript(__dirname, "keepApplied.sh"),

@@ -69,10 +69,10 @@ function podSpec(image: string): object {
                 ],
                 ports: [{ name: "https", containerPort: PORT, protocol: "TCP" }],
                 resources: { requests: { cpu: "100m", memory: "200Mi" } },
-                // It is ready after its second scrape.
+                // metrics-server becomes ready after its second scrape.
                 readinessProbe: { ...https("/readyz"), periodSeconds: 2 },
                 livenessProbe: { ...https("/livez"), initialDelaySeconds: 60, failureThreshold: 5 },
-                // Until kube-proxy has removed the endpoint on every control plane.
+                // Keep serving until kube-proxy has removed the endpoint on every control plane.
                 lifecycle: { preStop: { sleep: { seconds: 3 } } },
                 securityContext: {
                     runAsNonRoot: true,

@@ -17,7 +17,7 @@ export function networkPolicyObjects(image: string): readonly object[] {
         args: [
             "--hostname-override=$(NODE_NAME)",
             "--metrics-bind-address=127.0.0.1:9080",
-            // Otherwise every restart would drop the new connections of the selected pods.
+            // Without this, every restart of the agent would drop new connections of the pods that policies select.
             "--fail-open=true",
         ],
         env: [{ name: "NODE_NAME", valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } }],

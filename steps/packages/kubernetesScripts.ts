@@ -21,7 +21,7 @@ export function unpackedKubeadm(version: string): string {
     return `${CACHE}/resolved/${version}/kubeadm`;
 }
 
-/** The new kubelet is next to it. */
+/** The path of the new kubelet, which is unpacked next to the new kubeadm. */
 export function unpackedKubelet(version: string): string {
     return `${CACHE}/resolved/${version}/kubelet`;
 }

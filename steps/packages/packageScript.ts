@@ -61,7 +61,10 @@ const CLUSTER_PROGRAMS = [
     ...["containerd", "crio", "conmon", "dockerd", "cri-dockerd", "runc", "crun"],
 ];
 
-/** A load balancer stays in rotation unless the inventory names the units of keepalived and of any HAProxy, so its packages must not restart it either. */
+/**
+ * What a package update must not touch on this host. That includes a load balancer that stays in rotation, which it
+ * does unless the inventory names the units of keepalived and of any HAProxy.
+ */
 function protectedOn(host: InventoryHost, balancer: InventoryLoadBalancer | undefined) {
     const balancing = balancerUnits(balancer);
     const canLeave = balancer?.kind === "keepalived" ? balancer.keepalivedUnit !== undefined : balancing.length > 1;

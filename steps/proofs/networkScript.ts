@@ -4,7 +4,7 @@ import { dnsQuery } from "./dnsQuery";
 
 /** Every target must respond this many times in a row. */
 export const ROUNDS = 5;
-/** Before that, they are tried up to this many times with a short timeout. */
+/** While the network is still coming up, the targets are first tried up to this many times with a short timeout. */
 const QUICK_ROUNDS = 40;
 
 const ASK_NETWORK = loadScript(__dirname, "askNetwork.sh");

@@ -73,7 +73,8 @@ export function restartObstaclesScript(units: readonly string[], timeout: Durati
  * @param units must start at boot
  */
 export function rebootObstaclesScript(host: InventoryHost, units: readonly string[], timeout: Duration): string {
-    // Without the first two, the API server would not be found, and so not be stopped before the reboot.
+    // The required binaries. Without `pgrep` and `ps`, the API server would not be found, and so not be stopped before
+    // the reboot.
     const programs = [...(host.role === "control-plane" ? ["pgrep", "ps", "curl"] : []), "flock", "systemd-run"];
     return maintenanceScript(
         "reboot-obstacles",

@@ -32,7 +32,10 @@ export function inspectDataScript(topology: EtcdTopology, host: MemberHost = {})
     return maintenanceScript("look-for-data", settings, ...functions, ...texts);
 }
 
-/** Prints a line that starts with `data` if the member has data. An operator may have moved its manifest anywhere. */
+/**
+ * Prints a line that starts with `data` if the member has data. For another installer's member it checks only the data
+ * directory, because an operator may have moved the manifest.
+ */
 export function hasDataScript(topology: EtcdTopology, host: MemberHost): string {
     if (profileOf(host).hasManagedMember) return inspectDataScript(topology);
     const settings = { data: layoutOf(host).etcdDataDirectory };
@@ -54,7 +57,7 @@ export function startStoppedMemberScript(topology: EtcdTopology, host?: MemberHo
     return maintenanceScript("wake-member", settings, ...functions, load("wake.sh"));
 }
 
-/** Keeps the binaries that read the data, and fails if the host lacks one. */
+/** Saves copies of the etcd binaries that will read the data, and fails if the host lacks one. */
 export function saveBinaryScript(topology: EtcdTopology, run: string, host: MemberHost = {}): string {
     const { settings, functions } = memberProcess(topology, host);
     const texts = [

@@ -92,7 +92,10 @@ export function startControlPlaneScript(host?: ApiServerHost, unit?: MemberProce
     );
 }
 
-/** For a control plane without an etcd member; on the others, the swap of the data does this. */
+/**
+ * Installs the other cluster's encryption keys on a control plane without an etcd member. On the others, the data swap
+ * does this.
+ */
 export function installKeysScript(run: string): string {
     const settings = { ...KEYS, ...stagedKeysOf(run) };
     return maintenanceScript(

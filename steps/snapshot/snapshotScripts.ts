@@ -76,8 +76,9 @@ export function renderSnapshots(
 }
 
 /**
- * Shell to run before the program starts an etcd. Until their next `pulumi up`, hosts may have a version that runs the binary of the oldest
- * process named etcd, which can be a pod's. This answers that version's `pgrep` with the host's own member.
+ * Shell to run before the snapshot script starts a temporary etcd. Until their next `pulumi up`, hosts may have an
+ * older script that runs the binary of the oldest process named etcd, which could belong to a pod. This overrides that
+ * script's `pgrep` to return the host's own member.
  */
 const PIN_ETCD_PROCESS = [
     "# quorate: snapshot inspected",
@@ -89,7 +90,7 @@ const PIN_ETCD_PROCESS = [
 
 const load = (name: string) => loadScript(__dirname, `${name}.sh`);
 
-/** Followed by a purpose, names a store on the host itself for a snapshot that quorate uploads. */
+/** The prefix of a store on the host itself, for a snapshot that quorate uploads. The upload's purpose follows it. */
 export const UPLOAD_STORE = "upload:";
 
 /** The API servers' EncryptionConfiguration on a control plane. */
@@ -115,7 +116,7 @@ export function snapshotCall(words: readonly string[], { etcd }: EtcdTopology): 
         ...(isExternal && verb === "create_former" ? ["uploadedData"] : []),
     ];
     if (parts.length === 0) return call;
-    // The script's last line runs it.
+    // Load the installed script without its last line, which would run it.
     const script = [`source <(sed '$d' "$0")`, ...parts.map(load), 'main "$@"'].join("\n");
     return [...(verb === "inspected" ? [PIN_ETCD_PROCESS] : []), `bash --norc -c ${shellQuote(script)} ${call}`].join(
         "\n",

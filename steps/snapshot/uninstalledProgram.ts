@@ -9,7 +9,7 @@ import { ETCD_BINARY, hasDataFunction, MEMBER_PROBLEMS, memberProcess } from "..
 import { shellQuote } from "../shellQuote";
 import { retentionSettings, UPLOAD_STORE } from "./snapshotScripts";
 
-/** The snapshot program for another installer's hosts, on which nothing is installed. */
+/** The snapshot script for another installer's hosts. Nothing is installed there, so it is sent with each call. */
 
 const load = (name: string) => loadScript(__dirname, `${name}.sh`);
 
@@ -28,7 +28,7 @@ export const SHOW_API_VERSION = maintenanceScript("api-version", {}, load("apiVe
 /** The timeout in seconds for a member to come up, as after a boot. */
 const MEMBER_WAIT_SECONDS = 120;
 
-/** The program for one command, which is the first of the words. */
+/** The snapshot script for one subcommand. @param words the subcommand and its arguments */
 export function uninstalledProgram(words: readonly string[], inventory: ClusterInventory, host: InventoryHost): string {
     const { clusterName, foundingId = "", versions, etcd } = inventory;
     const layout = layoutOf(host);

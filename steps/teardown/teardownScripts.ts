@@ -15,7 +15,7 @@ export function resetScript(cluster: readonly string[]): string {
     return maintenanceScript("reset-host", { cluster }, load("leftBehind.sh"), load("resetHost.sh"));
 }
 
-/** Both succeed where the unit is not installed. */
+/** Stops kubelet. Like the next script, it also succeeds if the unit is not installed. */
 export const STOP_KUBELET = stopUnit("kubelet", `${KUBELET_RETURN}.timer`);
 export const STOP_KEEPALIVED = stopUnit("keepalived");
 

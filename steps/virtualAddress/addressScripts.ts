@@ -56,7 +56,10 @@ export function passOnScript({ address }: Address, self: string, oldOwner: strin
     return maintenanceScript("pass-on", settings, INTERFACE, load("passOn.sh"));
 }
 
-/** After {@link passOnScript}, on each keepalived backup except the chosen successor. Does nothing where that script has failed. */
+/**
+ * Keeps a keepalived backup out of the election. Runs after {@link passOnScript}, on each backup except the chosen
+ * successor, and does nothing where that script has failed.
+ */
 export function standByScript(routerId: number): string {
     return maintenanceScript("stand-by", { table: FORWARDING.table, router_id: routerId }, load("standBy.sh"));
 }

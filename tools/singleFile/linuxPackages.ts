@@ -7,7 +7,7 @@ import { QUORATE_VERSION } from "../../model/quorateVersion";
 const ROOT = path.resolve(__dirname, "../..");
 const UNITS = path.join(ROOT, "examples/systemd");
 const NFPM = "github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0";
-/** As for the lab's programs, so that Go reuses what it has compiled for them. */
+/** The same flags as for the lab's binaries, so that Go reuses its build cache. */
 const GO_FLAGS = ["-trimpath", "-gcflags=all=-dwarf=false", "-tags=netgo,osusergo"];
 
 /** What differs between the two families of distributions. */

@@ -12,7 +12,10 @@ interface Options {
     readonly packages?: boolean;
 }
 
-/** By renaming, so that a running quorate keeps its file, and a symbolic link's target is left alone. */
+/**
+ * Replaces an executable by renaming, so that a running quorate keeps its file, and a symbolic link's target is left
+ * alone.
+ */
 function writeProgram(file: string, content: string | Buffer): void {
     const temporary = `${file}.${process.pid}.tmp`;
     mkdirSync(path.dirname(file), { recursive: true });

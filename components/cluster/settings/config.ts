@@ -69,7 +69,8 @@ export function readClusterSettings(
     const privateKey = sshPrivateKey ? checkedPrivateKey(sshPrivateKey) : readPrivateKey(recorded === undefined);
     const access = { cluster: config.name, ssh: config.ssh, ...(privateKey && { privateKey }) };
     const secrets = given.snapshotSecrets ?? secretMap(SNAPSHOT_SECRETS);
-    // Pass the secrets on unvalidated: their presence decides whether a step is created.
+    // A preview cannot validate incomplete settings. The secrets are still passed on, because their presence decides
+    // whether a step is created.
     if (!isComplete) return { config, access, snapshotSecrets: secrets as SnapshotSecrets };
     const passwords = given.registryPasswords ?? secretMap(REGISTRY_PASSWORDS);
     return {

@@ -62,7 +62,10 @@ const loadBalancer: Sequence = {
     back: [[awaitBalancer], [verifyCertificates], [releaseAddress]],
 };
 
-/** What a renewal restarts. Another installer's etcd unit and a member on a worker keep their certificates, and keep running. */
+/**
+ * The parts of a host that a renewal restarts. An etcd unit from another installer, or a member on a worker, keeps its
+ * certificates and is not restarted.
+ */
 function restartedOn(host: InventoryHost): HostPart[] {
     if (host.role !== "control-plane") return host.role === "worker" ? [] : [host.role];
     return layoutOf(host).etcdUnit === undefined ? ["api-server", "etcd"] : ["api-server"];
@@ -82,7 +85,7 @@ export const CERTS = rollingAction({
     noun: "certificate renewal",
     command: "quorate certs renew",
     downtime,
-    // An alert about expiry would block the renewal until the certificates have expired.
+    // Ignore alerts about certificates: they would block the renewal that resolves them.
     gates: (run) =>
         declaredGates(run, ({ labels }) => /certificate/i.test(`${labels?.["alertname"]} ${labels?.["check"]}`)),
     sequences: {
@@ -159,7 +162,7 @@ export function certsJob(
     action: RollingAction = onlyControlPlane(cluster.inventory) === undefined ? CERTS : CERTS_IN_PLACE,
 ): Job<RollingContext> {
     const { host: hosts, within, window, hookBefore, hookAfter, readyTimeout: ready } = request;
-    // No pod moves and no host boots.
+    // A renewal evicts no pod and reboots no host, so one timeout serves for every phase.
     const deadlines = { sessions: ready, drain: ready, volumes: ready, boot: ready, ready };
     const settings = {
         policy: "block",

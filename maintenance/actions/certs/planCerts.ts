@@ -93,7 +93,7 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned<Run
     };
 }
 
-/** Expired certificates on some hosts may be what fails the health checks for the others. */
+/** Advises renewing the hosts with expired certificates first, because they may be why the health checks fail. */
 function expiredFirst(steps: readonly PlanStep[], { certificates }: CertsFacts, { now }: CertsOptions): string[] {
     const hosts = steps.flatMap((step) => step.hosts);
     const ended = hosts.filter((host) => {

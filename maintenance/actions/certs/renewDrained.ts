@@ -8,7 +8,10 @@ import type { HostScope } from "../../phases/hostScope";
 import { startMember } from "../../phases/etcd/startMember";
 import { CERTS } from "./certs";
 
-/** A run that is resumed after `quorate undrain` would take the host out of service for good. */
+/**
+ * Refuses a host that is no longer drained. Otherwise a run that is resumed after `quorate undrain` would leave it out
+ * of service.
+ */
 const requireDrained: Phase<HostScope> = {
     name: "require-drained",
     purpose: "check",
@@ -19,7 +22,10 @@ const requireDrained: Phase<HostScope> = {
     },
 };
 
-/** The host may have booted, so it leaves service as usual. Nothing returns it, and a failure does not keep the cluster locked. */
+/**
+ * A renewal sequence that leaves the host drained. The usual phases still take it out of service, because it may have
+ * booted since the drain, but they have no rollback. A failure releases the cluster lock.
+ */
 function stayingDrained(role: string, away: Steps, change: Phase<HostScope>): HostSequence {
     return {
         away: [[requireDrained], ...away.map((group) => group.map(({ undo, ...phase }) => phase))],
@@ -38,7 +44,8 @@ export const CERTS_DRAINED: RollingAction = {
     sequences: Object.fromEntries(
         Object.entries(CERTS.sequences).map(([role, { away, change }]) => [role, stayingDrained(role, away, change)]),
     ),
-    // Alerts about the host must not block its repair, and `quorate undrain` verifies it.
+    // No alert gates and no final health check: alerts about the drained host must not block its repair, and `quorate
+    // undrain` verifies it.
     gates: () => [],
     verify: () => Promise.resolve(""),
     words: {

@@ -116,13 +116,14 @@ export async function needsExpiredRenewal(cluster: MaintenanceCluster, hosts: re
     }
 }
 
-/** @param request `host` empty means all */
+/** The job that renews expired certificates over SSH. @param request an empty `host` list means all hosts */
 export function expiredCertificatesJob(
     cluster: SshCluster,
     request: { readonly host: readonly string[]; readonly window?: string | undefined },
 ): Job<RenewalContext> {
     const { inventory } = cluster;
-    // No other command could restart a server before this one has run.
+    // May run while any other interrupted command holds the host lock: none of them can restart a server with expired
+    // certificates.
     return hostJob(cluster, { command: RENEW_EXPIRED.command, unblocks: /^/ }, async ({ replaced, storedState }) => {
         const { expired, found } = await findExpired(cluster, request.host);
         if (!replaced.some((lock) => lockedCommand(lock) === RENEW_EXPIRED.command))
@@ -165,7 +166,10 @@ async function findExpired({ inventory, recovery }: SshCluster, hosts: readonly 
     return { found, expired: expired.filter((host) => hosts.length === 0 || hosts.includes(host)) };
 }
 
-/** This machine may have no route to an API that others use. */
+/**
+ * Refuses if an API server is still serving. It may only be unreachable from this machine, and the renewal would stop
+ * it.
+ */
 async function refuseWhileServing({ inventory, recovery }: SshCluster, found: HostCertificates): Promise<void> {
     const rejected = expiredHosts(found, [SHOWN_BY_API], recovery.clock.now());
     const serving = (await servingHosts(inventory, recovery)).filter((host) => !rejected.includes(host));

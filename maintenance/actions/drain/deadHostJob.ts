@@ -21,18 +21,18 @@ import { withoutDeclared } from "../../rolling/outOfService";
 import { refuseUnknownHosts } from "../../rolling/rolling";
 import type { HostRequest } from "./drain";
 
-/** What `quorate fence` and `quorate repair` share. */
+/** The options that `quorate fence` and `quorate repair` share. */
 export interface DeadHostRequest extends HostRequest {
     readonly unattended?: boolean;
 }
 
-/** What the plan for a dead host starts from. */
+/** The cluster state from which the job for a dead host is planned. */
 export interface DeadHost {
     /** The cluster with this host, and without the others that are out of service. */
     readonly serving: MaintenanceCluster;
     readonly drains: DrainRecord;
     readonly settings: RunSettings;
-    /** The unfinished run that has taken this host out of service. */
+    /** The ID of the unfinished run that has taken this host out of service, if any. */
     readonly stoppedRun: string | undefined;
     readonly warn: Report;
     readonly report: Report;
@@ -55,7 +55,7 @@ export function deadHostJob<C extends RollingContext>(
     refuseUnknownHosts([name], cluster.inventory);
     const warn = (line: string) => void io.stderr.write(`quorate: warning: ${line}\n`);
     const settings = { ...drainSettings(request), sigtermDelay: undefined };
-    // Only the lock's checks use these ports, and the host would only delay them.
+    // Only the lock checks use this inventory. Leave the dead host out, or they would wait for its timeout.
     const others = { ...cluster.inventory, hosts: cluster.inventory.hosts.filter((host) => host.name !== name) };
     const job = transientJob<C>({ ...cluster, inventory: others }, command, io, async (ports, report) => {
         const drains = await ports.drains.read();
@@ -73,7 +73,7 @@ export function refuseDeclaredOut({ inventory }: MaintenanceCluster, host: strin
     throw new ConfigError("command line", [{ path: host, message: `is declared out of service; first ${edit}` }]);
 }
 
-/** Checks the cluster lock before each change. */
+/** Wraps a run's ports so that each change first verifies the cluster lock. */
 export function withFencedPorts<C extends RollingContext>(run: PlanRun<C>, guard: Guard): PlanRun<C> {
     return { ...run, ports: fencedPorts(run.ports, guard) };
 }

@@ -49,18 +49,20 @@ export const DRAIN_HOST = rollingAction({
     downtime: rollingDowntime(({ inventory, settings }, _, host) =>
         outagesOf(inventory, host, ["ingress"], settings.baseline?.downServers),
     ),
-    // Storage that misses a drained host stays degraded until it is back, and must not keep that host from being drained again.
+    // Skip the health wait for a host that is already drained: storage stays degraded until it is back, which must not
+    // block a repeated drain.
     async awaitNext(run, next) {
         return (await areDrained(run, next)) ? "" : ((await DRAINING.awaitNext?.(run, next)) ?? "");
     },
-    // The same goes for the alerts about it. Pod gates still apply: the node may have been uncordoned since.
+    // Likewise, skip the alert gates for such a host. Pod gates still apply, because the node may have been uncordoned
+    // since.
     gates: (run) =>
         declaredGates(run).map((gate) => ({
             ...gate,
             blockers: async () =>
                 !gate.isPerNode && (await areDrained(run, plannedHosts(run.plan))) ? [] : gate.blockers(),
         })),
-    // The last gate has checked the cluster without the host.
+    // No final health check: the last gate has already checked the cluster without this host.
     verify: () => Promise.resolve(""),
     words: {
         would: "Would take out of service",
@@ -93,7 +95,8 @@ export function drainJob(cluster: MaintenanceCluster, host: string, options: Hos
         io,
         async (context, runId, report) => {
             const planned = await planDrain(context, host, runId, report);
-            // By the declared shape: other checks explain what another drained host prevents.
+            // Refuse a host without which the API is down by design, such as the only control plane. Other checks cover
+            // outages that another drained host would cause.
             const outages = outagesOf(cluster.inventory, host).filter(({ affects }) => affects.includes("api"));
             const next = "no other host can take over, so announce the downtime and shut the host down by hand";
             return {

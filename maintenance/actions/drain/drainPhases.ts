@@ -10,7 +10,7 @@ import { recordDrain } from "../../rolling/drainRecord";
 
 /** Whether an earlier run has drained the host. A rollback may have no API to query. */
 const WAS_DRAINED = "was-drained";
-/** From then on, the operator or a hook may have turned the host off. */
+/** The journal note that the drain is complete. From then on, the operator or a hook may have powered the host off. */
 const HELD = "held";
 
 const readRecord: Phase<HostScope> = {
@@ -31,7 +31,10 @@ const readRecord: Phase<HostScope> = {
     },
 };
 
-/** The record comes first: a host without its safety timers must be one that any operator can see and return. */
+/**
+ * Records the host as drained, and then cancels the timers that would restart its services. In this order, a host
+ * without those timers always shows in `quorate status`.
+ */
 const hold: Phase<HostScope> = {
     name: "hold",
     purpose: "change",
@@ -41,7 +44,8 @@ const hold: Phase<HostScope> = {
         const { host, ports, notes } = scope;
         if (notes.read(HELD) !== undefined) return;
         await recordDrain(scope).catch(async (error: unknown) => {
-            // Admission control may reject the ConfigMap; no `resume` or `abort` would get past that.
+            // Roll back if admission control rejects the ConfigMap: `quorate resume` and `quorate abort` would fail on
+            // it too.
             const isRejected = error instanceof DeadlineError && !Object.hasOwn(await ports.drains.read(), host.name);
             throw isRejected ? new RollbackError(error.message) : error;
         });

@@ -41,7 +41,10 @@ export interface FenceRequest extends DeadHostRequest {
     readonly isOff?: boolean;
 }
 
-/** Kubernetes' default `--node-monitor-grace-period`, and the time until the node controller acts on it. */
+/**
+ * How long a dead node stays Ready: Kubernetes' default `--node-monitor-grace-period`, plus a margin for the node
+ * controller.
+ */
 const GRACE = { default: Duration.seconds(50), margin: Duration.seconds(15) } as const;
 const NO_PODS: StrandedPods = { leaving: [], tolerating: [], claims: [], unready: [] };
 
@@ -76,12 +79,12 @@ export function fenceJob(
         return outcome.kind === "refused" ? outcome.why : `${outcome.why}; run \`${command} ${name}\` again`;
     };
     const action = { ...FENCE_HOST, noun: verb, command, summary };
-    // A worker that is declared out of service may still hold pods.
+    // A fence also accepts a worker that is declared out of service, because its node may still have pods.
     const outOfService = cluster.inventory.outOfService?.filter((host) => host !== name || verb === "repair");
     const withHost = { ...cluster, inventory: { ...cluster.inventory, outOfService } };
     const job = deadHostJob<FenceContext>(withHost, command, name, request, io, async (found) => {
         const { serving, drains, stoppedRun, warn, report } = found;
-        // A load balancer on the dead host cannot be reconfigured.
+        // Leave out a load balancer on the dead host, which cannot be reconfigured.
         const loadBalancers = serving.inventory.loadBalancers.filter(({ host }) => host !== name);
         const inventory = { ...serving.inventory, loadBalancers };
         const ports = serving.ports(undefined, warn, inventory);
@@ -162,8 +165,8 @@ function healthFindings(
 }
 
 /**
- * The verification after the host's return must not require what did not work before. A dead host cannot be queried, so
- * its pods' last status counts, and otherwise what works on the other hosts.
+ * Estimates what worked before the host died, so that the verification after its return requires no more than that. The
+ * host cannot be queried, so this uses its pods' last status, and what works on the other hosts.
  */
 async function lastKnownState(
     { host, inventory, ports }: HostContext,

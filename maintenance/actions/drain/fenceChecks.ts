@@ -22,7 +22,7 @@ const REPAIR_INTERVAL = Duration.seconds(24 * 3600);
 /** The signs of life of a host. */
 export interface Liveness {
     readonly node: NodeView | undefined;
-    /** A clause for each machine that gets a response from it. */
+    /** One phrase for each machine to which the host responds, for messages. */
     readonly responses: readonly string[];
     /** The other hosts that have probed it. */
     readonly witnesses: readonly string[];
@@ -38,7 +38,7 @@ export async function liveness({ host, inventory, ports }: HostContext): Promise
     const [node, own, { answers }] = await Promise.all([
         isNode(host) ? ports.nodes.node(host.name) : undefined,
         queryEach([host.name], (name) => ports.hosts.bootId(name)),
-        // Two more, in case some are down as well.
+        // Query two more peers than needed, in case some of them are down too.
         queryEach(peers.slice(0, WITNESSES + 2), (peer) => ports.power.respondsTo(host.name, peer)),
     ]);
     const witnesses = Object.keys(answers).sort();
@@ -79,11 +79,11 @@ export interface PowerCheck {
     readonly isVerified: boolean;
 }
 
-/** What is known of a host before its power settings are checked. */
+/** The facts about the host that the checks of its power settings use. */
 export interface HostFacts {
     readonly alive: Liveness;
     readonly drains: DrainRecord;
-    /** The host's own load balancer. The context has only the others. */
+    /** The load balancer on this host, if any. The context's inventory lists only the other load balancers. */
     readonly balancer: InventoryLoadBalancer | undefined;
 }
 
@@ -106,7 +106,8 @@ export async function checkAgent(context: HostContext, facts: HostFacts): Promis
     const refusal = (found: string, next: string) => ({ findings: [blocker(found, next)], isVerified: false });
     if (host.power === undefined) return refusal(`${host.name} has no power settings`, byHandAdvice(host));
     if (isOwnMachine(bootId)) return refusal(`quorate runs on ${host.name}`, "run this command from another machine");
-    // The probes and the power settings would be those of a previous machine.
+    // If the node has another address, the inventory is outdated: the probes and power settings refer to a previous
+    // machine.
     if (host.role === "worker" && node?.address !== undefined && node.address !== host.address) {
         const found = `node ${host.name} has the address ${node.address}, but the host has ${host.address}`;
         return refusal(found, `correct its address and power settings, or ${byHandAdvice(host)}`);
@@ -134,7 +135,10 @@ export async function checkAgent(context: HostContext, facts: HostFacts): Promis
     }
 }
 
-/** Unverified settings may control another machine. That shows only if it has power, and is a host that responds. */
+/**
+ * Reasons not to use unverified power settings, which may control another machine. quorate notices such a mistake only
+ * if that machine is on, and is a reachable host of the cluster.
+ */
 async function unverifiedFindings(context: HostContext, { drains }: HostFacts, state: PowerState): Promise<Finding[]> {
     const { host, inventory } = context;
     const unverified = `the power settings of ${host.name} are not verified`;
@@ -149,7 +153,10 @@ async function unverifiedFindings(context: HostContext, { drains }: HostFacts, s
     return findingsOf("warning", [`${unverified}: ${risk}; check them before you continue`]);
 }
 
-/** The last load balancer may serve although SSH fails. If it hangs, its repair is all the more urgent. */
+/**
+ * Reasons not to power off the last load balancer: it may still serve traffic although SSH fails. One that no longer
+ * serves may be powered off.
+ */
 async function lastBalancerFindings(
     { host, inventory, ports }: HostContext,
     { alive, balancer }: HostFacts,
@@ -163,7 +170,10 @@ async function lastBalancerFindings(
     return findingsOf("warning", [`${found}; if it still does, all its requests fail from now on`]);
 }
 
-/** What would stop with the host, if it still does its work although it seems dead. */
+/**
+ * The services of which this host may run the last needed instance. They would stop if it is only unreachable, not
+ * dead.
+ */
 async function lastInstances(context: HostContext): Promise<string[]> {
     const { host, inventory, ports } = context;
     const found: string[] = [];
@@ -174,12 +184,16 @@ async function lastInstances(context: HostContext): Promise<string[]> {
     return found;
 }
 
-/** The operator's word counts, unless the fence agent's verified settings contradict it. */
+/**
+ * Checks `--is-off`. The operator's statement is accepted, unless a fence agent with verified settings reports that the
+ * host is on.
+ */
 export async function checkOperator({ host, ports }: HostContext): Promise<PowerCheck> {
     const isOn = async () =>
         (await isVerified(ports.power, await ports.power.read(), host.name)) &&
         (await ports.power.status(host.name)) === "on";
-    // A BMC that has lost power with its host is a reason to pass --is-off.
+    // Ignore an error of the fence agent: the BMC may have lost power with its host, which is a reason to pass
+    // --is-off.
     const isContradicted = host.power !== undefined && (await isOn().catch(() => false));
     const found = blocker(`the fence agent reports that ${host.name} is on`, "run again without --is-off");
     return { findings: isContradicted ? [found] : [], isVerified: false };
@@ -213,7 +227,10 @@ export async function unattendedFindings(
     return [blocker(`${host.name} is not Ready, but ${reasons.join(", and ")}`, next)];
 }
 
-/** Hosts that an operator has taken out of service do not count. One that an unattended repair has left off does. */
+/**
+ * The other hosts that are down. A host that an operator has taken out of service does not count, but one that an
+ * unattended repair has left off does.
+ */
 async function otherDownHosts(context: HostContext, drains: DrainRecord): Promise<string[]> {
     const { host, inventory, ports } = context;
     const [unreachable, nodes] = await Promise.all([

@@ -18,12 +18,12 @@ import { apiBehindBalancers, behindBalancers } from "../../phases/traffic/behind
 import { recordFence } from "../../rolling/drainRecord";
 import { byHandAdvice, liveness, signsOfHealth, signsOfLife, unreachableOthers } from "./fenceChecks";
 
-/** What the plan of a fence has decided. */
+/** The settings of a `quorate fence` run, as decided by its plan. */
 export interface FenceSettings extends RunSettings {
     readonly drain: { readonly by: string; readonly reason?: string | undefined };
     readonly fence: Pick<Fence, "method" | "unattended">;
     readonly isVerified: boolean;
-    /** A stopped run has taken the host out of service, and returns it itself. */
+    /** Whether a stopped run has taken the host out of service. That run returns it to service when it is resumed. */
     readonly isInRun: boolean;
     /** The PVCs of the pods that the taint deletes. */
     readonly claims: readonly string[];
@@ -34,7 +34,7 @@ export type FenceContext = RollingContext & { readonly settings: FenceSettings }
 
 type Scope = HostScope<FenceContext>;
 
-/** For a host to stop responding after its power is off. */
+/** How long a host may keep responding after it was powered off. */
 const CONFIRMATION = Duration.seconds(90);
 
 const isOfNode = ({ host }: Scope): boolean => isNode(host);
@@ -69,7 +69,10 @@ const declareDead: Phase<Scope> = {
     },
 };
 
-/** Health checks already keep requests from a dead host. This keeps them away while it boots, so a failure is only a warning. */
+/**
+ * Takes the dead host out of rotation, so that it gets no requests while it boots. A failure is only a warning, because
+ * health checks already exclude it.
+ */
 const withdrawDead: Phase<Scope> = {
     name: "withdraw-dead",
     purpose: "traffic",
@@ -99,7 +102,8 @@ const powerOff: Phase<Scope> = {
         });
         const victims = settings.isVerified ? [] : await unreachableOthers(scope);
         if (victims.length === 0) return;
-        // If the settings are right after all, this would start a node that an earlier fence has tainted.
+        // Do not restore the power if an earlier fence has tainted the node: should the settings be right after all, it
+        // would start with that taint.
         const isTainted = isNode(host) && (await ports.nodes.node(host.name))?.outOfService === true;
         const restored = isTainted ? "it stays off" : await restorePower(scope);
         throw notOff(

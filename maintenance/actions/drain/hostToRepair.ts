@@ -45,7 +45,8 @@ export async function hostToRepair(cluster: Cluster, downFor: Duration, log: Rep
     if (host === undefined) return void log(`no node in service has been NotReady for ${downFor}`);
     const pause = activePause(state, now);
     const refuse = (found: string, next: string) => new RefusedError("repair", [found], next);
-    // A repair that was killed has reported nothing since its start, and continues.
+    // Retry a repair that was killed, but not one that has failed. Only a failed repair has reported a result since it
+    // started.
     const { blocked, seenAt = "" } = state.schedules[REPAIR_SCHEDULE] ?? {};
     if (begun && blocked && Date.parse(seenAt) >= Date.parse(drains[begun]?.since ?? "")) {
         const others = dead.filter((name) => !Object.hasOwn(drains, name));
@@ -73,7 +74,10 @@ async function refuseOtherRemediation({ ports }: Cluster): Promise<void> {
         throw new RefusedError("repair", found, "use only one of them: pause it, or disable this timer");
 }
 
-/** A missing agent or options file must show now, and not when a host dies. */
+/**
+ * Warns about nodes without verified power settings. This also reveals a missing fence agent or options file before a
+ * host dies.
+ */
 async function warnOfUnverified({ inventory, ports }: Cluster, log: Report): Promise<void> {
     const record = await ports.power.read();
     const nodes = inventoryNodes(inventory);

@@ -6,8 +6,8 @@ import { retryUntilAccepted } from "../../phases/retryUntilAccepted";
 import { recordFence } from "../../rolling/drainRecord";
 
 /**
- * Removes a fenced host's taint, and only then turns it on.
- * @returns what has become of its power; undefined for a host that is only drained
+ * Removes a fenced host's taint, and only then powers it on.
+ * @returns a description of its power state; undefined for a host that is drained but not fenced
  */
 export async function liftFence(scope: HostScope): Promise<string | undefined> {
     const { host, ports, progress, settings } = scope;
@@ -27,11 +27,11 @@ export async function liftFence(scope: HostScope): Promise<string | undefined> {
     return obstacle;
 }
 
-/** Returns why it could not; empty if the power is on. */
+/** Powers the host on. Returns why that was not possible; empty on success. */
 async function turnOn({ host, ports: { power } }: HostScope, { method }: Fence): Promise<string> {
     if (host.power === undefined) return "it has no power settings";
     try {
-        // Wrong settings could start another fenced host, whose node still has the taint.
+        // Wrong settings could power on another fenced host, whose node still has the out-of-service taint.
         if (method !== "agent" && !(await isVerified(power, await power.read(), host.name)))
             return "its power settings are not verified";
         await power.on(host.name);

@@ -8,7 +8,10 @@ import { deadHostJob, type DeadHostRequest, withFencedPorts } from "./deadHostJo
 import { baselineFor } from "./undrain";
 import { awaitHost, forget, UNDRAIN_SEQUENCES } from "./undrainPhases";
 
-/** Only the stopped run knows what its change requires of the host. */
+/**
+ * For a host that a stopped run has taken out of service: only waits for it and clears its record. `quorate resume`
+ * then verifies it.
+ */
 const FOR_STOPPED_RUN: HostSequence = { away: [[awaitHost]], change: forget, back: [], rollback: "before-change" };
 
 /** The second half of `quorate repair`: an undrain without a journal, so that a killed one leaves no lock behind. */

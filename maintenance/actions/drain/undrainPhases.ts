@@ -21,7 +21,7 @@ import { retryUntilAccepted } from "../../phases/retryUntilAccepted";
 import { forgetDrain, restoreNotes } from "../../rolling/drainRecord";
 import { liftFence } from "./powerOn";
 
-/** Waits for the host, and takes over the notes of its drain. */
+/** Waits until the host is reachable, and copies the journal notes of its drain into this run. */
 export const awaitHost: Phase<HostScope> = {
     name: "await-host",
     purpose: "check",
@@ -68,7 +68,7 @@ const rejoinVip: Phase<HostScope> = {
     shouldRun: ({ host, inventory }) => vipOf(inventory)?.candidates.includes(host.name) === true,
 };
 
-/** The cordon is that of the drain, which was another run. One that an operator had set before the drain stays. */
+/** Removes the cordon of the earlier `quorate drain` run. A cordon that an operator had set before that drain stays. */
 const uncordonDrained: Phase<HostScope> = {
     ...uncordon,
     async run(scope) {
@@ -96,7 +96,10 @@ export const forget: Phase<HostScope> = {
     run: forgetDrain,
 };
 
-/** The verification precedes the change, so a host that is still broken stays drained and does not keep the cluster locked. */
+/**
+ * Verifies the host before anything is changed, so that a host that is still broken stays drained, and the cluster lock
+ * is released.
+ */
 function sequenceOf(verification: Steps, change: Phase<HostScope>, back: Steps = []): HostSequence {
     return { away: [[awaitHost], ...verification], change, back, rollback: "before-change" };
 }

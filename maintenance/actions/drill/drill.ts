@@ -75,7 +75,7 @@ function nameProblems(name: string): string[] {
     return overloads.length > 1 ? ["has the overload twice; name it once"] : [];
 }
 
-/** Only an operator who names the drill has its fault fill the root file system. */
+/** Adapts a drill that the operator has named explicitly. Only then may a `disk` fault fill a shared file system. */
 function asNamed(drill: Drill): Drill {
     return drill.fault.kind === "disk" ? { ...drill, fault: { ...drill.fault, fillsSharedDisk: true } } : drill;
 }
@@ -94,7 +94,7 @@ export function drillJob(
     const { names, seed, repeat, recoverTimeout, requireAlert } = request;
     const scenarios = drillsNamed(names).filter(({ drills }) => names.length > 0 || !drills[0]?.isOptIn);
     refuseUnconfigured(inventory, request);
-    // A drill may choose any host.
+    // A drill may choose any host, so it is refused as if it took all of them down.
     refuseWhileDrained("drill", { steps: [{ hosts: inventory.hosts.map(({ name }) => name) }] }, inventory);
     const trials: Trial[] = [];
     const job = transientJob<DrillContext>(cluster, COMMAND, io, async (clusterPorts, report) => {
@@ -106,7 +106,7 @@ export function drillJob(
         await settleBefore(() => gatherDisruptionFacts(inventory, ports, wanted), ports, report);
         const facts = await gatherDrillFacts(context);
         const skipped = await skipReasons(scenarios, facts, context, names.length > 0);
-        // After the health checks, which explain an unreachable host better.
+        // Reported only now, because the health checks above give a better message for an unreachable host.
         if (unknown.length > 0) throw new RefusedError("drill", unknown, `${UNCHANGED}; run again`);
         const gaps = await ports.balancers.gaps();
         const all = Array.from({ length: repeat }, (_, index) => index + 1).flatMap((round) =>

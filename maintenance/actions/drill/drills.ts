@@ -17,7 +17,7 @@ export interface Drill {
     readonly response?: readonly [name: ResponseName, limit: number];
     /** How long a client of the API and of an application may be without a successful response. */
     readonly limits: { readonly api: number; readonly ingress: number };
-    /** The quorum gate does not apply. */
+    /** The drill breaks etcd's quorum on purpose, so the quorum check is skipped. */
     readonly losesQuorum?: true;
     /** It runs only if the operator names it. */
     readonly isOptIn?: true;

@@ -21,7 +21,7 @@ import { expectedResponse } from "./responses";
 import { drillBlockers, type DrillFacts, faultOn } from "./targets";
 import type { Trial } from "./verdict";
 
-/** What the phases of a drill work with. */
+/** The context of a drill's phases. */
 export interface DrillContext {
     readonly inventory: ClusterInventory;
     readonly ports: DrillPorts;
@@ -125,7 +125,7 @@ function inject(trial: Trial): DrillPhase {
             if (before === undefined) return;
             const lifetime = ({ drill }: PlacedFault) =>
                 lifetimeOf(drill, scenario, before, scope.settings.requireAlert);
-            // Concurrently, and to the end: one that is still on its way could overtake the rollback.
+            // Wait for all injections before throwing, or one still in flight could take effect after the rollback.
             const injections = faults.flatMap((fault) => startFault(trial, fault, lifetime(fault), scope));
             await Promise.allSettled(injections);
             await Promise.all(injections);
@@ -269,7 +269,8 @@ function recover(trial: Trial): DrillPhase {
                 const facts = { ...seen, health: updated(seen.health ?? []) };
                 first ??= facts;
                 trial.alerts?.poll();
-                // A leader renews every few seconds, which is no part of the recovery time.
+                // Leaders renew their Leases every few seconds, so check them only after that time. That wait does not
+                // count as recovery time.
                 const isDue = clock.now().getTime() - first.observedAt.getTime() >= STEADY.milliseconds;
                 return [...unrecovered(trial, facts, pods), ...(isDue ? leaderless(trial, first, facts) : [])];
             };
@@ -292,7 +293,10 @@ function recover(trial: Trial): DrillPhase {
     };
 }
 
-/** The next drill may require the same alert, which is new only once it has resolved. */
+/**
+ * Waits for the trial's alerts to resolve. The next drill may require the same alert, and counts it only if it starts
+ * to fire again.
+ */
 async function finishAlerts({ alerts }: Trial, { ports, settings, progress }: Scope<DrillContext>): Promise<void> {
     if (alerts === undefined) return;
     await untilOrLast({
@@ -341,7 +345,7 @@ function leaderless({ before }: Trial, first: DrillFacts, now: DrillFacts): stri
 }
 
 function unrecovered({ before }: Trial, facts: DrillFacts, pods: readonly string[]): string[] {
-    // An autoscaler may have removed replicas for good, so two are enough.
+    // Require at most two ready endpoints, because an autoscaler may have scaled the application down meanwhile.
     const wanted = Math.min(2, before?.application?.nodes.length ?? 0);
     const ready = facts.application?.nodes.length ?? 0;
     const replicas = ready < wanted ? [`Service ${before?.application?.service} has ${ready} ready endpoints`] : [];

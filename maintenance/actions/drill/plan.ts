@@ -28,7 +28,7 @@ const MIN_HOLD_SECONDS = 12;
 const EXPIRY = Duration.seconds(15);
 /** How many hosts are checked as candidates for a fault. */
 const MAX_CANDIDATES = 7;
-/** Faults that quorate could not observe or record from the same host. */
+/** Faults that must not be injected on the host that runs quorate, which could then neither observe nor record them. */
 const DISABLING: readonly Drill["fault"]["kind"][] = ["reset", "isolate", "disk"];
 
 /**

@@ -24,11 +24,11 @@ export interface Response {
     hasHappened(incident: Incident, cluster: LaneSources & LeaderReadings): Promise<boolean>;
     /** The likeliest reason that it took longer than `limit` seconds. */
     cause(incident: Incident, limit: number): string;
-    /** The likely cause, for a cluster whose settings are not in a stack. */
+    /** Like `cause`, for a cluster from another installer, whose settings are not in a Pulumi stack. */
     causeWithoutStack(inventory: ClusterInventory): string;
     /** False where quorate cannot observe it. */
     isVisible?(before: DrillFacts): boolean;
-    /** Seconds that the cluster is configured to wait first. */
+    /** The configured delay, in seconds, before the cluster reacts. */
     delay?(inventory: ClusterInventory): number;
 }
 

@@ -42,7 +42,8 @@ const MIN_CONCLUSIVE = 0.9;
 
 /** Whether a gap can explain a fault's outage, or a reaction that never came. The other gaps affect only planned maintenance. */
 const CAUSES: Readonly<Record<string, (fault: PlacedFault) => boolean>> = {
-    // These leave the port open on an API server that cannot serve. A check that has marked it down is not the cause.
+    // These faults leave the API server's port open although it cannot serve. If the health check did mark it down, the
+    // gap is not the cause.
     "readyz-check": ({ drill: { fault, response }, detectedAt }) =>
         (detectedAt === undefined || response?.[0] !== "out-of-rotation") &&
         (["partition", "disk"].includes(fault.kind) ||

@@ -49,7 +49,7 @@ type MemberScope = HostScope<RecoveryContext<DefragResult>>;
 /** The timeout for a member to catch up after its defragmentation. */
 const HEALTHY_DEADLINE = Duration.seconds(60);
 
-/** All members are healthy, and no alarm forbids it (TRAPS 8). */
+/** Checks that all members are healthy, and that no alarm forbids a defragmentation (TRAPS 8). */
 const gateMembers: Phase<MemberScope> = {
     name: "gate",
     purpose: "check",
@@ -77,7 +77,10 @@ const gateMembers: Phase<MemberScope> = {
     },
 };
 
-/** An API server gets no response from a member that is being defragmented. A backend that the operator has drained stays as it is. */
+/**
+ * Takes the host's API server out of rotation, because its etcd member does not respond during the defragmentation. A
+ * server that the operator has drained is left as it is.
+ */
 const drainApi: Phase<MemberScope> = {
     name: "withdraw-api",
     purpose: "traffic",
@@ -98,7 +101,7 @@ const drainApi: Phase<MemberScope> = {
             return progress.warn(
                 "the load balancers stay as they are: it is drained already, or no other server is ready",
             );
-        // On the host too, for a run that takes over from this one.
+        // Also record the drain on the host, so that a run that takes over from this one can revert it.
         await ports.restore.markDrained(name, true);
         await notes.write("drained", "yes");
         await ports.balancers.setApi(name, "drain");

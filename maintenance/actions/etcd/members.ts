@@ -29,7 +29,10 @@ import type { RecoveryContext } from "../../phases/hostScope";
 /** A host, or the ID of a member that has none. */
 type MemberContext = RecoveryContext<{ readonly member: string }>;
 
-/** An interrupted replacement may need one of these commands before it can continue, such as the removal of a dead member. */
+/**
+ * A job that changes one member. It may run while an interrupted replacement holds the host lock, because that
+ * replacement may depend on it, for example on the removal of a dead member.
+ */
 function memberJob(
     cluster: SshCluster,
     action: Action<MemberContext>,
@@ -224,7 +227,7 @@ export function replaceJob(
         if (interrupted === undefined) refuseOtherAlarm(subject, view, host);
         if (!aside) requireIntactMember(subject, view, host);
         if (!aside) await requireReplaceable(subject, cluster, host);
-        // A new member that has been removed since has data that no member can use.
+        // Start over if the interrupted replacement's new member has been removed since: its data is no longer usable.
         const isVoid = begun && !view.members.some((member) => member.host === host);
         const id = interrupted && !isVoid ? interrupted.id : restoreId(ports.clock.now());
         const downtime = hasApiServer(inventory, host) ? " Its API server is down meanwhile." : "";
@@ -253,7 +256,10 @@ function requireIntactMember(subject: string, view: EtcdView, host: string): voi
     throw new RefusedError(subject, ["every other etcd member has the alarm CORRUPT"], next);
 }
 
-/** The new member's API server could not start while etcd refuses writes for a cause that the replacement does not remove. */
+/**
+ * Refuses if etcd has an alarm that this replacement would not clear. etcd would keep rejecting writes, so the host's
+ * API server could not start.
+ */
 function refuseOtherAlarm(subject: string, view: EtcdView, host: string): void {
     const advice = alarmAdvice(view);
     const corrupt = corruptHosts(view);

@@ -37,7 +37,8 @@ const compactAll: Phase<Scope<RepairContext>> = {
         const [first = ""] = hosts;
         const view = await etcd.view();
         refuseCorrupt(view, remediesFor(inventory));
-        // What is left of CORRUPT belongs to removed members, and etcd refuses to compact while it has that alarm.
+        // Any CORRUPT alarm at this point belongs to a removed member. Clear it, because etcd refuses to compact while
+        // it is set.
         if (view.alarms.some(({ alarm }) => alarm !== "NOSPACE")) await etcdMaintenance.disarm(first);
         await etcdMaintenance.compact(first, (await etcdMaintenance.database(first)).revision);
         for (const host of hosts) {
@@ -54,7 +55,10 @@ const compactAll: Phase<Scope<RepairContext>> = {
     },
 };
 
-/** Only conclusive after a defragmentation: pages that a compaction has freed may count as used until the next write, and a full etcd takes none. */
+/**
+ * Checks that the database is below its quota. This must follow the defragmentation: pages that a compaction has freed
+ * may count as used until the next write, and a full etcd accepts none.
+ */
 const checkSpace: Phase<HostScope<RepairContext>> = {
     name: "check-space",
     purpose: "proof",
@@ -154,7 +158,7 @@ function refuseCorrupt(view: EtcdView, remedies: Remedies): void {
         );
 }
 
-/** @throws RefusedError when they are no quorum */
+/** The hosts whose members are healthy. @throws RefusedError if they do not form a quorum */
 function respondingHosts({ members }: EtcdView, remedies: Remedies): string[] {
     const responds = (member: EtcdMemberView) => member.started && member.unhealthy === "";
     const voters = members.filter(({ learner }) => !learner);

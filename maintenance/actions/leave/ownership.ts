@@ -41,7 +41,9 @@ export function ownership(
     return { kind: "foreign", what: `${what}, founded as ${mark.founding || "(no id)"} and not as this one` };
 }
 
-/** Explains why a host with a marker is left unchanged, and how to update a stack from an earlier version. */
+/**
+ * Part of the warning for a host whose marker cannot be verified, because no `pulumi up` has stored the cluster ID yet.
+ */
 const TOO_OLD = "which the stack does not know before a pulumi up that ends";
 
 /** Decides ownership from the CA or the backends, where the marker cannot. */
@@ -53,7 +55,7 @@ export function resolveOwnership(
 ): Ownership {
     if (claim.kind !== "unproved") return claim;
     if (host.role === "load-balancer") {
-        // An unknown marker may belong to a later cluster whose servers have the same addresses.
+        // A marker that cannot be verified may belong to a newer cluster whose control planes have the same addresses.
         if (storedState.mark !== undefined && evidence.caHash === "")
             return { kind: "foreign", what: `${claim.what}, ${TOO_OLD}` };
         const addresses = evidence.controlPlanes.map(({ address }) => address);

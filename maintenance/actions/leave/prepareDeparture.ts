@@ -70,7 +70,8 @@ export async function prepareDeparture(
     const cluster = await looks.reach([first, ...others], state === "installed");
     const remains = () => remainsOf(request, state === "installed", cluster, watch);
     if (departureOf({ ...(await remains()), nodeReady: true }) === undefined) return undefined;
-    // A successor joins only after this removal, so it is the same machine, or a copy of its disk.
+    // A real successor joins only after this removal. If it has already joined, it is the same machine, or a copy of
+    // its disk.
     if (request.successor?.hasJoined) throw sameMachine(host);
     return {
         ...cluster,

@@ -48,13 +48,19 @@ async function departuresFor(
     return hasJoined ? [] : [{ ...departure, gone: true }];
 }
 
-/** An SSH address that has moved to the successor must not be used to drain and reset the previous machine. */
+/**
+ * The previous machine without its SSH address, if the successor now has that address. The drain and reset must not
+ * reach the successor.
+ */
 function apartFrom(successor: LeavingHost, host: LeavingHost): LeavingHost {
     const { address, ...ssh } = host.ssh;
     return address === dialAddress(successor) && ssh.port === successor.ssh.port ? { ...host, ssh } : host;
 }
 
-/** A healthy etcd member is not removed while another one is dead, and removing a node needs all recorded load balancers. */
+/**
+ * Orders the removals. A healthy etcd member cannot be removed while another is dead, and removing a node needs all
+ * recorded load balancers.
+ */
 async function inOrder(
     departures: readonly HostLeaveRequest[],
     storedState: ReadStoredState,

@@ -45,7 +45,8 @@ export function planReboot(asked: DisruptionFacts, options: PlanOptions): Planne
     const steps = ordered(wanted, facts, options);
     const goingDown = steps.flatMap(({ hosts }) => hosts);
     const surged = surge ? surgingPods(asked, goingDown) : [];
-    // A run that starts without confirmation does not show its skipped hosts.
+    // Warn if quorate's own host is skipped, because a run that starts without confirmation does not list skipped
+    // hosts.
     const own = skipped.flatMap(({ host, why }) =>
         why === ownMachineAdvice(host) ? [`${host} is skipped: ${why}`] : [],
     );

@@ -92,10 +92,10 @@ export const REBOOT = rollingAction({
     skips: ({ settings }, because) => because instanceof BlockedError && settings.policy === "skip",
 });
 
-/** Another action that plans like a reboot. */
+/** Customizes the reboot job for another action that is planned in the same way. */
 interface RebootVariant {
     readonly action: RollingAction;
-    /** Which of the selected hosts it leaves out, and what else it finds. */
+    /** Returns the selected hosts that the action skips, and its own preflight findings. */
     select(
         context: RollingContext,
         selected: readonly string[],

@@ -18,13 +18,18 @@ import { retryUntilAccepted } from "../../phases/retryUntilAccepted";
 import { rollingAction } from "../../rolling/rolling";
 import { REBOOT, REBOOT_SEQUENCES, rebootJob, type RebootRequest } from "./reboot";
 
-/** Journal notes: the hash of the settings that have controlled the host, or else what has happened. */
+/**
+ * Journal notes: the hash of the power settings once they are verified, and otherwise a description of the mismatch.
+ */
 const [VERIFIED_NOTE, MISMATCH_NOTE] = ["power-verified", "power-mismatch"];
 const INTERVAL = Duration.seconds(2);
-/** How often the other hosts' agents are queried while this host is unreachable and its own reports power. */
+/**
+ * How often to query the other hosts' fence agents, if this host is unreachable although its own agent reports it as
+ * on.
+ */
 const SEARCH_INTERVAL = Duration.seconds(30);
 
-/** Without it, an agent that always reports "off" would pass. */
+/** Checks that the agent reports "on" before the shutdown. Otherwise an agent that always reports "off" would pass. */
 const reportsOn: Phase<HostScope> = {
     name: "power-status",
     purpose: "check",
@@ -57,12 +62,15 @@ const powerCycle: Phase<HostScope> = {
                 throw new Error(`${errorLine(error)}; turn ${host.name} on by hand`, { cause: error });
             });
         await awaitNewBoot(scope, before);
-        // A resumed run cannot know who has turned the host on.
+        // Record the result now: a resumed run could not tell who had powered the host on.
         if (owner === host.name) await notes.write(VERIFIED_NOTE, hash);
     },
 };
 
-/** Returns the host whose settings report this one as off; undefined if it has already booted again. */
+/**
+ * Waits for the shutdown. Returns the host whose fence agent then reports "off", which should be this host; undefined
+ * if it has already booted again.
+ */
 async function awaitPowerOff(scope: HostScope, before: string): Promise<string | undefined> {
     const { host, ports, settings, progress, notes } = scope;
     let searchAt = ports.clock.monotonic() + SEARCH_INTERVAL.milliseconds;
@@ -96,7 +104,10 @@ async function awaitPowerOff(scope: HostScope, before: string): Promise<string |
     }
 }
 
-/** The only other host that responds although its agent reports it as off. Before the run, none did. */
+/**
+ * The other host whose settings control this machine: its agent reports "off" although it responds. Undefined unless
+ * there is exactly one.
+ */
 async function mistakenHost({ host, inventory, ports }: HostScope): Promise<string | undefined> {
     const others = namesWithPower(inventory.hosts).filter((name) => name !== host.name);
     const { answers } = await queryEach(

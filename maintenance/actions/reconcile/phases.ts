@@ -21,7 +21,9 @@ import { checkPlan, COMMAND, plannedDrift, repair, requireRepaired, restartsApiS
 export interface ReconcileContext {
     readonly inventory: ClusterInventory;
     readonly ports: ClusterPorts & Pick<RecoveryPorts, "drift" | "restore">;
-    /** What the plan repairs, its hosts in order, those that were out of service, and the one that stays drained. */
+    /**
+     * The drift to repair, the hosts in repair order, those that were already down, and the host that stays drained.
+     */
     readonly settings: { readonly drift: readonly Drift[] } & Readonly<
         Record<"hosts" | "down" | "drained", readonly string[]>
     >;
@@ -85,13 +87,16 @@ function needsWithdrawal(scope: Scope): boolean {
     );
 }
 
-/** Marks the host first, so that the next run returns it to rotation if this one is killed. */
+/**
+ * Takes the API server out of rotation. It records that on the host first, so that the next run reverts it if this one
+ * is killed.
+ */
 const withdraw: Phase<Scope> = {
     ...withdrawApi,
     shouldRun: needsWithdrawal,
     async run(scope) {
         await scope.ports.restore.markDrained(scope.host.name, true);
-        // A load balancer on this very host may be down until the repair.
+        // A failure is only a warning: the load balancer on this host may itself be what needs the repair.
         await withdrawApi.run(scope).catch((error: unknown) => {
             scope.progress.warn(`its API server restarts while in rotation: ${errorLine(error)}`);
         });

@@ -49,8 +49,8 @@ export async function problemsOf(
 }
 
 /**
- * Whether the host is already down, so that a repair cannot make it worse. A repair of the step `found` may restart a
- * serving API server.
+ * Whether the host is already down, so that a repair cannot make it worse. If the repair may restart its API server
+ * (the bootstrap step, `found`), only a failing API server counts.
  */
 export function isDown(host: string, problems: readonly Problem[], drift: readonly Drift[]): boolean {
     const mayRestart = drift.some((each) => each.host === host && each.step === "found");

@@ -62,7 +62,7 @@ export function reconcileJob(
         left.forEach((why) => io.stderr.write(`quorate: warning: not repaired: ${why}\n`));
         const drifted = [...new Set(drift.map(({ host }) => host))];
         const down = drifted.filter((host) => drained.includes(host) || isDown(host, problems, drift));
-        // A load balancer also reports the servers that are down, so those go first.
+        // Failing control planes go first, because their failure also shows as a problem of every load balancer.
         const rank = (host: string) => (down.includes(host) ? -1 : 1) * (hasApiServer(inventory, host) ? 2 : 1);
         const hosts = drifted.toSorted((a, b) => rank(a) - rank(b));
         const cleanUp = withdrawn.length === 0 ? [] : [{ sequence: "clean-up", hosts: withdrawn }];

@@ -21,7 +21,10 @@ export function plannedDrift({ host, settings }: Pick<Scope, "host" | "settings"
     return settings.drift.filter((each) => each.host === host.name);
 }
 
-/** Whether its repair may restart an API server. The manifests are rendered from the other files of the step `found`. */
+/**
+ * Whether repairing this drift may restart an API server. `found` is the bootstrap step, and the static pod manifests
+ * are rendered from its other files.
+ */
 export function restartsApiServer({ step, kind, name }: Drift): boolean {
     return step === "found" && (kind !== "manifest" || name.endsWith("/kube-apiserver.yaml"));
 }
@@ -32,7 +35,10 @@ export function repairSteps(hosts: readonly string[], drift: readonly Drift[]): 
     return hosts.map((host) => ({ sequence: "host", hosts: [host], drift: names(host) }));
 }
 
-/** A step reverts all of its edits, including those that were made after the plan or could not be compared for it. */
+/**
+ * Refuses if the host has drift that the plan did not show. A repair reruns a whole step, so it would also revert edits
+ * that were made after the plan, or could not be compared.
+ */
 export const checkPlan: Phase<Scope> = {
     name: "check-plan",
     purpose: "check",
@@ -61,7 +67,11 @@ export const repair: Phase<Scope> = {
     },
 };
 
-/** @returns what could not be compared @throws Error if any of the host's planned drift is still there */
+/**
+ * Verifies the repair.
+ * @returns what could not be compared
+ * @throws Error if any of the host's planned drift is still there
+ */
 export async function requireRepaired(scope: Scope): Promise<readonly string[]> {
     const { drift, unknown } = await scope.ports.drift.compare(scope.host.name);
     const planned = plannedDrift(scope).map(({ name }) => name);

@@ -21,7 +21,7 @@ type Context = RecoveryContext<{ readonly drift: readonly Drift[] }>;
 
 /** Longer than a failover of the VIP. */
 const OUTAGE = Duration.seconds(15);
-/** Each role needs the ones before it. */
+/** The repair order. Each role depends on those before it. */
 const ORDER = ["etcd", "control-plane", "load-balancer", "worker"] as const;
 const NEED_API = [...CLUSTER_STEPS, "pod-network"];
 const DOWN = "no control plane reaches the API at the cluster's endpoint";
@@ -101,12 +101,13 @@ export function reconcileWithoutApiJob(cluster: SshCluster, named: readonly stri
             servingHosts(inventory, recovery),
         ]);
         const possible = found.drift.filter(({ step }) => step !== null && !NEED_API.includes(step));
-        // A repair of the step `found` restores all of a host's manifests.
+        // Skip the bootstrap step (`found`) on hosts whose API server is ready, because it rewrites all of their
+        // manifests.
         const spared = possible.filter((each) => restartsApiServer(each) && serving.includes(each.host));
         const first = possible.filter(
             ({ host, step }) => step !== "found" || !spared.some((each) => each.host === host),
         );
-        // An API server that is ready is restarted only if nothing else can be the cause.
+        // Restart a ready API server only if no other drift can explain the outage.
         const isResumed = replaced.some(isOwn);
         const drift = first.length > 0 || isResumed ? first : possible;
         if (drift.length === 0 && !isResumed) {

@@ -31,7 +31,7 @@ interface RecoverSettings extends SwapSettings {
 export type RecoverContext = RecoveryContext<RecoverSettings>;
 type RecoverPhase = Phase<Scope<RecoverContext>>;
 
-/** First of all, because a lost host may come back at any time. */
+/** The first phase, because a lost host may come back at any time, and API servers must not connect to its member. */
 const limitEndpoints: RecoverPhase = {
     name: "limit-endpoints",
     purpose: "traffic",
@@ -83,7 +83,7 @@ const replayLog: RecoverPhase = {
             const next = `if its data is corrupt, run \`${alternative}\` to recover from another survivor`;
             throw new Error(`${errorLine(error)}; ${next}`, { cause: error });
         }
-        // That may take longer than a kubelet stays stopped.
+        // Stop the servers again: the step above may outlast the timer that restarts a stopped kubelet.
         await stopApiServers.run(scope);
         await stopEtcd.run(scope);
     },

@@ -25,7 +25,7 @@ export interface RecoveryPlan {
     readonly gone: readonly string[];
     /** Whether every member with data, including the survivor, has the CORRUPT alarm. */
     readonly isCorrupt?: true;
-    /** Another voter has data that is not known to be corrupt. */
+    /** Set if another voting member has data that is not known to be corrupt. */
     readonly hasAlternative?: true;
 }
 
@@ -64,7 +64,8 @@ export function planRecovery(members: readonly SurvivingData[], readLog: string)
             "no reachable host has etcd data",
             "restore a snapshot with `quorate restore`, after reinstalling any lost hosts",
         );
-    // Space for the copy that is replayed, a copy for each stand-in member, and the result.
+    // The survivor needs disk space for a working copy of its data, a copy for each temporary member that completes the
+    // quorum, and the result.
     const wanted = best.data.size * (2 + Math.floor(members.length / 2));
     if (best.data.free < wanted)
         throw refusal(
@@ -78,7 +79,7 @@ export function planRecovery(members: readonly SurvivingData[], readLog: string)
     };
 }
 
-/** The plan for the other members, once this survivor is chosen. */
+/** Completes the plan for a chosen survivor: which other hosts join it, and which are lost. */
 export function planAround(survivor: string, members: readonly Pick<SurvivingData, "host" | "isGone">[]): RecoveryPlan {
     const rest = members.filter(({ host }) => host !== survivor);
     return {

@@ -32,7 +32,7 @@ export function recoverJob(
     const command = commandOf(gone);
     // Kubelets restart by themselves, and start their static pods. Stopped units must be started here.
     let mayBeStopped = inventoryMembers(inventory).some((host) => memberUnit(inventory, host) !== undefined);
-    // A replacement cannot continue without quorum.
+    // Takes over an interrupted member replacement too, which cannot continue without quorum.
     return hostJob(cluster, { command, takesOver: /^quorate (recover|etcd replace)/ }, async (found) => {
         const { interrupted, storedState } = found;
         await refuseExpired(SUBJECT, { inventory, ports });
@@ -48,7 +48,8 @@ export function recoverJob(
         const settings = { id, servers, members: surviving, stopping: [], endpoints: all, gone: [] };
         const base = { action: RECOVER, settings, hostLock: { hosts: [...surviving, ...servers], id } };
 
-        // A stopped member reports nothing, and lost hosts that have come back may need it for quorum.
+        // First restart the members that an interrupted command may have stopped. A stopped member reports no state,
+        // and may complete a quorum with hosts that have come back.
         if (interrupted !== undefined && swapping === undefined && mayBeStopped) {
             const hostLock = { ...base.hostLock, id: interrupted.id, command: lockedCommand(interrupted) };
             const steps = [{ sequence: "after an interruption", hosts: surviving, mode: "finish" as const }];
@@ -99,7 +100,7 @@ export function recoverJob(
 
 /** Chooses the survivor. @throws RefusedError, also if a later step could not handle a member's configuration */
 async function planNew({ inventory, recovery }: SshCluster, members: readonly SurvivingData[]): Promise<RecoveryPlan> {
-    // The replay listens on the members' addresses.
+    // Peer URLs must be IP addresses, because the recovery's temporary members listen on them.
     const named = inventory.etcd.members.filter(({ peerUrl }) => !isIPv4(new URL(peerUrl).hostname));
     refuseProblems(SUBJECT, [
         ...members.map(({ host, dataProblem }) => [host, dataProblem] as const),

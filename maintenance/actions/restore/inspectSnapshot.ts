@@ -24,7 +24,7 @@ export interface SnapshotInspection {
     readonly revision: number;
     /** The UIDs of the snapshot's namespaces; empty if no etcd member responds. */
     readonly uids: Readonly<Record<string, string>>;
-    /** Whether it brings back the add-ons of another Kubernetes version than the control planes run. */
+    /** Whether the snapshot has the add-ons of a Kubernetes version other than the one that the control planes run. */
     readonly hasOtherVersion: boolean;
 }
 
@@ -33,7 +33,10 @@ interface Wanted {
     /** Secret keys of age, one per line. */
     readonly identities: string;
     readonly options: { readonly fromCluster?: string | undefined };
-    /** The operator has already confirmed whose snapshot it is. */
+    /**
+     * Whether an interrupted restore is being resumed, so that the operator has already confirmed the snapshot's
+     * origin.
+     */
     readonly isResumed?: boolean;
     readonly hosts: readonly string[];
 }
@@ -51,7 +54,6 @@ export async function inspectSnapshot(
 ): Promise<SnapshotInspection> {
     const cluster = options.fromCluster ?? (isResumed ? clusterOf(name) : undefined);
     const { snapshot, places } = findSnapshot(await snapshots.contents(cluster), inventory, name);
-    // Its errors say what is wrong with the file or the key.
     const refuse = (...why: readonly string[]) => new RefusedError(`restore of ${name}`, why, "no member was touched");
     const isOther = snapshot.founding !== (inventory.foundingId ?? "");
     const { otherClusterBlockers } = distributionOf(inventory).restore;

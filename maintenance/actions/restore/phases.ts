@@ -22,7 +22,7 @@ import {
 import type { RecoveryContext, Scope } from "../../phases/hostScope";
 
 export interface RestoreSettings extends SwapSettings {
-    /** Missing when every member has staged its data already. */
+    /** The snapshot to restore. Missing if every member has already staged its data. */
     readonly source?: Omit<RestoreSource, "id" | "token"> | undefined;
     /** For the snapshot of another cluster: a control plane that has saved this cluster's own objects. */
     readonly adoptOn?: string | undefined;
@@ -50,7 +50,7 @@ const stageData: Phase<RestoreScope> = {
         if (source === undefined) return deleteDatabases(scope);
         try {
             const staged = { ...source, id, token: `restored-${id}` };
-            // First, so that everything is staged once all members have their data.
+            // These steps come first, so that a member with staged data implies that they are done.
             if (source.fromOther) {
                 await onAllHosts(controlPlanes(scope.settings), (host) => restore.saveOwnObjects(host, id));
                 await onAllHosts(servers, (host) => restore.stageKeys(host, staged, reportFor(scope, host)));
@@ -89,7 +89,10 @@ const saveNodes: Phase<RestoreScope> = {
     },
 };
 
-/** Precedes `stop-etcd`, so that a rollback removes the keys only after the data that needs them. With stacked etcd, the swap does this. */
+/**
+ * External etcd only; with stacked etcd, the data swap installs the keys. It precedes `stop-etcd`, so that a rollback
+ * removes the keys only after the data that needs them.
+ */
 const installKeys: Phase<RestoreScope> = {
     name: "install-keys",
     purpose: "control-plane",
@@ -100,7 +103,10 @@ const installKeys: Phase<RestoreScope> = {
     undo: ({ settings, ports }) => onAllHosts(settings.servers, (host) => ports.restore.removeKeys(host)),
 };
 
-/** Kubelets and controllers must never see the other cluster's data without this one's nodes and add-ons. */
+/**
+ * Writes this cluster's nodes and add-ons into the restored data before any API server starts. Kubelets and controllers
+ * must never see the data without them.
+ */
 const adoptObjects: Phase<RestoreScope> = {
     name: "adopt-objects",
     purpose: "change",
@@ -133,8 +139,10 @@ const reconcile: Phase<RestoreScope> = {
         try {
             seen.problems.push(...(await reconcileAndVerify(scope)));
         } catch (error) {
-            // The snapshot itself may be why the API refuses, for example with a broken webhook, and a lock that stayed would refuse every
-            // other restore. So there is one more attempt, which still has the nodes' state. Another cluster's keys must be removed in any case.
+            // The snapshot itself may make the API reject this, for example with a broken webhook. Fail the first time,
+            // so that a resume can try again with the saved node state. The second time, only report it: a lock that
+            // stayed would block every other restore. With another cluster's snapshot it always fails, because that
+            // cluster's keys must still be removed.
             const isRefusal = error instanceof RemoteError && error.exit !== undefined;
             if (!isRefusal || !isResumed || adoptOn !== undefined) throw error;
             seen.problems.push(`labels, taints and add-ons may be as in the snapshot: ${errorLine(error)}`);
@@ -161,7 +169,7 @@ async function reconcileAndVerify({ inventory, settings, ports, progress }: Rest
     ];
 }
 
-/** Afterwards the API servers have exactly what `pulumi up` gave them. No etcd member stops for it. */
+/** Removes the other cluster's encryption keys, so that the API servers match the stack again. etcd keeps running. */
 const dropOtherKeys: Phase<RestoreScope> = {
     name: "drop-keys",
     purpose: "control-plane",

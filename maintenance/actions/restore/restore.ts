@@ -62,7 +62,7 @@ export function undoRestoreJob(cluster: SshCluster, { identities }: RestoreReque
     });
 }
 
-/** The snapshot is inspected only once, however often the restore is planned. */
+/** Returns the function that plans the restore. It inspects the snapshot only once, however often it is called. */
 function restorePlanner(cluster: SshCluster, name: string, { identities, fromCluster }: RestoreRequest) {
     const { inventory, recovery: ports } = cluster;
     const subject = `restore of ${name}`;
@@ -99,7 +99,8 @@ function restorePlanner(cluster: SshCluster, name: string, { identities, fromClu
         const behind = members.filter((host) => !hasNewData(storedStateOf(found, host), id));
         const settings: RestoreSettings = {
             ...{ id, members, servers, isResumed: resumed !== undefined, uids: inspected?.uids ?? {} },
-            // If most members have the new data, the restored cluster may have served, and they keep running.
+            // If most members already have the new data, the restored cluster may have served clients, so they keep
+            // running.
             stopping: behind.length < members.length / 2 ? behind : members,
             source: inspected && !isStaged ? { ...inspected, fromOther: inspected.other !== undefined } : undefined,
             adoptOn: inspected?.other && !isStaged ? controlPlanes({ members, servers })[0] : adopter(found, id),

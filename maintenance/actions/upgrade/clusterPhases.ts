@@ -13,7 +13,9 @@ import { targetRelease, type UpgradeContext } from "./settings";
 
 type Scope = AnyScope<UpgradeContext>;
 
-/** The host that runs these phases. A plan needs all control planes, so any of them will do. */
+/**
+ * The control plane that runs the cluster-wide phases. Any would do, because an upgrade requires all of them to be up.
+ */
 export function controlPlane({ inventory }: Pick<Scope, "inventory">): InventoryHost {
     return inventoryHosts(inventory, "control-plane")[0] as InventoryHost;
 }
@@ -29,7 +31,10 @@ export const takeSnapshot: Phase<Scope> = {
     },
 };
 
-/** From here on, hosts join with the new release. Patch versions may bring new RBAC rules, too. */
+/**
+ * Updates kubeadm's objects, after which new hosts join with the new release. It also runs for patch versions, which
+ * may bring new RBAC rules.
+ */
 export const configureCluster: Phase<Scope> = {
     name: "configure-cluster",
     purpose: "change",
@@ -84,7 +89,8 @@ export function rollOut(addon: Addon): Phase<Scope> {
             if (previous === undefined || scope.notes.read(verified(addon))) return;
             const own = { ...scope, host: controlPlane(scope) };
             await scope.ports.addons.endCanary(own.host.name);
-            // The image may not have been the cause, and there is nothing else to restore.
+            // If the check still fails with the previous image, only warn: the image was not the cause, and nothing
+            // else can be rolled back.
             await setImage(own, addon, previous).catch((error: unknown) => {
                 if (!(error instanceof DeadlineError)) throw error;
                 scope.progress.warn(`${addon} has its previous image, but the check still fails: ${error.message}`);

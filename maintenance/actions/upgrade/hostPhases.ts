@@ -30,11 +30,13 @@ import { vipOf } from "../../endpoints/design";
 
 type Scope = HostScope<UpgradeContext>;
 
-/** In the notes: how the host is restarted, written before it is. */
+/** The journal note with how the host is restarted. Written before the restart. */
 const RESTART = "restart";
-/** In the notes of the last member to get a new etcd minor version: its boot ID before the activation. */
+/**
+ * The journal note with the boot ID before the activation. Only for the last member to get a new etcd minor version.
+ */
 const BOOT_BEFORE = "boot-id-before-activation";
-/** In the notes, written before the node is uncordoned. */
+/** The journal note that is written just before the node is uncordoned. */
 const UNCORDONED = "uncordoned";
 type Restart = "reboot" | "services" | "services restarted";
 
@@ -59,14 +61,20 @@ function changeOf(scope: Scope): ReleaseChange {
     return { runId: scope.runId, from, to, restarts, etcdTag: scope.settings.upgrade.kubeadm?.etcdTag };
 }
 
-/** A kubelet of another minor version derives new UIDs from unchanged manifests. */
+/**
+ * Whether the upgrade recreates the static pods. A kubelet of another minor version computes new pod UIDs, even from
+ * unchanged manifests.
+ */
 function recreatesStaticPods(scope: Scope): boolean {
     if (!changesRelease(scope)) return false;
     const { from, to } = changeOf(scope);
     return minorDistance(from.kubernetes, to.kubernetes) !== 0;
 }
 
-/** The services to restart. A recreated etcd pod would crash-loop until the first one has stopped. */
+/**
+ * The services to restart. This includes etcd if its static pod is recreated, because the new pod would crash-loop
+ * until the old one has stopped.
+ */
 function servicesToRestart(scope: Scope): readonly Service[] {
     const { restarts } = workOf(scope);
     const hasEtcdPod = isNode(scope.host) && runsMember(scope) && layoutOf(scope.host).etcdUnit === undefined;
@@ -78,12 +86,18 @@ function kubeletChangeOf(scope: Scope): KubeletChange {
     return { runId, hasNewReleaseSettings: from.kubeletSettings !== to.kubeletSettings };
 }
 
-/** A script that has run to its end has left the host in a known state; one whose connection broke may still be running. */
+/**
+ * Whether a script has exited with an error, which leaves the host in a known state. After a broken connection, it may
+ * still be running.
+ */
 function hasFailed(error: unknown): error is RemoteError {
     return error instanceof RemoteError && error.exit !== undefined;
 }
 
-/** The error for a release or kubelet settings that have failed on the host: a RollbackError wherever a rollback is possible. */
+/**
+ * The error to throw when the new release or kubelet settings fail on the host. It is a RollbackError if a rollback is
+ * possible.
+ */
 function releaseFailure(scope: Scope, why: string): Error {
     const keepsEtcd = workOf(scope).isIrreversible && restartOf(scope) !== undefined;
     if (keepsEtcd && !rollsBackAroundEtcd(scope))
@@ -98,7 +112,10 @@ function releaseFailure(scope: Scope, why: string): Error {
     return new RollbackError(`${scope.host.name} was rolled back${except}: ${why}`);
 }
 
-/** In a stack, a new etcd minor version has an upgrade of its own, and a host's release is one unit. */
+/**
+ * Whether a rollback can keep the new etcd and revert the rest. Only on a kubeadm cluster: on quorate's own, a host's
+ * release is rolled back as a whole.
+ */
 const rollsBackAroundEtcd = ({ settings }: Scope): boolean => settings.upgrade.kubeadm !== undefined;
 
 function rethrowAsReleaseFailure(scope: Scope): (error: unknown) => never {
@@ -122,7 +139,10 @@ async function restoreFiles(scope: Scope): Promise<void> {
     await scope.ports.releases.rollBack(scope.host.name, scope.runId, [], scope.progress, keepsEtcd);
 }
 
-/** For a phase whose undo starts kubelet, which must not read the configuration that {@link prepareRelease} has written. */
+/**
+ * Wraps a phase whose undo starts kubelet, so that it first restores the previous files. kubelet must not read the
+ * configuration that {@link prepareRelease} has written.
+ */
 function restoringFilesFirst(phase: Phase<Scope>): Phase<Scope> {
     return {
         ...phase,
@@ -133,14 +153,17 @@ function restoringFilesFirst(phase: Phase<Scope>): Phase<Scope> {
     };
 }
 
-/** A release that may already have started is rolled back only by the undo of {@link activateRelease}. */
+/**
+ * Stops the API server. Its undo also reverts the prepared release, unless that may already have started: {@link
+ * activateRelease} then rolls it back.
+ */
 export function stopApiServerForUpgrade(options: Pick<StopOptions, "withIngress" | "keepsNodeReady">): Phase<Scope> {
     const hasPreparedRelease = (scope: Scope): boolean =>
         changesRelease(scope) && restartOf(scope) === undefined && scope.notes.read(BOOT_BEFORE) === undefined;
     return restoringFilesFirst(stopApiServer({ ...options, hasPreparedRelease }));
 }
 
-/** For `catch`, before the host has left service. */
+/** An error handler for phases before the drain: turns a failed script into a refusal of this host. */
 function refuseHost({ host }: Scope): (error: unknown) => never {
     return (error) => {
         if (!hasFailed(error)) throw error;
@@ -161,7 +184,10 @@ export const prepareRelease: Phase<Scope> = {
     undo: restoreFiles,
 };
 
-/** Once the host is restarting, newer updates wait for the next upgrade. */
+/**
+ * Whether packages are still to be installed. Once the restart has been requested, newer updates wait for the next
+ * upgrade.
+ */
 export const installsPackages = (scope: Scope): boolean =>
     workOf(scope).packages !== undefined && restartOf(scope) === undefined;
 
@@ -185,14 +211,17 @@ export const installPackages: Phase<Scope> = {
     title: ({ host }) => `install package updates on ${host.name}`,
     shouldRun: installsPackages,
     async run(scope) {
-        // The member may have won an election while the VIP moved.
+        // Transfer leadership again, because the member may have won an election while the VIP moved.
         if (moveLeaderAway.shouldRun?.(scope)) await moveLeaderAway.run(scope);
         await scope.ports.packages.install(scope.host.name, workOf(scope).packages ?? "all", scope.progress);
     },
     undo: ({ host, ports }) => ports.packages.hold(host.name),
 };
 
-/** Since the restart, the member may have become the leader, and the API server may have returned to rotation. */
+/**
+ * Takes the host out of service again before a rollback. Since its restart, its member may have become the leader, and
+ * its API server may be back in rotation.
+ */
 async function withdrawForRollback(scope: Scope, restarts: readonly Service[]): Promise<void> {
     const warn = (error: unknown): void => {
         if (error instanceof LockLostError) throw error;
@@ -202,7 +231,7 @@ async function withdrawForRollback(scope: Scope, restarts: readonly Service[]): 
     if (restarts.includes("control-plane") && withdrawApi.shouldRun?.(scope)) await withdrawApi.run(scope).catch(warn);
 }
 
-/** A kubelet that starts with other settings may reject or restart static pods, too. */
+/** Whether the host's etcd pod may restart, because a kubelet with new settings can reject or restart static pods. */
 function mayRestartMember(scope: Scope): boolean {
     return runsMember(scope) && changesKubelet(scope);
 }
@@ -254,7 +283,7 @@ export const activateRelease: Phase<Scope> = {
             scope.progress.warn("it keeps the new release: it has rebooted, and etcd may have upgraded its data");
             return ports.releases.activate(host.name, changeOf(scope), scope.progress);
         }
-        // A member that has never restarted still runs the previous release.
+        // Do not restart an etcd member that the upgrade has not restarted yet: it still runs the previous release.
         const hasRestarted = keepsEtcd || restartOf(scope) !== undefined;
         const restarts = servicesToRestart(scope).filter((each) => each !== "etcd" || hasRestarted);
         await withdrawForRollback(scope, restarts);
@@ -280,7 +309,7 @@ export const restartHost: Phase<Scope> = {
         if (restartOf(scope) === "services restarted") return;
         const restarts = servicesToRestart(scope);
         await scope.confirmOut();
-        // A control plane's pods have left their Services before its API server stopped.
+        // Only for workers: a control plane's pods were taken out of their Services before its API server stopped.
         const withdrawsPods = host.role === "worker" && recreatesStaticPods(scope);
         const restart = async (): Promise<void> => {
             if (restarts.includes("etcd") || mayRestartMember(scope)) {
@@ -291,11 +320,12 @@ export const restartHost: Phase<Scope> = {
             await ports.releases.restart(host.name, restarts, reportTo(scope)).catch(rethrowAsReleaseFailure(scope));
         };
         await (withdrawsPods ? withoutStaticEndpoints(scope, restart) : restart());
-        // No boot starts the daemon again. One whose VIP needs the API server starts only after the verification.
+        // Without a reboot, the stopped VIP daemon must be started here. If its VIP needs the API server, that happens
+        // after the verification instead.
         const needsApi = vipOf(scope.inventory)?.movesBefore.includes("api-stop");
         if (distributionOf(scope.inventory).stopsVipDaemon && !needsApi && releaseAddress.shouldRun?.(scope))
             await releaseAddress.run(scope);
-        // Without a boot, containers that are still there are not stale.
+        // Clear the recorded container IDs: without a reboot, the same containers rightly keep running.
         const nodeLocalPods = notedLocalPods(scope);
         if (nodeLocalPods !== undefined) await noteLocalPods(scope, { ...nodeLocalPods, containers: [] });
         await notes.write(RESTART, "services restarted");
@@ -332,20 +362,27 @@ export const verifyRelease: Phase<Scope> = {
                 .verifyLeaders(scope.host.name, scope.progress)
                 .catch(rethrowAsReleaseFailure(scope));
     },
-    // A release that fails its verification is rolled back, so it keeps no host out of service.
+    // Nothing is tried in advance for a new release: if that fails its verification, it is rolled back, so the host
+    // does not stay out of service.
     trial: async (context) =>
         context.settings.upgrade.to === undefined && context.host.role === "control-plane"
             ? apiServerFailures(context)
             : {},
 };
 
-/** Without a release there are no versions to verify, and only a control plane has services to restart. */
+/**
+ * The verification for an upgrade of packages only. There are no versions to check, and only a control plane has
+ * services that restart.
+ */
 async function apiServerFailures({ host, ports }: HostContext): Promise<Failures> {
     const why = await ports.hosts.unreadyApiServer(host.name);
     return why === "" ? {} : { "API server": why };
 }
 
-/** The load balancer prefers the node's own API server, which is ready by now. */
+/**
+ * Points kubelet back at the node-local load balancer. That is safe now: it prefers the node's own API server, which is
+ * ready.
+ */
 export const useLocalBalancer: Phase<Scope> = {
     name: "use-local-balancer",
     purpose: "change",
@@ -355,7 +392,10 @@ export const useLocalBalancer: Phase<Scope> = {
         scope.ports.releases.useLocalBalancer(scope.host.name, reportTo(scope)).catch(rethrowAsReleaseFailure(scope)),
 };
 
-/** A check whose timeout rolls a new release back. Only for checks that come before the host's return to rotation. */
+/**
+ * Wraps a check so that its timeout rolls the new release back. Use it only for checks that run before the host returns
+ * to rotation.
+ */
 export function orRollBack(check: Phase<Scope>): Phase<Scope> {
     return {
         ...check,
@@ -366,7 +406,10 @@ export function orRollBack(check: Phase<Scope>): Phase<Scope> {
     };
 }
 
-/** A resumed run repeats the checks before it, but no longer rolls the node back: that would need another drain. */
+/**
+ * Uncordons the node, and records that first. A resumed run then repeats the earlier checks, but no longer rolls the
+ * node back, which would need another drain.
+ */
 export const uncordonVerified: Phase<Scope> = {
     ...uncordon,
     async run(scope) {

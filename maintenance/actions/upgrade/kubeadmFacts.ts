@@ -47,7 +47,8 @@ export async function gatherKubeadmFacts(query: KubeadmQuery): Promise<UpgradeFa
     const names = inventoryNodes(inventory).map(({ name }) => name);
     const nodes = [...(await onEveryHost(names, (name) => versionsOf(inventoryHost(inventory, name), ports))).values()];
     refuseIfAny(targetProblems(nodes, version, choices.selected));
-    // A control plane that has the version may still need another etcd, or have to update kubeadm's objects.
+    // Include control planes that already have the version: they may still need a new etcd, or have to update kubeadm's
+    // objects.
     const involved = nodes
         .filter(({ host, oldest, newest }) =>
             host.role === "control-plane"
@@ -64,7 +65,7 @@ export async function gatherKubeadmFacts(query: KubeadmQuery): Promise<UpgradeFa
 
 async function versionsOf(host: InventoryHost, ports: ClusterPorts): Promise<NodeVersions> {
     const { versions, unhealthy } = await ports.releases.running(host.name);
-    // The same checks decide on a rollback later.
+    // These health checks must pass now, because they decide later whether the upgrade is rolled back.
     if (unhealthy.length > 0) throw new Error(`a health check fails: ${unhealthy.join("; ")}`);
     const manifests = host.role === "control-plane" ? await ports.kubeadm.manifestVersions(host.name) : undefined;
     const running = (wanted: string) => versions.filter(({ key }) => key === wanted).map(({ version }) => version);
@@ -112,14 +113,17 @@ async function inspect(query: KubeadmQuery, nodes: readonly NodeVersions[], invo
     };
 }
 
-/** A selected node's preview, with what the new binaries say about its settings. They are in the images, so it pulls those. */
+/**
+ * Previews a node's upgrade. For a selected node, it also pulls the new images, and has their binaries validate the
+ * node's settings.
+ */
 async function checkedPreview(
     { choices, ports, report }: KubeadmQuery,
     node: string,
     target: KubeadmTarget,
 ): Promise<NodePreview> {
     const preview = await ports.kubeadm.preview(node, target);
-    // The next files are not known before a conflict is resolved.
+    // The settings cannot be checked while a conflict keeps the new files from being rendered.
     if (!choices.selected.includes(node) || preview.blockers.length > 0) return preview;
     try {
         if (preview.images.length > 0) await ports.kubeadm.pull(node, preview.images, report);

@@ -41,7 +41,10 @@ export function targetProblems(nodes: readonly NodeVersions[], target: string, s
     ];
 }
 
-/** kubeadm's tag, unless a member already has that version or a newer one. Undefined for external etcd. Pure. */
+/**
+ * The etcd image tag to upgrade to: the one that kubeadm proposes, unless a member already has that version or a newer
+ * one. Undefined for external etcd. Pure.
+ */
 export function etcdTarget(nodes: readonly NodeVersions[], proposed: string | undefined): string | undefined {
     const tags = nodes.flatMap(({ etcd }) => etcd?.tag ?? []);
     const version = (tag: string): string => tagVersion(tag) ?? "0.0.0";
@@ -49,7 +52,10 @@ export function etcdTarget(nodes: readonly NodeVersions[], proposed: string | un
     return [...tags, proposed ?? ""].reduce((best, tag) => (isOlder(version(best), version(tag)) ? tag : best));
 }
 
-/** The tag itself, or else that of the release from which etcd reaches it, and which every member needs first. Pure. */
+/**
+ * The etcd image tag for this upgrade: `tag` itself, or the intermediate release that every member must run first.
+ * Pure.
+ */
 export function reachableEtcd(nodes: readonly NodeVersions[], tag: string): string {
     const needed = ETCD_NEEDS[minorOf(tagVersion(tag) ?? "")];
     const versions = nodes.flatMap(({ etcd }) => etcd?.version ?? []);
@@ -76,7 +82,8 @@ export function etcdTargetProblems(nodes: readonly NodeVersions[], target: strin
     );
     if (behind.length === 0) return [];
     const tag = needed ? `${needed}-0` : "that version";
-    // A pinned tag would have no effect then; see etcdTarget.
+    // Once a member runs the target's minor version, etcdTarget would ignore an older pinned tag, so advise editing the
+    // manifests instead.
     const remedy = nodes.some(({ etcd }) => etcd && minorDistance(etcd.version, target) === 0)
         ? `set the image tag to ${tag} in /etc/kubernetes/manifests/etcd.yaml on these hosts, one at a time`
         : `set etcd.local.imageTag to ${tag} in the ConfigMap kubeadm-config and upgrade, then remove it and upgrade again`;

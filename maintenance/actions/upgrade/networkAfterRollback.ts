@@ -6,7 +6,7 @@ import { verifyNetwork } from "../../phases/node/verifyNetwork";
 
 const FAILED = "network-failed";
 
-/** The network check, which notes its failure for {@link uncordonOnlyWithNetwork}. */
+/** The pod network check. It records a timeout in the journal, for {@link uncordonOnlyWithNetwork}. */
 export const verifyNetworkAndRecord: Phase<HostScope> = {
     ...verifyNetwork,
     run: (scope) =>
@@ -16,7 +16,10 @@ export const verifyNetworkAndRecord: Phase<HostScope> = {
         }),
 };
 
-/** The release may not have been the cause, so the cordon's undo repeats a failed network check first. Other phases stay as they are. */
+/**
+ * Makes the rollback of the cordon repeat a failed network check before it uncordons the node, because the new release
+ * may not have been the cause. Other phases are returned unchanged.
+ */
 export function uncordonOnlyWithNetwork(phase: Phase<HostScope>): Phase<HostScope> {
     if (phase.name !== cordon.name) return phase;
     return {

@@ -15,13 +15,19 @@ export function withHosts(lines: readonly { readonly host: string; readonly line
     return [...same].map(([line, group]) => `${shortList(group.map(({ host }) => host))}: ${line}`);
 }
 
-/** For the time before the first host's upgrade. @throws RefusedError */
+/**
+ * Refuses the upgrade if there is any blocker. Only for use before the first host leaves service.
+ * @throws RefusedError
+ */
 export function refuseIfAny(blockers: readonly string[]): void {
     if (blockers.length > 0)
         throw new RefusedError("upgrade", blockers, "no host has left service; fix this and run again");
 }
 
-/** Returns each host's result, in their order. @throws RefusedError with every failure, and each one only once; LockLostError */
+/**
+ * Runs `work` on the hosts concurrently, and returns the results in the hosts' order.
+ * @throws RefusedError with each distinct failure; LockLostError
+ */
 export async function onEveryHost<T>(
     hosts: readonly string[],
     work: (host: string) => Promise<T>,

@@ -13,7 +13,8 @@ export function packageUpgrades({ hosts }: PackageFacts, choices: UpgradeChoices
         const updates = packagesToInstall(facts, choices);
         if (updates.length === 0 && !needsReboot) return [];
         const work: HostWork = {
-            // kubelet and the control plane are stopped before it is known whether the host reboots.
+            // kubelet and the control plane always restart, because they are stopped before it is known whether the
+            // host needs a reboot.
             restarts: host.role === "control-plane" ? ["kubelet", "control-plane"] : [],
             ...(updates.length > 0 && { packages: choices.packages }),
             reboot: needsReboot ? "always" : (facts.reboot ?? choices.reboot),
@@ -23,7 +24,7 @@ export function packageUpgrades({ hosts }: PackageFacts, choices: UpgradeChoices
     });
 }
 
-/** Plans an upgrade that has no release, in the order of any other. Pure. */
+/** Plans an upgrade of packages only. Hosts go in the same order as for a new release. Pure. */
 export function planPackages(health: DisruptionFacts, facts: PackageFacts, options: UpgradeOptions): PlannedUpgrade {
     const evaluated = options.surge ? withoutSurging(health) : health;
     const upgrades = packageUpgrades(facts, options);

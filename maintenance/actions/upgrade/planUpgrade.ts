@@ -78,7 +78,7 @@ const DRAINED_FOR: readonly ReleaseKey[] = ["containerd", "runc", "cniPlugins", 
 
 /** One host's part of an upgrade: its work, and the sequence of phases that does it. */
 export interface HostUpgrade extends HostFacts {
-    /** A sequence that is named after a role takes the host out of service completely. */
+    /** The name of its phase sequence. Those that are named after a role take the host completely out of service. */
     readonly sequence: InventoryHost["role"] | "control-plane-in-place" | "in-place";
     readonly work: HostWork;
 }
@@ -113,7 +113,7 @@ export function hostUpgradesOf(
         const own = SERVICES.filter(
             (service) => has[service] && RESTARTED_BY[service].some((key) => changed.includes(key)),
         );
-        // An API server stops before its etcd member does, and kubelet stops before the API server.
+        // Restarting etcd requires stopping the host's API server first, and that requires stopping kubelet.
         const stopsApi = isServer && (isOutOfService || own.length > 0);
         const restarts = SERVICES.filter(
             (each) =>

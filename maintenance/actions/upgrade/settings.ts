@@ -29,7 +29,7 @@ const kubeadmWork = z.object({
     staged: z.record(z.string(), z.object({ packages: z.boolean(), images: z.array(z.string()) })),
 });
 
-/** What `--kubernetes` adds to a run. */
+/** The additional work of an upgrade with `--kubernetes`. */
 export type KubeadmWork = z.output<typeof kubeadmWork>;
 
 const work = z.object({
@@ -42,7 +42,10 @@ const work = z.object({
 /** What an upgrade does with one host. */
 export type HostWork = z.output<typeof hostWork>;
 
-/** Stored in the journal, so that a resumed run has the same target whatever has been declared since. */
+/**
+ * The settings of an upgrade. The journal stores them, so that a resumed run keeps its target even if the stack has
+ * changed.
+ */
 export interface UpgradeSettings extends RunSettings {
     readonly upgrade: z.output<typeof work>;
 }

@@ -9,7 +9,10 @@ import type { UpgradeFacts } from "./upgradeFacts";
 
 type Scope = AnyScope<UpgradeContext>;
 
-/** What a run stages on a kubeadm cluster; undefined on any other, where `pulumi up` has done that. Pure. */
+/**
+ * What the run downloads in advance on a kubeadm cluster. Undefined on other clusters, where `pulumi up` has staged the
+ * release. Pure.
+ */
 export function kubeadmWork(
     { kubeadm, hosts }: UpgradeFacts,
     upgraded: readonly string[],
@@ -28,7 +31,7 @@ export function kubeadmWork(
     return { etcdTag: kubeadm.etcdTag, addons: kubeadm.addons, staged: Object.fromEntries(staged) };
 }
 
-/** The steps, between the download of what they need and its deletion. Pure. */
+/** Adds a first step that downloads the packages and images, and a last step that deletes the downloads. Pure. */
 export function withStaging(work: KubeadmWork | undefined, steps: Step[]): Step[] {
     if (Object.keys(work?.staged ?? {}).length === 0) return steps;
     return [{ sequence: "stage", hosts: [] }, ...steps, { sequence: "unstage", hosts: [] }];
@@ -57,7 +60,7 @@ export const stageRelease: Phase<Scope> = {
             const report = (line: string): void => progress.report(line);
             if (images.length > 0) await ports.kubeadm.pull(host, images, report);
             if (!packages) return;
-            // An earlier run's downloads would roll the host back to the packages that it had then.
+            // Delete an earlier run's downloads, or a rollback would install the packages that the host had back then.
             await ports.kubernetesPackages.clean(host, "all");
             await ports.kubernetesPackages.download(host, `v${targetRelease(settings).kubernetes}`, report);
         }),

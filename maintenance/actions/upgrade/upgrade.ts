@@ -90,7 +90,7 @@ export interface UpgradeRequest extends DrainRequest, UnattendedRequest {
 }
 
 const before = requireStartable(gate("gate"), replacedUnits);
-/** A download can take so long that the gates before it are out of date. */
+/** Downloads the packages. This can take so long that the earlier gate results are stale afterwards. */
 const download: typeof downloadPackages = {
     ...downloadPackages,
     async run(scope) {
@@ -103,7 +103,7 @@ const download: typeof downloadPackages = {
     },
 };
 
-/** For a host in the sequence of its role. @throws DeferredError */
+/** Evaluates the operator's alert and pod gates for a host that is about to be drained. @throws DeferredError */
 async function requireOpenGates(scope: HostScope<UpgradeContext>): Promise<void> {
     const { name, role } = scope.host;
     const run = { ...scope, action: UPGRADE, plan: { steps: [{ role, hosts: [name] }] } };
@@ -119,7 +119,7 @@ const install = requireStartable(installPackages, replacedUnits);
  * restarted HAProxy forgets the states of its servers, and the host may have won an election meanwhile.
  */
 function installAfter(leaving: Steps<HostScope<UpgradeContext>>): Steps<HostScope<UpgradeContext>> {
-    // The rollback of a phase also covers its repetition.
+    // The repeated phases need no undo: that of the first pass reverts both.
     const repeated = leaving.map((phases) =>
         phases.map(({ undo, ...phase }) => ({
             ...phase,
@@ -217,7 +217,7 @@ const SEQUENCES: Sequences<UpgradeContext> = {
     unstage: { lockstep: true, away: [], change: deleteDownloads, back: [] },
 };
 
-/** Every other sequence may reboot its host. */
+/** What each in-place sequence stops. The other sequences may reboot the whole host. */
 const STOPPED_IN_PLACE: Readonly<Record<string, readonly HostPart[]>> = {
     "control-plane-in-place": ["api-server", "etcd"],
     "in-place": [],
@@ -273,7 +273,7 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         const facts = await settleBefore(gather, ports, report);
         const planned = plan(facts);
         const { edits = [] } = planned.plan;
-        // The edits may be the cause, and a refused plan is not printed.
+        // A refused plan is not printed, so print the manual edits here: they may be the reason for the refusal.
         if (edits.length > 0 && planned.findings.some(({ severity }) => severity === "problem"))
             io.stderr.write(`${editLines(edits).join("\n")}\n`);
         const restarts = Object.entries(planned.upgrade.hosts).map(
@@ -300,7 +300,10 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
     });
 }
 
-/** In a pod, quorate would evict itself. On the host itself, it survives everything but a reboot. */
+/**
+ * Skips the node on which quorate runs in a pod, because it would evict itself. Running directly on the host, it
+ * survives everything but a reboot.
+ */
 async function withoutOwnNode(hosts: string[], { ports }: RollingContext, io: Io): Promise<string[]> {
     if (io.environment["KUBERNETES_SERVICE_HOST"] === undefined) return hosts;
     const { answers } = await queryEach(hosts, (name) => ports.hosts.bootId(name));
@@ -316,7 +319,10 @@ interface Prepared {
     readonly plan: (health: DisruptionFacts) => PlannedUpgrade;
 }
 
-/** For an upgrade that is refused before its work is known. The least disruptive steps let the preflight report what else is wrong. */
+/**
+ * A placeholder plan for an upgrade that is refused before its work is known, so that the preflight checks can still
+ * report other problems. It has the least disruptive steps.
+ */
 function unprepared({ inventory }: RollingContext, selected: readonly string[], { seen }: RefusedError): Prepared {
     const steps = inventory.hosts
         .filter(({ name }) => selected.includes(name))

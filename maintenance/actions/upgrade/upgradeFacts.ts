@@ -33,7 +33,9 @@ export interface HostFacts {
     readonly host: InventoryHost;
     /** Missing on a load balancer. */
     readonly releases?: HostReleases;
-    /** Its active release, with the versions that its components report where those are not the declared ones. */
+    /**
+     * The host's active release. Where a component reports a version other than the declared one, that version is used.
+     */
     readonly from?: Release;
     readonly updates: readonly string[];
     /** Why its updates cannot be listed. */
@@ -41,7 +43,7 @@ export interface HostFacts {
     /** Why updates may be missing. */
     readonly updateWarnings?: readonly string[];
     readonly needsReboot: boolean;
-    /** Replaces the requested mode on the machine that runs quorate. */
+    /** Overrides the requested reboot mode for the host on which quorate runs. */
     readonly reboot?: "never";
     /** Missing unless the host is selected. */
     readonly packageState?: PackageState | undefined;
@@ -163,7 +165,8 @@ async function queryHost(
         ports.releases.inspect(host.name, to),
         ports.releases.running(host.name),
     ]);
-    // A run that lost its lock may have activated a release without restarting anything.
+    // Trust the running versions over the release file: a run that lost its lock may have activated a release without
+    // restarting anything.
     const stale = running.versions.filter(({ key, version }) => version !== to[key] && /^\d+\.\d+\.\d+/.test(version));
     const from = releases.active && {
         ...releases.active,

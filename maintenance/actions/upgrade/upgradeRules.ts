@@ -37,7 +37,7 @@ export function versionProblems(
     selected: readonly string[],
 ): string[] {
     const nodes = facts.hosts.filter(({ host }) => isNode(host));
-    // kubeadmRules.ts has the other rules for such a cluster.
+    // The other rules for a kubeadm cluster are in kubeadmRules.ts.
     if (facts.kubeadm) return skewBlockers(facts, nodes, selected);
     const members = facts.hosts.filter(({ host }) => inventoryMembers(inventory).includes(host));
     const containerd = running(nodes, "containerd")
@@ -54,7 +54,10 @@ export function versionProblems(
     ];
 }
 
-/** Once the control planes run the declared version, none in between can be declared for a worker that fell behind. */
+/**
+ * Advice for an upgrade that would skip a minor version. Once the control planes run the declared version, an
+ * intermediate one can no longer be declared for a lagging worker.
+ */
 function skipAdvice({ to, hosts }: UpgradeFacts, key: ReportedKey): string {
     const isReached = hosts.every(
         ({ host, from = to }) => host.role !== "control-plane" || minorDistance(from[key], to[key]) === 0,

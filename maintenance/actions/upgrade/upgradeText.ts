@@ -28,7 +28,7 @@ const CLUSTER_STEPS: Readonly<Record<string, string>> = {
     snapshot: "an etcd snapshot",
     cluster: "kubeadm's configuration and the add-ons",
 };
-/** Their values are hashes. */
+/** Labels for the release keys whose values are hashes, which are not printed. */
 const SETTINGS: Readonly<Record<string, string>> = {
     kubeletSettings: "kubelet settings",
     etcdSettings: "etcd settings",

@@ -30,7 +30,7 @@ export function openClusterEtcd(remote: Remote, inventory: ClusterInventory): Cl
     const hosts = inventoryMembers(inventory).filter((host) => !profileOf(host).hasManagedMember);
     if (hosts.length < 2) return { ...etcd, runsEmptyCluster: () => Promise.resolve(false) };
 
-    // If the check fails, the member list decides alone.
+    // Whether a member has lost the cluster's data. If this check fails, the member list alone decides.
     const lacksData = async (name: string) => {
         const host = hosts.find((each) => each.name === name);
         if (host === undefined) return false;
@@ -62,11 +62,12 @@ export function openClusterEtcd(remote: Remote, inventory: ClusterInventory): Cl
             return health.healthy && (await runsEmptyCluster(on)) ? failed : health;
         },
         async healthAt(on, clientUrls) {
-            // After a recovery, `on` is the only member.
+            // A cluster with one member, as after a recovery, cannot have a member outside it.
             if (clientUrls.length < 2) return etcd.healthAt(on, clientUrls);
             const checks = [...(await etcd.healthAt(on, clientUrls))].map(async ([url, health]) => {
                 const host = inventory.etcd.members.find(({ clientUrl }) => clientUrl === url)?.host;
-                // `on` has listed these members, so one that lists only itself is in another cluster, whatever its data.
+                // `on` lists these members, so a member that lists only itself is in another cluster, whatever data it
+                // has.
                 const isOutside = health.healthy && host !== on.name && (await isAlone(on, url));
                 return [url, isOutside ? failed : health] as const;
             });

@@ -79,7 +79,7 @@ export function hostOfMember(inventory: ClusterInventory, { peerUrls, started }:
     const at = (address: string) => peerUrls.some((url) => new URL(url).hostname === address);
     const declared = inventory.etcd.members.find(({ peerUrl }) => peerUrls.includes(peerUrl));
     if (declared !== undefined) return declared.host;
-    // It was added with a wrong port, and is not that host's real member.
+    // An unstarted member at a host's address was added with a wrong port, and is not that host's real member.
     if (!started && inventory.etcd.members.some(({ peerUrl }) => at(new URL(peerUrl).hostname))) return "";
     return inventoryMembers(inventory).find(({ address }) => at(address))?.name ?? "";
 }

@@ -13,7 +13,10 @@ import { execOk, RemoteError, type Remote, type RemoteHost } from "../ssh/remote
 /** For one short command on a host that has just responded. */
 const TIMEOUT = Duration.seconds(5);
 const ATTEMPTS = 5;
-/** Milliseconds at the start of a scheduled pause, for systemd to start it, and at the end of any, for etcd to elect the new leader. */
+/**
+ * Margins in milliseconds: at the start of a scheduled pause, for systemd to start it, and at the end of every pause,
+ * for etcd to elect the new leader.
+ */
 const MARGIN = { start: 200, end: 100 };
 
 interface ApiServerProcess {
@@ -75,7 +78,8 @@ export async function whileWritersPause(remote: Remote, clock: Clock, transfer: 
             return;
         } catch (error) {
             if (!(error instanceof RemoteError) || error.exit !== TOO_LATE) throw error;
-            // At least until the units of this pause have resumed their processes, which would end the next pause.
+            // Schedule the next attempt after this pause's systemd units have resumed their processes, because they
+            // would end the next pause too.
             lead = clock.monotonic() - started + PAUSE_MILLISECONDS;
         } finally {
             await signalAll(({ pids }) => continueCommand(pids));

@@ -29,7 +29,8 @@ export async function serverReaders(
     warn: (line: string) => void = () => undefined,
 ): Promise<Read[]> {
     const fail = (error: unknown, pod?: string): never => {
-        // OpenSSL's message has a thread ID, so each refusal would be notified as a new one.
+        // Strip the thread ID from OpenSSL's message. Otherwise each failure would look new, and be sent to the webhook
+        // again.
         const failure = errorLine(error).replace(/^.*:SSL routines:\w*:([^:]*).*/, "the TLS handshake failed: $1");
         throw new Error(withHint(pod === undefined ? failure : `pod ${pod}: ${failure}`, server));
     };

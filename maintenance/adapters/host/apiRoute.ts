@@ -6,11 +6,14 @@ import { execOk, type Remote } from "../ssh/remote";
 /** How nodes reach the API: through a proxy or API server on each, through a name of several control planes, or through the endpoint. */
 export type ApiRoute = "node-local" | "round-robin" | "endpoint";
 
-/** Nodes are set up alike, but one may be unreachable. */
+/** How many nodes are queried. They are all set up alike, but one may be unreachable. */
 const SAMPLE = 3;
 const QUERY = { timeout: Duration.seconds(15), what: "reading its kubelet's API server" };
 
-/** Queries nodes only if the endpoint is a control plane's own address. `endpoint` unless all that respond bypass it. */
+/**
+ * Finds out how nodes reach the API. They are queried only if the endpoint is a control plane's own address. The result
+ * is `endpoint` unless all nodes that respond bypass it.
+ */
 export async function readApiRoute(remote: Remote, inventory: ClusterInventory): Promise<ApiRoute> {
     const controlPlanes = inventoryHosts(inventory, "control-plane");
     const others = controlPlanes.filter(({ address }) => address !== inventory.endpoint.address);

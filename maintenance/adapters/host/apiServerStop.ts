@@ -59,7 +59,10 @@ export async function stopApiServer(
     warn?.(`the endpoint ${watch.url} cannot be probed from this host, so its failover was not verified`);
 }
 
-/** Not if nodes bypass it: by default, Kubespray names the first control plane as the endpoint, while nodes use their proxies. */
+/**
+ * Whether the endpoint must fail over when this API server stops. It need not if nodes bypass it: by default, Kubespray
+ * names the first control plane as the endpoint, while nodes use local proxies.
+ */
 async function mustFailOver(remote: Remote, inventory: ClusterInventory, host: InventoryHost): Promise<boolean> {
     if (inventoryHosts(inventory, "control-plane").every(({ name }) => name === host.name)) return false;
     return (await readApiRoute(remote, inventory)) === "endpoint";

@@ -60,7 +60,10 @@ export function openCertificateControl(
         kubeadm ??= api === undefined ? {} : await readKubeadmSettings(api);
         return { address: host(name).address, layout: layoutOf(host(name)), kubeadm };
     };
-    /** A run may resume while its renewal keeps the API down. The host has the settings since `prepare`. */
+    /**
+     * Falls back to the settings that `prepare` has left on the host, because a run may resume while its own renewal
+     * keeps the API down.
+     */
     const preparedHost = (name: string): Promise<KubeadmHost | undefined> =>
         kubeadmHost(name).catch(async (error: unknown) => {
             const { stdout } = await remote.exec(host(name), SHOW_RENEWAL_CONFIG, { timeout: SHORT });

@@ -15,7 +15,8 @@ export function openDrainedServices(remote: Remote, inventory: ClusterInventory)
         const balancer = inventory.loadBalancers.find((each) => each.host === host);
         return {
             keepalived: balancer && "keepalivedUnit" in balancer ? balancer.keepalivedUnit : undefined,
-            // At a shutdown it may stop after the network, and API servers would then wait on its dead connections.
+            // Stop an etcd unit explicitly. At a shutdown it may stop after the network, and API servers would then
+            // hang on dead connections.
             etcd: layoutOf(at(host)).etcdUnit,
         };
     };

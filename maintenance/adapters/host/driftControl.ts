@@ -10,7 +10,7 @@ const COMPARE_TIMEOUT = Duration.parse("2m");
 /** A step may install packages. */
 const REPAIR_DEADLINE = Duration.parse("45m");
 
-/** admin.conf names the endpoint in every topology. */
+/** Queries the API through the cluster's endpoint, which admin.conf names in every topology. */
 const READYZ = "timeout 5 kubectl --kubeconfig /etc/kubernetes/admin.conf get --raw /readyz";
 
 /** Detects and repairs drift on hosts, over SSH. */

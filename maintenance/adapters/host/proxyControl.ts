@@ -15,7 +15,10 @@ import { openHostScripts } from "./hostScripts";
 const PODS = { path: "/api/v1/namespaces/kube-system/pods", query: { labelSelector: "k8s-app=kube-proxy" } };
 const SLICES = "/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices";
 const NAME = "quorate-sync-check";
-/** Its Service does not exist. One that a killed run has left is deleted by the next. */
+/**
+ * An EndpointSlice that is written only to make every kube-proxy sync. It belongs to no existing Service. If a killed
+ * run leaves it behind, the next run deletes it.
+ */
 const SLICE = {
     apiVersion: "discovery.k8s.io/v1",
     kind: "EndpointSlice",

@@ -44,7 +44,7 @@ export function openRecovery(remote: Remote, inventory: ClusterInventory): Recov
             return term === undefined ? undefined : { term: Number(term), index: Number(index) };
         },
         async startStopped(host) {
-            // kubelet restarts by itself, and starts a static pod.
+            // Only a systemd unit needs this. A static pod starts when kubelet restarts by itself.
             if (memberUnit(inventory, at(host)) !== undefined)
                 await run(host, startStoppedMemberScript(inventory, at(host)), "starting etcd");
         },

@@ -35,7 +35,10 @@ const STEPS = {
     "verify-leaders": "verifying the controller manager and the scheduler as leaders",
 };
 
-/** The rollback of a control plane stops its kubelet, also on a node that has not been drained. */
+/**
+ * Wraps a rollback script so that a control plane's node stays Ready. The rollback stops kubelet, even on a node that
+ * has not been drained.
+ */
 export function rollingBack(
     inventory: ClusterInventory,
     host: string,
@@ -61,7 +64,8 @@ export function openReleaseControl(remote: Remote, context: SnapshotCallerOption
     const { inventory } = context;
     const { run, at } = openHostScripts(remote, inventory, SHORT);
     const detached = openReleaseSteps(remote, inventory);
-    // Over SSH: the operator's machine may reach only the endpoint, and each API server counts for itself.
+    // Each API server has its own metrics, and the operator's machine may reach only the endpoint, so they are read
+    // over SSH.
     const metrics = (): Promise<string[]> =>
         Promise.all(
             inventoryHosts(inventory, "control-plane").map((host) =>

@@ -64,7 +64,7 @@ function parseRelease(output: string, which: "active" | "staged", host: string):
     throw new StoredFormatError(subject, issue?.path.join(".") ?? "", issue?.message ?? "");
 }
 
-/** The text itself if it has none, such as the error of a binary that does not start. */
+/** The version in a text, or the whole text if it has none, such as the error of a binary that does not start. */
 function versionIn(text: string): string {
     return /\d+\.\d+\.\d+(-[\w.]+)?/.exec(text)?.[0] ?? text;
 }

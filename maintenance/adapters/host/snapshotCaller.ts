@@ -23,7 +23,10 @@ const POLL_MILLISECONDS = 1000;
 const STORE_TIMEOUT = Duration.seconds(150);
 /** bash's exit status for a command that is not found. */
 const NOT_FOUND = 127;
-/** From ownMember.sh, before anything is stored. A drain stops a member that is a systemd unit. */
+/**
+ * The error that ownMember.sh prints, before anything is stored, if the host's member is down. A drain stops a member
+ * that is a systemd unit.
+ */
 const MEMBER_DOWN = "its etcd member does not respond";
 
 /** Calls the snapshot script on the control planes. */
@@ -42,7 +45,7 @@ export class SnapshotCaller {
     async ask(host: string, words: readonly string[], timeout = this.options.timeout): Promise<string> {
         return execOk(this.remote, this.host(host), this.call(host, words), {
             timeout,
-            // Its output may end with the snapshot's encryption file.
+            // The output of `inspected` may end with the snapshot's encryption keys.
             isOutputSecret: words[0] === "inspected",
             what: `snapshot ${words[0]}`,
         });

@@ -84,7 +84,7 @@ interface Use {
     readonly host: string;
     readonly place: SnapshotPlace;
     readonly snapshot: SnapshotManifest;
-    /** Each has its own copy, so that a verification never deletes the one of a restore. */
+    /** Each purpose has its own uploaded copy, so that a verification never deletes the copy that a restore uses. */
     readonly purpose: "verify" | "restore";
     readonly report: Report;
 }

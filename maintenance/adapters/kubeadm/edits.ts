@@ -73,7 +73,8 @@ export function upgradeManifest(
 ): UpgradedManifest {
     const file = manifestPath(component);
     const [base, live, next] = [texts.base, texts.live, texts.next].map((text) => parseYaml(text, file));
-    // Another version is no edit: an upgrade by hand may have stopped between two components.
+    // A different image version does not count as a manual edit: a manual upgrade may have stopped between two
+    // components.
     const { tag } = imageParts(mainContainer(live, component).image ?? "");
     const rendered = mainContainer(base, component);
     if (isUpstreamTag(tag)) rendered.image = `${imageParts(rendered.image ?? "").repository}:${tag}`;
@@ -95,7 +96,7 @@ export function upgradeManifest(
     };
 }
 
-/** Each kubeadm writes such values for the fields that it knows. */
+/** Whether a value is empty or zero. kubeadm writes such values for every field that its version knows. */
 function isUnset(value: unknown): boolean {
     if (typeof value === "object" && value !== null) return Object.values(value).every(isUnset);
     return value === undefined || value === "" || value === "0s" || value === "0";

@@ -48,7 +48,10 @@ export function openKubeadmControl(remote: Remote, inventory: ClusterInventory, 
     };
 }
 
-/** For `catch`, at the new kubeadm's first use of its configuration. */
+/**
+ * An error handler for the new kubeadm's first use of the cluster's configuration: turns a rejection into a refusal
+ * with advice.
+ */
 function refuseConfiguration(version: string): (error: unknown) => never {
     return (error) => {
         if (!(error instanceof RemoteError && error.exit === 1)) throw error;

@@ -42,7 +42,8 @@ export function kubeadmReleases(shared: ReleaseControl, access: KubeadmAccess): 
         running: async (host) =>
             parseRunning(await run(host, scripts.showRunningScript(inventory, at(host)), "checking its components")),
         async prepare(host, change, reporter) {
-            // Prepare only once, because the preparation compares with the previous kubeadm's rendering.
+            // Prepare only once per run, because the preparation compares the files with what the previous kubeadm
+            // renders.
             if (!(await progress(host, change.runId, "prepared")))
                 await prepareFiles(access, at(host), change).catch((error: unknown) => {
                     if (error instanceof LockLostError) throw error;

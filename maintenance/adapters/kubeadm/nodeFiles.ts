@@ -69,7 +69,10 @@ export class NodeFiles {
         return [init, { ...cluster, ...pinned, kubernetesVersion: `v${kubernetes}` }].map(edits.yamlText).join("---\n");
     }
 
-    /** Renders with the installed and the new kubeadm, and carries the edits over. A worker has no manifests of kubeadm's. */
+    /**
+     * Renders the manifests with both the installed and the new kubeadm, and applies the manual edits to the new ones.
+     * Empty for a worker.
+     */
     async manifests(target: KubeadmTarget): Promise<edits.UpgradedManifest[]> {
         if (this.host.role !== "control-plane") return [];
         const current = this.current();

@@ -10,27 +10,30 @@ const CONFIG_MAP = "the ConfigMap kube-system/kubeadm-config";
 const { STOP_WORD } = scripts;
 
 /**
- * With `--version`, a component only parses its flags and feature gates. With one of these, it also validates their values, reports
- * all errors together, and exits because of this one.
+ * A deliberately invalid flag for each component. With `--version`, a component only parses its flags and feature
+ * gates. With this flag it also validates their values, reports all errors together, and exits instead of starting.
  */
 const INVALID_FLAG: Readonly<Record<string, string>> = {
     "kube-apiserver": `--enable-admission-plugins=${STOP_WORD}`,
     "kube-controller-manager": `--controllers=${STOP_WORD}`,
 };
 
-/** How a binary has exited. */
+/** The exit status and output of a trial run of a binary. */
 interface Trial {
     readonly status: number;
     readonly output: string;
 }
 
-/** What a binary rejects, or why it could not be asked; neither if it accepts its settings. */
+/** The settings that a binary rejects, or why they could not be checked. Neither is set if it accepts them. */
 interface Verdict {
     readonly rejected?: string;
     readonly unchecked?: string;
 }
 
-/** Has the new kubelet, and the images of the manifests that change, evaluate the node's settings. The images must be present. */
+/**
+ * Validates a node's settings with the new kubelet, and with the new image of each manifest that changes. The images
+ * must have been pulled.
+ */
 export async function checkSettings(node: NodeFiles, target: KubeadmTarget): Promise<SettingsCheck> {
     const results = [await checkKubelet(node, target.kubernetes)];
     for (const manifest of await node.manifests(target)) results.push(await checkManifest(node, manifest));
@@ -62,7 +65,7 @@ async function checkKubelet({ run }: NodeFiles, version: string): Promise<Settin
     return { problems: [`${name} would not start (${rejected}): ${remedy}`], warnings: [] };
 }
 
-/** kubeadm's own rendering counts, too: `kubeadm join` would use it. */
+/** Validates one manifest. kubeadm's unedited rendering is checked too, because `kubeadm join` would use it. */
 async function checkManifest(node: NodeFiles, manifest: UpgradedManifest): Promise<SettingsCheck> {
     const { component, text, rendered, image } = manifest;
     if (text === undefined) return { problems: [], warnings: [] };
@@ -99,7 +102,8 @@ async function tryPod({ run }: NodeFiles, { component, image }: UpgradedManifest
     const [parsing = NO_TRIAL, validation] = trialsIn(await run(scripts.TRY_IMAGES, `checking ${component}`, input));
     if (parsing.status !== 0 || validation === undefined) return verdictOf(parsing);
     const errors = errorOf(validation);
-    // It has failed before the validation, probably because this container is not its pod.
+    // Without the deliberate error, the binary has failed before its validation, probably because it runs outside its
+    // pod.
     if (!errors.includes(STOP_WORD)) return { unchecked: errors };
     const others = errors.startsWith("[") ? errors.slice(1, -1).split(", ") : [];
     const rejected = others.filter((error) => !error.includes(STOP_WORD)).join(", ");

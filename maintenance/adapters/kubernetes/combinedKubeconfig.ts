@@ -15,7 +15,7 @@ export function combinedKubeconfig(sources: readonly KubeconfigSource[]): Kubeco
     const files = sources.map((source) => ({ directory: source.directory ?? "", data: parseKubeconfig(source) }));
     const lists = (Object.keys(LISTS) as (keyof typeof LISTS)[]).map((list) => [
         list,
-        // The reader takes the first entry of a name.
+        // Duplicate names may stay in the list, because the first entry wins when it is read.
         files.flatMap(({ data, directory }) =>
             entriesOf(data, list).map(({ name, settings }) => ({ name, [LISTS[list]]: anchored(settings, directory) })),
         ),

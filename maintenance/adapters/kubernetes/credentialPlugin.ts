@@ -32,9 +32,9 @@ const RETRY_MS = 10_000;
 const plugins = new Map<string, CredentialPlugin>();
 
 /**
- * One for each process, so that it prompts once.
- * @param cluster what `provideClusterInfo` provides
- * @param directory of the kubeconfig
+ * Returns the process-wide instance of a credential plugin, so that it prompts only once.
+ * @param cluster the data that `provideClusterInfo` passes to it
+ * @param directory the kubeconfig's directory
  */
 export function credentialPlugin(exec: ExecConfig, cluster: object, directory = ""): CredentialPlugin {
     const command = exec.command.includes("/") ? resolve(directory, exec.command) : exec.command;

@@ -13,7 +13,7 @@ import { controllerOf, isReady, serves } from "./podView";
 const METALLB = "/apis/metallb.io/v1beta1";
 const POOL_ANNOTATION = "metallb.io/ip-allocated-from-pool";
 
-/** Its owner is the speaker pod that announces the Service. */
+/** MetalLB's record of which node announces a Service. Its owner is the speaker pod on that node. */
 interface ServiceL2Status {
     readonly metadata?: ObjectMetadata;
     readonly status?: { readonly node?: string; readonly serviceName?: string; readonly serviceNamespace?: string };
@@ -28,11 +28,11 @@ interface L2Advertisement {
     };
 }
 
-/** MetalLB's layer 2 mode. */
+/** The objects of MetalLB's layer 2 mode. */
 interface Layer2 {
     readonly statuses: readonly ServiceL2Status[];
     readonly advertisements: readonly L2Advertisement[];
-    /** The pods of its namespace. */
+    /** The pods in MetalLB's namespace. */
     readonly pods: readonly Pod[];
 }
 

@@ -1,6 +1,6 @@
 import type { Node } from "./node";
 
-/** The limit that refusals of other clusters state. */
+/** Part of the refusal for a cluster that another tool manages. */
 export const NOT_KUBEADM = "quorate maintains only clusters of kubeadm and Kubespray";
 const REPLACED = "such nodes may be replaced in the middle of a reboot, so maintain them with that tool";
 

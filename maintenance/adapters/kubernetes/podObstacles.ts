@@ -91,7 +91,7 @@ function forPod({ metadata, spec }: Pod, found: Found): PodObstacle {
     return { pod: `${metadata?.namespace}/${metadata?.name}`, node: spec?.nodeName ?? "", ...found };
 }
 
-/** A drain does not evict a DaemonSet's pod, so it does not wait for that pod's volumes to detach. */
+/** Findings for a DaemonSet pod with PVCs. A drain does not evict it, so it does not wait for its volumes to detach. */
 function daemonSetVolumeFindings(pod: Pod): PodObstacle[] {
     const claims = claimsOf(pod);
     if (claims.length === 0 || isMirror(pod) || isFinished(pod)) return [];

@@ -37,7 +37,8 @@ export function probePod(name: string, label: string, nodeName: string, image: s
                     name: "pause",
                     image,
                     imagePullPolicy: "Never",
-                    // A quota requires both, and a full node admits only a pod that requests nothing.
+                    // A ResourceQuota may require both requests and limits, and a full node admits only a pod that
+                    // requests nothing.
                     resources: { requests: { cpu: "0", memory: "0" }, limits: { cpu: "500m", memory: "64Mi" } },
                     securityContext: {
                         allowPrivilegeEscalation: false,

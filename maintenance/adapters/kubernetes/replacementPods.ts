@@ -21,7 +21,10 @@ export function openReplacementPods(api: ApiCaller): ReplacementPodReadings {
     };
 }
 
-/** A pod that is rejected before any node is considered, as for a missing PVC, has a verdict without these words. */
+/**
+ * The scheduler's message if it had to skip a cordoned node. A pod that is rejected before any node is considered, as
+ * for a missing PVC, gets another one.
+ */
 const CORDONED = /node\(s\) were unschedulable/;
 
 function verdictOf({ status }: V1Pod): string {

@@ -6,7 +6,7 @@ import type { Pod } from "./pod";
 
 const NOT_FOUND = 404;
 const OSD = "rook-ceph-osd";
-/** Rook pins one of each to every node that has a Ceph daemon. */
+/** Rook pins one pod of each of these to every node that has a Ceph daemon. */
 const NODE_DAEMONS = ["rook-ceph-crashcollector", "rook-ceph-exporter"];
 const POOL_RESOURCES = ["cephblockpools", "cephfilesystems", "cephobjectstores", "cephobjectzones"];
 
@@ -16,7 +16,7 @@ interface Pool {
     readonly erasureCoded?: { readonly dataChunks?: number };
 }
 
-/** A CephBlockPool is a pool itself. The other kinds have several. */
+/** A Rook resource with Ceph pools. A CephBlockPool's spec is the pool itself, and the other kinds have several. */
 interface PoolOwner {
     readonly spec?: Pool & { readonly metadataPool?: Pool; readonly dataPool?: Pool; readonly dataPools?: Pool[] };
 }
@@ -61,7 +61,7 @@ async function poolLevels(api: ApiCaller, namespace: string): Promise<string[]> 
             },
         );
     const owners = (await Promise.all(POOL_RESOURCES.map(list))).flat();
-    // An object store that uses the pools of another resource has empty ones itself.
+    // Skip empty pools, which an object store has if it uses the pools of another resource.
     const levels = owners
         .flatMap(({ spec = {} }) => [spec, spec.metadataPool, spec.dataPool, ...(spec.dataPools ?? [])])
         .filter((pool) => pool?.failureDomain || pool?.replicated?.size || pool?.erasureCoded?.dataChunks)

@@ -53,7 +53,7 @@ function serviceOf({ metadata }: V1EndpointSlice): string {
 }
 
 function membersOf(slices: readonly V1EndpointSlice[], { spec = {} }: V1Service = {}): Membership[] {
-    // Its only clients are on the pod's own node, and stop with it.
+    // Skip a node-local Service: its only clients are on the pod's own node, and stop with it.
     if (spec.internalTrafficPolicy === "Local" && spec.type === "ClusterIP") return [];
     const endpoints = slices.flatMap((slice): V1Endpoint[] => slice.endpoints ?? []);
     const readyNodes = new Set(

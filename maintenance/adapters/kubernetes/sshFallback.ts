@@ -69,7 +69,7 @@ async function firstToConnect(
     return new Promise((resolve, reject) => {
         const fail = (): void => {
             cancel.abort();
-            // The direct route and one tunnel: the others would repeat it.
+            // Report the errors of the direct route and of one tunnel. The other tunnels would have the same error.
             reject(
                 new Error(
                     routes
@@ -114,6 +114,7 @@ export async function isRelayed(
 ): Promise<boolean> {
     const { hostname, port = 443 } = urlToHttpOptions(new URL(server));
     const works = (route: Dial) => connects(route, hostname ?? "", Number(port), timeout);
-    // In this order, so that an endpoint that is just coming back does not count.
+    // The direct route is tried last, so that an endpoint that comes back between the two attempts does not count as
+    // indirect.
     return (await works(dial)) && !(await works(dialDirectly));
 }

@@ -11,7 +11,9 @@ import { createBody } from "./apiRead";
 import { type ClusterReads, readEach } from "./clusterReads";
 import { readOwner } from "./podOwners";
 
-/** No dry run starts beyond these. A webhook that hangs costs each one up to 30 s. */
+/**
+ * No further dry run starts once one of these limits is reached. A webhook that hangs delays each one by up to 30 s.
+ */
 const LIMITS = { workloads: 200, time: Duration.seconds(15) };
 const PARALLEL = 4;
 const FORBIDDEN = 403;
@@ -80,7 +82,7 @@ async function replacementOf(reads: ClusterReads, evicted: EvictablePod): Promis
     return { apiVersion: "v1", kind: "Pod", metadata, spec: { ...spec, volumes } };
 }
 
-/** Set by the scheduler, by admission or by `kubectl debug`. */
+/** Fields of a pod that the scheduler, admission or `kubectl debug` sets, and that a new pod must not have. */
 const ASSIGNED = ["nodeName", "priority", "preemptionPolicy", "overhead", "ephemeralContainers"];
 
 function withoutAssigned(spec: V1PodSpec | undefined): Partial<V1PodSpec> {

@@ -57,7 +57,7 @@ export async function removedApisInUse(
         /^\d+\.\d+$/.test(removedIn) && Version.parse(`${removedIn}.0-0`).compare(target) <= 0;
     const removed = table.filter(isRemoved);
     const requested = metrics.flatMap(requestedApis);
-    // The table comes last, so that its release overrides the metric's.
+    // The built-in table comes last, so that its removal version overrides the one in the metric.
     const apis = new Map([...requested.filter(isRemoved), ...removed].map((one) => [nameOf(one), one]));
     const findings = await readEach([...apis], async ([name, one]) => {
         const objects = removed.includes(one) ? await readMetadata(api, one, removed) : [];

@@ -11,12 +11,12 @@ import {
 
 const WRONG_KEY = /Host key verification failed|no matching host key type/;
 const REFUSED = /Permission denied \(|Too many authentication failures/;
-/** From a jump host that works. */
+/** ssh's error if the jump host works, but cannot reach the target. */
 const NOT_FORWARDED = /open failed: connect failed|Stdio forwarding request failed/;
 /** How ssh names a peer behind a ProxyCommand. Older versions print only the jump's error, and then their own. */
 const PROXIED = /UNKNOWN port 65535|^ssh: [^]*_exchange_identification/m;
 const NO_CONNECTION = /^ssh: (connect to host|Could not resolve)|timed out|Connection (closed|reset)|Broken pipe/m;
-/** Follows the line that has the cause. */
+/** Lines that only follow from an earlier error line, which has the cause. */
 const CONSEQUENCE = /UNKNOWN port 65535|_exchange_identification|^stdio forwarding failed/;
 
 /** The error for what `ssh` printed when it did not log in. Pure. */

@@ -28,15 +28,21 @@ exec ssh "$@" 3<&-`;
 /** These override the user's configuration. */
 const OPTIONS = [
     ...["BatchMode=yes", "ControlMaster=yes", "ControlPersist=no", "ConnectionAttempts=1", "LogLevel=INFO"],
-    // A host that has rebooted without closing the connection resets it at the next probe.
+    // Keep-alive probes detect a host that has rebooted without closing the connection.
     ...["ServerAliveInterval=2", "ServerAliveCountMax=7"],
     ...["ClearAllForwardings=yes", "ForwardAgent=no", "ForwardX11=no", "PermitLocalCommand=no", "RemoteCommand=none"],
 ];
 const PINNED_NAME = "quorate-pinned";
-/** In addition to the dial's timeout, which ssh applies only until the host responds. Enough to touch a security key. */
+/**
+ * The time allowed for the login, which is enough to touch a security key. It is added to the dial timeout, which ssh
+ * applies only until the host responds.
+ */
 const LOGIN_MILLISECONDS = 20_000;
 const POLL_MILLISECONDS = 10;
-/** A jump host's own master may keep standard error open. */
+/**
+ * How long to wait for the last output after ssh has exited. A jump host's own master process may keep standard error
+ * open.
+ */
 const LAST_OUTPUT_MILLISECONDS = 1000;
 const KEPT_ERROR_CHARACTERS = 16_384;
 
@@ -84,7 +90,7 @@ export class Master {
             ...["--", dialAddress(host)],
         ];
         this.child = spawn("/bin/sh", ["-c", SUPERVISE, "quorate-ssh", directory, ...words], {
-            // BatchMode does not reach a jump host's ssh, which could open a dialog.
+            // BatchMode is not passed on to a jump host's ssh, so keep that from opening a password dialog.
             env: { ...environment, SSH_ASKPASS: "false", SSH_ASKPASS_REQUIRE: "never" },
             stdio: ["pipe", "ignore", "pipe"],
             detached: true,

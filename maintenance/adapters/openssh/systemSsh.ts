@@ -127,7 +127,10 @@ class MasterConnection implements Connection {
         });
     }
 
-    /** For a bastion: a host behind it is unreachable only if the bastion itself responds, if only to refuse a command. */
+    /**
+     * Called on the bastion's connection, to decide which side has failed. A host behind it counts as unreachable only
+     * if the bastion itself responds, even with a refusal.
+     */
     async blame(failure: RemoteError): Promise<RemoteError> {
         const session = this.start("true", new Output());
         const responds = session.exit.then((code) => code !== undefined).catch(() => true);
@@ -158,7 +161,7 @@ class MasterConnection implements Connection {
     }
 }
 
-/** The master has copies of the client's pipes, and keeps them until the host responds. */
+/** Kills an ssh client and closes its pipes, because the master holds copies of them until the host responds. */
 function stop(child: Client): void {
     child.kill();
     for (const pipe of [child.stdin, child.stdout, child.stderr]) pipe.destroy();

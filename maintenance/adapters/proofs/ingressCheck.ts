@@ -74,7 +74,10 @@ export async function ingressCheck(remote: Remote, options: IngressCheckOptions,
     return { passed: true, seen: `${summary}, but no route was verified: ${whyInconclusive}`, whyInconclusive };
 }
 
-/** Where comparing hosts verifies nothing, as behind a plain NodePort, a success of the application's own URL does. */
+/**
+ * A fallback for when comparing hosts is inconclusive, as behind a plain NodePort: a successful request to the
+ * application's own URL verifies the host.
+ */
 async function optionalCheck(
     remote: Remote,
     options: IngressCheckOptions,
@@ -128,7 +131,8 @@ export function ingressTargets(
     return ingressBackends(inventory, movable, down).flatMap(({ name, protocol, proxyProtocol, servers }) => {
         const own = servers.find((server) => server.name === host);
         if (own === undefined) return [];
-        // The only node with a pod shows by itself which routes differ from an unknown host name.
+        // If no other node has an ingress pod, this one is its own reference: it shows which routes respond differently
+        // from an unknown host name.
         const alone = down !== undefined || movable.some(({ backend }) => backend === name) ? own : undefined;
         const other = servers.find((server) => server.name !== host) ?? alone;
         const scheme = protocol === "tcp" ? "https" : "http";
@@ -157,7 +161,8 @@ async function targetsOf(
 ): Promise<IngressTarget[]> {
     if (route !== undefined && !route.isOptional) return ingressTargets(inventory, host, [route], true, movable, down);
     const [[first = ROOT, ...others], ofGateways] = await Promise.all([ingressRoutes(api), httpRoutes(api)]);
-    // The first route must succeed if no other host responds. So it is never an HTTPRoute, whose Gateway may be elsewhere.
+    // The first route must succeed if no other host responds, so it is never an HTTPRoute, whose Gateway may be
+    // elsewhere.
     const routes = [first, ...(route ? [route] : []), ...others, ...ofGateways];
     return ingressTargets(inventory, host, routes, false, movable, down);
 }

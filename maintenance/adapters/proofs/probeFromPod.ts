@@ -12,7 +12,7 @@ import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk } from "../ssh/remote";
 import { type ProbeContext, removeProbePods, startProbePod } from "./probePods";
 
-/** Every cluster has them. Admission policies usually exempt the first. */
+/** The namespaces to try for a probe pod. Every cluster has them, and admission policies usually exempt the first. */
 const NAMESPACES = ["kube-system", "default", "kube-public"];
 const TIMEOUT = Duration.seconds(45);
 
@@ -64,14 +64,16 @@ async function verify(context: ProbeContext, { script, targets }: HostProbes): P
     const failed = targets.filter((target) => output.includes(target));
     if (failed.length === 0) return { passed: true, seen: "" };
 
-    // Policies apply to the same pod on every node, so another node shows whether a policy is the cause.
+    // A NetworkPolicy has the same effect on every node, so the same probes from other nodes show whether a policy is
+    // the cause.
     const mayBePolicy = hasOwnCni(inventory) || isolated.size > 0;
     const elsewhere = mayBePolicy ? await runOnOtherNodes(context, pod, script) : [];
     const name = `${pod.metadata?.namespace}/${pod.metadata?.name}`;
     const reachesNothing = failed.length === targets.length;
     const isUnrestricted = !hasOwnCni(inventory) && !isolated.has(pod.metadata?.namespace);
     const isFault = (target: string): boolean =>
-        // Only DNS may be in a namespace with a policy: other such targets are not probed.
+        // DNS is the only target that may be in a namespace with a NetworkPolicy, because other such targets are not
+        // probed.
         (isUnrestricted && !(target.startsWith("DNS") && isolated.has("kube-system"))) ||
         elsewhere.some((other) => !other.includes(target));
     const fault = output
@@ -90,7 +92,10 @@ async function verify(context: ProbeContext, { script, targets }: HostProbes): P
     );
 }
 
-/** A new probe pod, else a pod that runs on the node, else why the probe pod is refused. A trial prefers a running pod that no policy restricts. */
+/**
+ * The pod to send probes from: a new probe pod, or else a pod that already runs on the node. Without either, returns
+ * why the probe pod was refused. A check before a run prefers a running pod that no NetworkPolicy restricts.
+ */
 async function sourcePod(context: ProbeContext, isolated: ReadonlySet<string | undefined>): Promise<V1Pod | string> {
     const order = (a?: string, b?: string): number => Number(isolated.has(a)) - Number(isolated.has(b));
     const running = async () =>
@@ -116,7 +121,10 @@ async function podsOn({ api }: ProbeContext, node: string): Promise<V1Pod[]> {
     return items.filter(canProbeFrom);
 }
 
-/** The output in the same kind of pod on two nodes in service, because one may be broken too. @throws if errors leave no output */
+/**
+ * Runs the script in a similar pod on two other nodes, in case one of them is broken too, and returns the outputs.
+ * @throws if both attempts fail
+ */
 async function runOnOtherNodes(context: ProbeContext, like: V1Pod, script: string): Promise<string[]> {
     const { api, inventory, host } = context;
     const { items } = await api.call(k8s().CoreV1Api, (core, options) => core.listNode({}, options));

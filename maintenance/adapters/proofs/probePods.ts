@@ -23,7 +23,10 @@ export interface ProbeContext {
     readonly inventory: ClusterInventory;
     readonly api: ApiCaller;
     readonly host: string;
-    /** A check before a run. Its pods have their own names, because it may run while another process verifies the node. */
+    /**
+     * Set for the check before a run. Its pods get different names, because another process may be verifying the same
+     * node.
+     */
     readonly isTrial?: boolean;
 }
 

@@ -6,26 +6,35 @@ export type DialAttempt = <C>(connect: () => Promise<C>) => Promise<C>;
 
 /** `ufw limit` refuses the sixth connection in this time, also while sshd is down. */
 const WINDOW = Duration.seconds(30);
-/** The seconds to pause after a refusal, by the number of connections in the window. There is no sixth. */
+/**
+ * The pause in seconds after a refused connection, indexed by the number of connections in the window. It keeps that
+ * number below ufw's limit of six.
+ */
 const PAUSE_SECONDS = [0, 1, 2, 4, 12];
 /**
- * The pause by how long a host has refused every attempt. Other processes may have reached the limit, which looks like
- * a closed port. ufw counts each connection that it refuses twice, so only longer pauses end that.
+ * Longer pauses for a host that has refused every attempt for a long time. Other processes may have reached ufw's
+ * limit, which looks like a closed port. ufw counts each refused connection twice, so only a long pause ends the block.
  */
 const LONG_PAUSES = [
-    // Leaves room for another process's attempts.
+    // Long enough that another process's attempts also fit below the limit.
     { after: Duration.seconds(120), pause: Duration.seconds(31) },
     { after: Duration.seconds(18), pause: Duration.seconds(11) },
 ];
 /** Without attempts for this long, a firewall has forgotten them. */
 const FORGOTTEN = Duration.seconds(60);
-/** An attempt that fails sooner may only have run out of time. */
+/**
+ * An attempt that fails after this time without a refusal shows an unreachable host. A shorter one may only have run
+ * out of time.
+ */
 const SILENCE = Duration.milliseconds(900);
 /** The failures of connections that have reached the host: from its kernel, its firewall or its sshd. */
 const REFUSED =
     /ECONNRE(FUSED|SET)|Connection (refused|closed|reset|lost)|during the handshake|login .* refused|host key/;
 
-/** Paces all attempts to connect to one host. A host that has been silent has rebooted, and is dialed quickly again. */
+/**
+ * Rate-limits all connection attempts to one host. The backoff is reset once the host has been unreachable, because it
+ * is then rebooting.
+ */
 export function dialBackoff(clock: Pick<Clock, "monotonic"> = systemClock): DialAttempt {
     let connections: readonly number[] = [];
     let refusals: { readonly first: number; readonly last: number; readonly error: Error } | undefined;

@@ -103,7 +103,7 @@ class PooledRemote<C extends Connection> implements Remote, Tunnels {
     }
 
     async connect(host: RemoteHost, port: number, address = "127.0.0.1"): Promise<Duplex> {
-        // An abandoned API request may still ask for one.
+        // An abandoned API request may still ask for a tunnel after `close`.
         if (this.isClosed) throw new BrokenConnectionError(host.name, "its SSH connection has closed");
         return (await this.connection(host, this.bastion())).connection.forward(port, address);
     }

@@ -30,7 +30,10 @@ export interface Session {
 
 /** Starts commands on one host. */
 export interface Sessions {
-    /** For a client that knows its user and sees a session open: a command that needs no handshake. */
+    /**
+     * A command that needs no sudo handshake. Only set by a client that knows the login user, and can tell when a
+     * session has opened.
+     */
     readonly plainCommand?: string;
     start(command: string, output: Output): Session;
 }
@@ -121,7 +124,10 @@ class Run {
         return "rejected";
     }
 
-    /** sudo is prompting again. PAM would count the end of its input, or any signal that it can catch, as another failure. */
+    /**
+     * Kills a sudo that is prompting again. PAM would count the end of its input, or any signal that it can catch, as
+     * another failed attempt.
+     */
     private async killSudo(pid: number): Promise<void> {
         const killer = this.sessions.start(`exec /bin/sh -c 'kill -KILL ${pid}'`, new Output());
         try {

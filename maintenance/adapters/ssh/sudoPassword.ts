@@ -3,7 +3,7 @@ import { Duration } from "../../../model/duration";
 import { type Limit, staggered } from "../../base/staggered";
 import { RemoteError } from "./remote";
 
-/** What sudo made of one attempt. `unknown`: the session ended for another reason. */
+/** The result of one password attempt. `unknown` means that the session ended for another reason. */
 export type Verdict = "accepted" | "rejected" | "not asked" | "unknown";
 
 /** sudo has rejected the password, on this host or on another. */
@@ -51,7 +51,7 @@ export class SudoPassword {
             this.record(host, await attempt(this.#password));
             return true;
         };
-        // A host has at most one command among the trials, in case it hangs.
+        // Each host has at most one password attempt in the shared queue, so that a host that hangs cannot fill it.
         const queue: Limit = this.queues.get(host) ?? pLimit(1);
         this.queues.set(host, queue);
         const isDone = await queue(async () => needsTrial() && this.trials(async () => needsTrial() && tryOnce()));

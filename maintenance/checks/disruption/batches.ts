@@ -4,7 +4,10 @@ import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import { BATCH_CHECKS } from "../checks";
 import { capacity } from "./capacity";
 
-/** A worker in a zone may join any of this many latest batches, so that a conflict of two hosts leaves no batch half empty. */
+/**
+ * A worker may be added to any of this many most recent batches of its zone, so that a conflict between two hosts
+ * leaves no batch half empty.
+ */
 const OPEN_BATCHES = 8;
 
 /** What limits a batch besides the facts. */

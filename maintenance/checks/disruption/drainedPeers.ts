@@ -8,7 +8,10 @@ import { drainedText, drainOf, dutiesOf } from "../../cluster/drains";
 import type { SharedFacts } from "../../facts/sharedFacts";
 import { blocker, type Check } from "../check";
 
-/** For control planes and etcd members, it applies even if enough would remain: the cluster must also survive a failure meanwhile. */
+/**
+ * A host may go down only if no drained host has the same role. For control planes and etcd members, this applies even
+ * if enough would remain, because the cluster must also survive a failure meanwhile.
+ */
 export const drainedPeers: Check<Pick<SharedFacts, "inventory">> = {
     name: "drained-peers",
     title: "only one control plane and one etcd member are out of service at a time, and never the last load balancer",

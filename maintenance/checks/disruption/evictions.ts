@@ -51,8 +51,9 @@ export function decisiveObstacles(view: PodFacts & PlannedDisruption): PodObstac
 }
 
 /**
- * Operators react to the cordon, so a dry run before it says nothing about their pods. A Deployment's pods are
- * interchangeable: no operator frees one of them, unless it manages the PDB.
+ * Whether a blocked eviction refuses the run. If an operator (a controller) may release the pod after the cordon, the
+ * dry run before it is inconclusive. That is not expected for a Deployment's pods, unless an operator manages their
+ * PDB.
  */
 function isRefused({ pod, budget }: BlockedPod, view: PodFacts): boolean {
     if (view.baseline === undefined) return true;
@@ -76,7 +77,10 @@ export function isStateless({ owner }: EvictablePod): boolean {
     return ![undefined, "StatefulSet"].includes(kindToAwait(owner));
 }
 
-/** Each of these evictions passes its dry run, but none is replaced before the uncordon. */
+/**
+ * Finds PDBs with more pods bound to this node than they allow to be down. Each eviction passes its dry run, but none
+ * of the pods is replaced before the uncordon.
+ */
 function tooManyBound(node: string, { obstacles, pods, budgets }: PodFacts): PodObstacle[] {
     const bound = obstacles.filter((each) => each.isBound && each.node === node);
     if (bound.length < 2) return [];
@@ -113,7 +117,7 @@ export const evictionsAfterCordon: Check<PodFacts> = {
         ),
 };
 
-/** For `--policy force`. */
+/** Warns about the pods that `--policy force` would delete despite their PDB. */
 export const overriddenBudgets: Check<PodFacts> = {
     name: "overridden-budgets",
     title: "no pod can be deleted against its PDB",
@@ -187,7 +191,7 @@ export function budgetRemedy({ namespace, uid, serves }: EvictablePod, { budgets
     const cause = `the PDB is used up by pods that are not ready (${joinWithAnd(unready.map(({ name, node }) => `${name} on ${node}`))})`;
     const stranded = unready.filter(({ node }) => !nodes.some(({ name, ready }) => ready && name === node));
     if (stranded.length === 0) return `${cause}: fix them, or run more replicas`;
-    // Kubernetes does the same once a pod's toleration of an unreachable node has expired.
+    // Deleting them is safe: Kubernetes does the same once a pod's toleration of an unreachable node has expired.
     const names = stranded.map(({ name }) => name).join(" ");
     return `${cause}: have those on a node that is down replaced, with \`kubectl delete pod --wait=false -n ${namespace} ${names}\``;
 }

@@ -15,7 +15,7 @@ export const waitsCanEnd: Check<DisruptionFacts> = {
             .map(({ node, text }) => blocker(`${text}, and ${node} would wait for that`, "fix it first")),
 };
 
-/** What the run's baseline accepts. */
+/** Lists the existing faults that the run tolerates, because they are part of its baseline. */
 export const knownFaults: Check<DisruptionFacts> = {
     name: "known-faults",
     title: "nothing is broken before the run",

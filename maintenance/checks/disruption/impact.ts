@@ -55,7 +55,10 @@ function affectedPods(facts: ImpactFacts, drained: ReadonlySet<string>, surge: b
     });
 }
 
-/** Only a strict run is refused: the dry run is the operator's request, and admission may treat a controller's differently. */
+/**
+ * Reports replacement pods that fail a server-side dry run. This refuses only a strict run, because the dry run uses
+ * the user's credentials, and admission may treat a controller differently.
+ */
 export const replacementsAdmitted: Check<DisruptionFacts> = {
     name: "replacements-admitted",
     title: "the API server would admit the replacement of every evicted pod",

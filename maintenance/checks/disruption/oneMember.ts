@@ -2,7 +2,10 @@ import { hasMember } from "../../../model/inventory";
 import type { MemberFacts } from "../../facts/sharedFacts";
 import { blocker, type Check } from "../check";
 
-/** Applies even if a quorum would remain, because etcd must also survive a failure meanwhile. */
+/**
+ * At most one etcd member goes down at a time. This applies even if a quorum would remain, because etcd must also
+ * survive a failure meanwhile.
+ */
 export const oneMember: Check<Pick<MemberFacts, "inventory">> = {
     name: "one-member",
     title: "hosts with an etcd member go one at a time",

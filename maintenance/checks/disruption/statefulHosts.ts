@@ -16,13 +16,16 @@ const budgetsByNamespace = groupedOnce(({ namespace }: BudgetView) => namespace)
 /** A pod that may hold a copy of some data. */
 interface DataPod extends EvictablePod {
     readonly isBound: boolean;
-    /** Its eviction is refused now. */
+    /** Whether the API server would refuse its eviction now. */
     readonly isBlocked: boolean;
     readonly budget: BudgetView | undefined;
     readonly domain: string | undefined;
 }
 
-/** Hosts with stateful pods may hold copies of the same data. Within one zone, PDBs can say that they do not. */
+/**
+ * Hosts with stateful pods go down one at a time, because they may hold copies of the same data. Hosts of one zone may
+ * share a batch if PDBs show that this is safe.
+ */
 export const oneStatefulHost: Check<DisruptionFacts> = {
     name: "one-stateful-host",
     title: "hosts with bound pods or operator-guarded pods go one at a time, unless they share a zone and PDBs allow more",
@@ -52,8 +55,9 @@ function isStateful(host: string, { obstacles, blocked }: DisruptionFacts): bool
 }
 
 /**
- * How many pods of a PDB may be down is for `batchFitsBudgets` to check.
- * @param hasSpareNode whether the zone keeps a node; without one, a pod with a zonal volume is as good as bound
+ * The hosts of a batch whose pods may hold copies of the same data. `batchFitsBudgets` checks how many pods of a PDB
+ * may be down.
+ * @param hasSpareNode whether another node of the zone stays up; without one, a pod with a zonal volume cannot move
  */
 function conflictingHosts(view: DisruptionFacts & PlannedDisruption, hasSpareNode: boolean): string[] {
     const pods = view.goingDown.flatMap((host) => dataPods(host, view));
@@ -67,9 +71,9 @@ function conflictingHosts(view: DisruptionFacts & PlannedDisruption, hasSpareNod
 }
 
 /**
- * Whether PDBs show that these pods of a namespace may go down together. A PDB that blocks now does not: Longhorn lifts
- * those of all cordoned nodes unless a volume would lose its last replica. Nor does a PDB that keeps no other pod, such
- * as that of a primary whose replica has another owner.
+ * Whether PDBs show that these pods of a namespace may go down together. A PDB that blocks now does not show that:
+ * Longhorn lifts those of all cordoned nodes unless a volume would lose its last replica. Nor does a PDB that selects
+ * no other pod, such as that of a primary whose replica has another owner.
  */
 function areGuarded(pods: readonly DataPod[]): boolean {
     const domains = new Set(pods.flatMap(({ domain }) => domain ?? []));
@@ -81,7 +85,10 @@ function areGuarded(pods: readonly DataPod[]): boolean {
     );
 }
 
-/** Whether one PDB counts these pods of an owner, and others remain. A drain cannot tell how many pods a custom resource lacks. */
+/**
+ * Whether one PDB covers all these pods of an owner, and other replicas stay up. The PDB is needed because a drain
+ * cannot tell how many pods a custom resource lacks.
+ */
 function areSpareReplicas(pods: readonly DataPod[]): boolean {
     const budget = pods[0]?.budget;
     return (

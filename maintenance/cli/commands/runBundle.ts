@@ -36,7 +36,7 @@ export function runList({ cwd, stack, arch, ...output }: BundleListOptions, io: 
 
 /** `quorate bundle verify`. */
 export async function runVerify(directory: string, io: Io): Promise<void> {
-    // The names of the archives are the same in every version.
+    // Any version works here, because the archives have the same names in all of them.
     const archives = images(versionsSchema.parse({ kubernetes: ANY_VERSION }), "control-plane");
     const required = [
         ...programs().map(({ inBundle }) => inBundle),

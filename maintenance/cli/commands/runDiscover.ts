@@ -105,7 +105,7 @@ function throughApi(
         });
         const api = openApiCaller({ ...access, dial }, [access.server], timeout);
         return discover({ api, access, login, context, name, balancers, previous }).catch((error: unknown) => {
-            // Behind a load balancer, expired certificates show only as a closed connection.
+            // Suggest a renewal: behind a load balancer, expired certificates show only as a closed connection.
             const isDown = error instanceof NoAnswerError || (error instanceof ApiError && error.code >= 500);
             const next = previous.hosts
                 ? `\`quorate certs renew --cluster ${fileArgument(options)}\``

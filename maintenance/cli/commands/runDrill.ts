@@ -25,7 +25,10 @@ import { startProber } from "../proberProcess";
 import { RELAYED, sessionOf, withCluster } from "../session";
 import type { DrillOptions } from "./drillCommand";
 
-/** Requests fail on purpose here: each drill has its own limits. A late request is still sent, and its wait counts from then. */
+/**
+ * The prober's options. It has no error budget, because requests fail on purpose and each drill has its own limits. A
+ * delayed request is still sent, and its latency counts from then.
+ */
 const PROBER = { probe: true, budgetFailed: Number.MAX_SAFE_INTEGER, maxStall: Duration.seconds(4) };
 
 /** Runs or lists the drills, and returns the exit status. @throws ConfigError, RefusedError, LockHeldError */

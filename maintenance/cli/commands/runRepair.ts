@@ -40,7 +40,7 @@ export function runFence(
         const host = selector === undefined ? (named as string) : await resolveOneHost(named, selector, cluster);
         return (verb === "fence" ? fenceHost : repairHost)(cluster, host, options, io);
     };
-    // The dead host may be why the cluster file no longer matches.
+    // A fence tolerates differences from the cluster file, because the dead host may be their cause.
     return withCluster(options, io, work, verb === "fence" ? REFUSES.none : REFUSES.all);
 }
 
@@ -72,7 +72,10 @@ export async function repairHost(
     return code;
 }
 
-/** A repair that was interrupted continues. A timer never cuts the power of a host that it may have turned on. */
+/**
+ * Whether the host still has to be powered off. An interrupted repair continues where it stopped, and an unattended one
+ * never powers off a host that it may already have powered on.
+ */
 async function needsPowerCycle(ports: ClusterPorts, host: string, { unattended }: FenceOptions): Promise<boolean> {
     const fence = (await ports.drains.read())[host]?.fence;
     if (fence === undefined) return true;
@@ -84,7 +87,7 @@ async function needsPowerCycle(ports: ClusterPorts, host: string, { unattended }
     );
 }
 
-/** Undefined for a host that has not come back. */
+/** The end of the previous boot's kernel log as text; undefined if the host is unreachable. */
 async function kernelLogText(ports: ClusterPorts, host: string): Promise<string | undefined> {
     const lines = await ports.power.previousKernelLog(host).catch(() => undefined);
     if (lines === undefined) return undefined;
@@ -106,7 +109,7 @@ export async function repairUnattended(cluster: MaintenanceCluster, options: Fen
             await report(code === EXIT.ok ? undefined : `the repair of ${host} did not finish`).catch(warn);
         return code;
     } catch (error) {
-        // The next invocation continues after these, which it does not do after a failure.
+        // Do not record these as a failure, which would stop the next invocation from continuing the repair.
         const isTemporary = error instanceof InterruptedError || error instanceof LockHeldError;
         if (!isTemporary) await report(error instanceof Error ? error.message : String(error)).catch(warn);
         throw error;

@@ -124,7 +124,8 @@ export async function unlockRun(cluster: MaintenanceCluster, runId: string, io: 
     const locked = hostsLockedBy(survey, runId);
     const [[, lock] = []] = locked;
     if (lock !== undefined) {
-        // Its Lease says that it needs no resume, so the next run takes the Lease over automatically.
+        // Only the host locks need releasing. The Lease is marked as needing no resume, so the next run takes it over
+        // automatically.
         if (isAliveHere(lock.holder))
             throw new RefusedError("unlock", [`${lock.holder} is still running`], "interrupt it first");
         for (const [host, claim] of locked) await cluster.recovery.restore.release(host, claim);

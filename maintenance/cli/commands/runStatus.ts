@@ -44,7 +44,7 @@ export function runStatus(outputs: StackOutputs, options: StatusOptions, io: Io)
             const hasPower = outputs.inventory.hosts.some((host) => host.power);
             const repairs = hasPower ? await power.read().catch(() => ({})) : {};
             io.stdout.write(statusMetrics({ ...report, rebootRequired, power: repairs }));
-            // A collector must keep the metrics of an unhealthy cluster.
+            // Exit with 0 even if the cluster is unhealthy, or a collector would discard the metrics.
             return EXIT.ok;
         }
         const data = dataFormat({ ...(format && { format }), json });

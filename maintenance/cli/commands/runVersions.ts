@@ -32,11 +32,11 @@ interface Choice {
 interface Row {
     readonly component: Component;
     readonly configured: string;
-    /** The stack file omits the key. */
+    /** Whether the stack file omits the key, so that the default version applies. */
     readonly isDefault: boolean;
     readonly version?: string;
     readonly error?: string;
-    /** Unless `error` says what to do. */
+    /** What to do about `error`, unless that message already says it. */
     readonly advice?: string;
     readonly edits: readonly YamlEdit[];
 }
@@ -72,7 +72,7 @@ function parseChoice(word: string): Choice {
     const component = COMPONENTS.find((key) => key.toLowerCase() === name.replaceAll("-", "").toLowerCase());
     if (component === undefined) throw usageError(name, `is not a component; write one of ${COMPONENTS.join(", ")}`);
     if (version === undefined) return { component };
-    // pause has releases such as 3.10.
+    // The pause image has exact versions with only two parts, such as 3.10.
     const isExact = component === "pause" || !/^v?\d+\.\d+$/.test(version);
     try {
         const { versions } = checkedArtifacts(component, isExact ? version : `${version}.0`);

@@ -55,7 +55,7 @@ export function upgradeCommand(io: Io): Command {
         );
     addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
     addHostArguments(command);
-    // A skipped control plane would leave workers newer than its API server.
+    // No policy `skip`: a skipped control plane would leave workers newer than its API server.
     const policy = policyOption("when pods cannot be evicted: stop, or delete the pods", ["block", "force"]);
     [
         ...inGroup("What to upgrade:", WHAT),

@@ -109,7 +109,7 @@ const PROBER_OPTIONS: readonly Option[] = [
 
 /** The prober's options that differ from their defaults, as a shell takes them. A URL that may hold a secret is replaced by `URL`. */
 export function proberOptionsOf(options: Partial<RunOptions>): string[] {
-    // Any other list is that of a repeated option.
+    // The methods are one comma-separated value. Every other list is written as a repeated option.
     const values: Readonly<Record<string, unknown>> = { ...options, probeMethod: options.probeMethod?.join(",") };
     return PROBER_OPTIONS.flatMap((option) =>
         [values[option.attributeName()] ?? []]

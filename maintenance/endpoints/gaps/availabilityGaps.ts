@@ -49,7 +49,7 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
             },
         );
     const controlPlanes = inventoryHosts(inventory, "control-plane");
-    // One worker stands for all, because workers are set up alike.
+    // Only one worker is inspected, because workers are set up alike.
     const readingNodes = [...controlPlanes, ...inventoryHosts(inventory, "worker").slice(0, 1)].map((host) =>
         inspect(host, async () => ({ host, node: await describedBy(remote, host, SHOW_NODE, "inspecting the node") })),
     );

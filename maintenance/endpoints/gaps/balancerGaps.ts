@@ -35,7 +35,7 @@ export interface BalancerSetup {
     readonly keepalived: KeepalivedSetup | undefined;
     /** Resolves the host names in HAProxy's configuration. */
     readonly resolve: Resolver;
-    /** The result of `tryReadyz` for {@link withoutReadyz}. */
+    /** The results of trying a /readyz health check on the backends that have none ({@link withoutReadyz}). */
     readonly readyz: Described;
 }
 
@@ -201,8 +201,9 @@ function idleClose(balancer: InventoryHandWritten, haproxy: HaproxySetup): Avail
 }
 
 /**
- * With weighted checks, equal priorities take the place of `nopreempt`. Removing the weights instead would leave the VIP without an
- * owner whenever a check fails on every host, as one of the API does during a restore.
+ * The gap of a keepalived that takes the VIP back when it starts. With weighted checks, the fix is equal priorities
+ * instead of `nopreempt`. Removing the weights would leave the VIP without an owner whenever a check fails on every
+ * host, as an API check does during a restore.
  */
 export function preemption(
     { host }: { readonly host: string },

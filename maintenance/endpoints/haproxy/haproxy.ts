@@ -43,11 +43,12 @@ export function openHaproxy(
     const endConnections = async (wanted: Servers): Promise<number> => {
         const found = await control();
         if (found === undefined) return 0;
-        // Old workers keep connections to a server that the configuration no longer has.
+        // Include servers that the configuration no longer has: after a reload, HAProxy's old processes still have
+        // connections to them.
         const servers = isHandWritten
             ? found.servers
             : balancer.backends.filter(hasIdleSessions).map(({ name }) => ({ backend: name, name: wanted.host }));
-        // A cluster file does not say which mode a port has.
+        // The cluster file does not record a port's mode, so read it from the running HAProxy.
         const tcpPorts =
             isHandWritten && wanted.purpose === "ingress"
                 ? portsByUse(await runningHaproxy(remote, on, balancer), balancer).tcpPorts
@@ -103,7 +104,10 @@ function routesTo({ purpose, host }: Servers, balancer: InventoryLoadBalancer, {
         }));
 }
 
-/** The same servers in the unchecked backends, where they have another state. An older configuration may lack those backends. */
+/**
+ * The same servers in the fallback backends, which have no health checks, where their state differs. An older
+ * configuration may lack those backends.
+ */
 function fallbackRoutes(
     routes: readonly Route[],
     servers: readonly BalancerServer[],

@@ -4,7 +4,10 @@ import type { BalancerServer } from "../../cluster/balancers";
 const OPERATIONAL = ["down", "starting", "up", "stopping"] as const;
 /** Bits of `srv_admin_state`: forced, inherited, resolution and host name maintenance. */
 const MAINTENANCE_BITS = 0x01 | 0x02 | 0x20 | 0x40;
-/** `disabled` sets both. The second stays set when the server is enabled at runtime. */
+/**
+ * The keyword `disabled` in the configuration sets both bits. The second stays set when the server is enabled at
+ * runtime.
+ */
 const DISABLED_BITS = 0x01 | 0x04;
 /** Forced and inherited drain. */
 const DRAIN_BITS = 0x08 | 0x10;

@@ -15,7 +15,10 @@ import {
     valueAfter,
 } from "./haproxySetup";
 
-/** With these options, a check goes elsewhere than to the API server, or needs credentials that stay on the host. */
+/**
+ * Server options that rule out a trial: the check would not go to the API server, or needs credentials that must stay
+ * on the host.
+ */
 const CUSTOM = /^(port|addr|track|no-check|\(hidden\))$/;
 const RETRY = "run `quorate doctor` for the lines to add";
 
@@ -58,7 +61,10 @@ export function readyzLines(backend: Section): string[] {
     return [...request, "http-check expect status 200", tls];
 }
 
-/** A backend as it would be with {@link readyzLines}, reduced to what affects its checks. */
+/**
+ * The configuration for the trial: the backend with {@link readyzLines} added, reduced to what affects its health
+ * checks.
+ */
 function trialSections(backend: Section, resolve: Resolver): string[] {
     const added = readyzLines(backend).map((text) => ({ file: "", text, words: text.split(" ") }));
     const inherited = backend.effective.slice(0, backend.effective.length - backend.own.length);
@@ -126,7 +132,10 @@ function hasUnknownServer(backend: Section, resolve: Resolver): boolean {
     );
 }
 
-/** What to do instead of adding {@link readyzLines}; undefined if every server has passed that check. Pure. */
+/**
+ * Why adding {@link readyzLines} cannot be recommended, and what to do instead; undefined if every server has passed
+ * that check. Pure.
+ */
 export function readyzObstacle(
     backends: readonly Section[],
     resolve: Resolver,

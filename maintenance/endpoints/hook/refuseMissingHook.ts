@@ -3,7 +3,10 @@ import { whyNotRunnable } from "../../base/localProgram";
 import { RefusedError } from "../../base/refusedError";
 import { remediesFor } from "../../distributions/distribution";
 
-/** Comes before anything is changed that balancers are set for. @throws RefusedError when this machine cannot run the hook */
+/**
+ * Refuses a command that needs the load balancer hook, before anything is changed.
+ * @throws RefusedError if this machine cannot run the hook
+ */
 export function refuseMissingHook(command: string, inventory: ClusterInventory): void {
     const { balancerHook } = inventory;
     const why = balancerHook && whyNotRunnable(balancerHook.program);

@@ -37,7 +37,10 @@ export function openExistingKeepalived(context: EndpointContext): Vip {
             ? undefined
             : runningHaproxy(remote, inventoryHost(inventory, host), balancer);
     };
-    /** kubelet restarts a pod's keepalived at once. */
+    /**
+     * Whether keepalived may come back right away without taking the VIP. kubelet restarts one that runs in a pod
+     * immediately.
+     */
     const returnsAsBackup = async (host: string): Promise<boolean> => {
         const found = await Promise.all(hosts.map(keepalivedOn));
         const [own, all] = [found[hosts.indexOf(host)], found.filter((each) => each !== undefined)];

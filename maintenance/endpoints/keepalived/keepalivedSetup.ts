@@ -155,12 +155,12 @@ export function takesVipBack(
     return !nopreempt && (state === "MASTER" || priority > commonPriority(all));
 }
 
-/** The highest priority that preempts none of them. */
+/** The highest VRRP priority that preempts none of these instances. */
 export function commonPriority(all: readonly KeepalivedSetup[]): number {
     return Math.min(OWNER_PRIORITY - 1, ...all.map(({ priority }) => priority));
 }
 
-/** A tracked file has a weight by default. */
+/** Whether a block has a check with a weight. `track_file` has one by default. */
 function isWeighted({ words, children }: Block): boolean {
     const hasWeight = words.some((word, index) => word === "weight" && words[index + 1] !== "0");
     return hasWeight || words[0] === "track_file" || children.some(isWeighted);

@@ -32,7 +32,8 @@ export function openManagedKeepalived(context: EndpointContext): Vip {
         choosesOwner: true,
         successors: async (owner, leaving, report) => [await findSuccessor(context, fitness, owner, leaving, report)],
         async resign(host, successors) {
-            // The successor first: every other backup preempts an owner that has lowered its priority.
+            // Raise the successor's priority first. Otherwise any backup could preempt the owner once it has lowered
+            // its own.
             for (const next of successors) await prefer(next, 1);
             await prefer(host, -1);
         },

@@ -16,7 +16,7 @@ export interface Fitness {
     assertCanTake(host: string): Promise<unknown>;
     /** Its backends that have no server up, one per line. */
     unserved(host: string): Promise<string>;
-    /** Why no election may start while this host takes part. */
+    /** Reasons why the VIP must not be moved while this host takes part in the election. */
     blockers?(host: string): Promise<string[]>;
 }
 
@@ -60,7 +60,7 @@ export async function findSuccessor(
 /** For each other load balancer, why it cannot take the VIP; empty if it can. */
 async function whyUnfit(fitness: Fitness, owner: string, others: readonly string[]): Promise<string[]> {
     const unserved = async (host: string) => (await fitness.unserved(host)).split("\n").filter(Boolean);
-    // An unreachable owner may not be serving anything, so nothing can be compared with it.
+    // If the owner is unreachable, it is unknown which backends it serves, so that comparison is skipped.
     const before = await unserved(owner).catch(() => undefined);
     return Promise.all(
         others.map(async (host) => {

@@ -32,7 +32,7 @@ export async function discoverKeepalived(
     const found = (await Promise.all(hosts.map((host) => limit(() => inspect(host))))).flat();
     const running = found.find(({ proxy }) => proxy !== undefined)?.proxy;
     if (running === undefined) return [];
-    // A host whose proxy is down can still get the VIP.
+    // Include hosts whose proxy is down, because they can still get the VIP.
     const entries = found.map(({ name, setup: { supervisor, advertIntervalMs }, proxy = running }) => ({
         hosts: [name],
         ...(supervisor.kind === "unit" && { unit: supervisor.unit }),
@@ -60,7 +60,9 @@ export async function whyNotServing(
     return unready === "" ? [] : [`its API server is not ready (${unready})`];
 }
 
-/** Empty for the API server itself; undefined if nothing listens. */
+/**
+ * The program that listens on this address and port: empty for the API server itself, and undefined if nothing listens.
+ */
 async function proxyOn(remote: Remote, host: RemoteHost, { address, port }: Address): Promise<Proxy | undefined> {
     const listener = await describedBy(remote, host, showListenerScript(address, port), `inspecting port ${port}`);
     const [program] = listener.values("program");

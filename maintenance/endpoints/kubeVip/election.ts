@@ -42,7 +42,7 @@ export async function readLeases({ api }: EndpointContext, name?: string): Promi
     }));
 }
 
-/** The holder of the control plane's Lease; empty if there is none. */
+/** The holder of the Lease for the API's VIP; empty if there is none. */
 export async function holderOf(context: EndpointContext, { lease }: KubeVipProcess): Promise<string> {
     return (await readLeases(context, lease.replace(/.*\//, ""))).find(({ id }) => id === lease)?.holder ?? "";
 }

@@ -57,7 +57,7 @@ async function resign(context: EndpointContext, host: string, report: Report): P
         await awaitElection(context, own, { what: `another host to take the VIP ${address}`, missing, report });
     } catch (error) {
         if (!(error instanceof DeadlineError)) throw error;
-        // The address stays until the restarted kube-vip takes it over.
+        // Roll back. The host keeps the address until the restarted kube-vip takes it over.
         await restartKubeVip(context, host);
         const missing = (): Promise<string[]> => missingLeader(context, own, all);
         await awaitElection(context, own, { what: `any host to take the VIP ${address}`, missing, report });
@@ -68,7 +68,7 @@ async function resign(context: EndpointContext, host: string, report: Report): P
     await context.clock.pause(Math.max(...others.map(({ announceMilliseconds }) => announceMilliseconds)));
 }
 
-/** Empty once one of the `among` processes has both the Lease and the VIP. */
+/** What is still missing until one of the `among` processes has both the Lease and the VIP; empty once one has. */
 async function missingLeader(
     context: EndpointContext,
     own: KubeVipProcess,

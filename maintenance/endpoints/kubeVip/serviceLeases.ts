@@ -45,14 +45,15 @@ async function awaitServiceLeases(
  * Makes other nodes take over the Service addresses that a node announces, so that no Lease has to expire. Idempotent.
  */
 export async function moveServiceAddresses(context: EndpointContext, host: string, report: Report): Promise<void> {
-    // Without the API, no node keeps a Lease.
+    // Skip the only control plane: while its API is down, no other node could hold a Lease anyway.
     if (inventoryHosts(context.inventory, "control-plane").every(({ name }) => name === host)) return;
     for (const process of await readKubeVip(context.remote, inventoryHost(context.inventory, host))) {
         if (process.unsupported !== undefined) continue;
         const leases = await readLeases(context);
         const held = serviceLeasesOf(process, leases);
         const leads = leases.some(({ id, holder }) => id === process.lease && process.identities.includes(holder));
-        // Stopping it would also move the API's VIP, without forwarding its connections.
+        // Leave a process alone that also holds the API's VIP: stopping it would move that VIP without forwarding its
+        // connections.
         if (held.length === 0 || (leads && process.addresses.length > 0)) continue;
         try {
             await stopKubeVip(context, process);

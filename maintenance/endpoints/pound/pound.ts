@@ -16,7 +16,8 @@ export function openPound(context: EndpointContext, balancer: InventoryPound): B
     const backends = balancer.backends.filter((backend) => !backendsOfPound(balancer).includes(backend));
     const haproxy = openHaproxy(context, { ...balancer, backends });
     const on = inventoryHost(context.inventory, balancer.host);
-    // Pound lists only addresses, and the balancer's backends lack the hosts that are out of service.
+    // Pound lists only addresses. Look up the names of hosts that are out of service, which the load balancer's
+    // backends omit.
     const named = (server: PoundServer): PoundServer => ({
         ...server,
         name: context.inventory.absentHosts?.find(({ address }) => address === server.address)?.name ?? server.name,

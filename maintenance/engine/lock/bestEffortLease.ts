@@ -17,7 +17,8 @@ export function bestEffortLease(store: RunLease, warn: (error: unknown) => void)
             if (written !== undefined) state = "written";
             return written;
         } catch (error) {
-            // Once others can see it, a failed release must be retried.
+            // Once the Lease was written, other processes can see it, so a failed write such as its release is an
+            // error.
             if (state === "written") throw error;
             if (state === "untried") warn(error);
             state = "refused";

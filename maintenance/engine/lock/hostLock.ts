@@ -21,7 +21,10 @@ export interface Operation {
     readonly takesOver?: RegExp;
     /** Commands that may need this one before they can continue. They keep their lock. */
     readonly unblocks?: RegExp;
-    /** It is not a recovery, so it is refused if a run has stopped or the Lease cannot be read. */
+    /**
+     * Set for a command that is not a recovery. It is refused if a run has stopped half-way, or the Lease cannot be
+     * read.
+     */
     readonly isRoutine?: true;
 }
 
@@ -32,7 +35,7 @@ const UNFINISHED = /^quorate (restore|recover|etcd replace)\b/;
 export interface LockState extends Survey {
     /** The locks that it takes over. */
     readonly replaced: readonly RestoreLock[];
-    /** The one among them that has left data half changed. */
+    /** The one among those locks whose command has left data half changed, if any. */
     readonly interrupted: RestoreLock | undefined;
 }
 
@@ -41,7 +44,10 @@ export function isUnfinished(lock: RestoreLock): boolean {
     return UNFINISHED.test(lockedCommand(lock));
 }
 
-/** A command that was killed while it took over a lock leaves two. The earlier ones here take over the later ones. */
+/**
+ * Which lock counts if hosts have different ones, as after a command was killed while it took over a lock. Earlier
+ * entries take over from later ones.
+ */
 const PRECEDENCE = [/^quorate restore --undo/, /^quorate (restore|recover)/, UNFINISHED, /^/];
 
 /** The lock that `quorate resume` and `quorate abort` deal with. */
@@ -63,12 +69,12 @@ export function lockState(survey: Survey, { command, takesOver, unblocks }: Oper
     const isMemberCommand = /^quorate etcd (move-leader|promote|remove)/.test(command);
     const replaced = locksOf(survey).filter((lock) => {
         const other = lockedCommand(lock);
-        // A replacement that is still running holds the Lease.
+        // Safe without a liveness check: a member replacement that is still running holds the Lease.
         if (isMemberCommand && unblocks?.test(other)) return false;
         if (!takeOver && !isGone(lock)) throw heldBy(lock);
         if (other === command || !UNFINISHED.test(other) || takesOver?.test(other)) return true;
         if (unblocks?.test(other)) return false;
-        // The member commands exit with 75 here, the others with 4.
+        // For compatibility, member commands exit with 75 (lock held) here, and all others with 4 (refused).
         if (isMemberCommand) throw heldBy(lock);
         const next = "finish it with `quorate resume`, or roll it back with `quorate abort`";
         throw new RefusedError(command, [`\`${other}\` was interrupted`], next);
@@ -110,7 +116,10 @@ export interface HostLockRequest {
     readonly id: string;
 }
 
-/** A command is sent only within this time of a check of the lock. So a holder that is taken over while alive has stopped soon after. */
+/**
+ * How long a check of the lock stays valid for sending commands. A live holder whose lock is taken over therefore stops
+ * within this time.
+ */
 const CHECK_VALIDITY = Duration.seconds(2);
 
 /** How long a check is retried while no host responds. */

@@ -5,10 +5,10 @@ import { holderText, parseHolder } from "../../cluster/lockHolder";
 import { isAliveHere, ownHolder } from "./lease";
 
 /**
- * Keeps two processes of one run apart while the Lease cannot: each appends itself to a file in the run's directory, and the first one
- * that is alive has the run.
- * @returns whether all earlier processes are known to be dead; not if one ran on another machine
- * @throws LockHeldError while one is alive
+ * Mutual exclusion between two processes of one run, for when the API and its Lease are down. Each process appends its
+ * identity to a file in the run's directory, and the first live one in that file wins.
+ * @returns whether all earlier processes are known to be dead; false if one ran on another machine
+ * @throws LockHeldError if one is alive
  */
 export function takeLocalLock(directory: string, runId: string): boolean {
     const path = join(directory, "processes");

@@ -11,7 +11,10 @@ export interface LockOptions {
     readonly holder: LockHolder;
     /** Whether the run has changed nothing yet. The Lease records this until the first change. */
     readonly isPlanning?: boolean;
-    /** The Lease keeps the planning state after a change, because the run would never need a resume. */
+    /**
+     * Whether the run never needs a resume. Its Lease then stays marked as "nothing changed yet", so that the next run
+     * may take it over.
+     */
     readonly isTransient?: boolean;
     /** Whether to borrow the lock from a run that has stopped half-way. The release returns it to that run. */
     readonly borrows?: boolean;

@@ -14,7 +14,9 @@ import { held, isFree, lenderOf, type LockOptions } from "./lockClaim";
 const LIFETIME = Duration.seconds(60);
 /** After this time, a renewal no longer shows that this run holds the lock. */
 const RENEWAL_VALIDITY = LIFETIME.times(0.5);
-/** The API may only be unreachable from this machine, so an outage is checked again before each command. */
+/**
+ * How long a detected API outage counts as a renewal. Short, because the API may only be unreachable from this machine.
+ */
 const OUTAGE_CHECK_VALIDITY = Duration.seconds(1);
 /** How long a change waits for an API server to confirm the lock. */
 const CONFIRM_TIMEOUT = LIFETIME.times(3);
@@ -137,8 +139,8 @@ export class RunLock {
     }
 
     /**
-     * Whether the run's own outage keeps every process from the Lease. A result is stale if this process was suspended
-     * meanwhile.
+     * Whether this run's own outage has the API down, so that no other process can take the Lease. A result is
+     * discarded if this process was suspended during the check.
      */
     private async detectsOutage(): Promise<boolean> {
         const { clock } = this.options;
@@ -155,7 +157,7 @@ export class RunLock {
     }
 
     private async confirmWithRetries(): Promise<void> {
-        // A renewal would first have to time out.
+        // During a known outage, check that first: a renewal would only time out.
         if (this.outageSeen && (await this.detectsOutage())) return;
         const { clock } = this.options;
         const end = clock.monotonic() + CONFIRM_TIMEOUT.milliseconds;
@@ -198,7 +200,7 @@ export class RunLock {
         // cluster meanwhile.
         if (found.acquiredAt.getTime() !== this.record.acquiredAt.getTime())
             throw this.lose("another run has had it meanwhile");
-        // Reading is not enough: to other processes, only a write counts as a renewal.
+        // Renew the Lease, because other processes cannot see that we have read it.
         this.record = found;
         return this.confirm();
     }
@@ -217,7 +219,7 @@ async function take(options: LockOptions): Promise<{ record: LeaseRecord; checke
     const record = await (found === undefined
         ? options.store.create(wanted)
         : options.store.replace({ ...wanted, resourceVersion: found.resourceVersion }));
-    // Another process was faster, and may have finished by now.
+    // If another process has written the Lease first, start over: it may have released it by now.
     return record === undefined ? take(options) : { record, checkedAt };
 }
 

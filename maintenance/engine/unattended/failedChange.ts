@@ -6,8 +6,8 @@ import { hostsIn } from "../journal/runState";
 const INTERRUPTED = new InterruptedError("").message;
 
 /**
- * What has failed on a host that was changed and then rolled back. It keeps its new packages, so it is no longer due, and the next
- * invocation would install them on the next host.
+ * Describes a host that was changed and then rolled back, which must stop unattended runs. That host keeps its new
+ * packages, so it is no longer due, and the next invocation would install them on another host.
  */
 export function failedChange<C extends Context>({ sequences, journal: { entries } }: PlanRun<C>): string | undefined {
     const changes = Object.values(sequences)

@@ -19,7 +19,7 @@ export class OwnRuns {
     /** @param runs directory of all runs */
     constructor(private readonly runs: string) {}
 
-    /** Before the run changes anything. */
+    /** Marks a run as unattended. Call it before the run changes anything. */
     add(runId: string): void {
         replaceFile(join(this.runs, runId, MARKER), "");
     }
@@ -29,19 +29,22 @@ export class OwnRuns {
         return this.having(MARKER);
     }
 
-    /** Whether it has neither ended nor stopped at a fault. Only the lock shows whether its process is alive. */
+    /**
+     * Whether a run has neither finished nor stopped at a fault. Only the lock shows whether its process is still
+     * alive.
+     */
     isUnfinished(runId: string): boolean {
         if (this.has(runId, PENDING_FAULT) || this.has(runId, FAULT)) return false;
         return readRun(this.runs, runId).at(-1)?.kind !== "end";
     }
 
-    /** Whether it has stopped early with all hosts in service. No other run takes the lock from such a run. */
+    /** Whether a run has stopped early with all hosts in service. No other run takes over the lock from such a run. */
     hasStopped(runId: string): boolean {
         const last = readRun(this.runs, runId).at(-1);
         return last?.kind === "end" && last.outcome === "stopped";
     }
 
-    /** Keeps a fault until the cluster has it: the fault may be that the API is down. */
+    /** Stores a fault on disk until it is published to the cluster, because the fault may be that the API is down. */
     saveFault({ runId, reason }: RunFault): void {
         replaceFile(join(this.runs, runId, PENDING_FAULT), reason);
     }
@@ -56,7 +59,10 @@ export class OwnRuns {
             renameSync(join(this.runs, runId, PENDING_FAULT), join(this.runs, runId, FAULT));
     }
 
-    /** Call it only with the lock, when no other run can have a host in progress. */
+    /**
+     * Deletes old runs and their samples. Call it only while holding the lock, so that no other run has a host in
+     * progress.
+     */
     prune(current: string): void {
         const all = [...new Set([current, ...this.list()])].map((runId) => join(this.runs, runId));
         const samples = all.slice(KEPT.samples).map((run) => join(run, "availability", "samples.ndjson"));

@@ -20,7 +20,7 @@ import { type Plan, plannedHosts } from "../plan";
 import type { Stopped } from "../action";
 import type { OwnRuns } from "./ownRuns";
 
-/** For an API server that restarts. */
+/** How long API errors are retried, in case an API server is restarting. */
 const RETRY = Duration.seconds(30);
 
 interface SupervisedRun {
@@ -39,7 +39,7 @@ export class Supervisor {
     private run: (SupervisedRun & { readonly startedAt: string }) | undefined;
     private checked: readonly string[] = [];
 
-    /** @param schedule `reboots` is whether it reboots every host that requires it */
+    /** @param schedule the timer's name, and whether it reboots every host that requires it */
     constructor(
         private readonly ports: Pick<ClusterPorts, "unattended" | "hosts" | "clock">,
         readonly ownRuns: OwnRuns,
@@ -54,21 +54,21 @@ export class Supervisor {
         return this.run !== undefined;
     }
 
-    /** Before a new run changes anything. */
+    /** Registers a new run. Call it before the run changes anything. */
     start({ runId, plan, journal }: SupervisedRun): void {
         this.ownRuns.add(runId);
         this.run = { runId, plan, journal, startedAt: this.ports.clock.now().toISOString() };
         this.orWarn("old runs were not deleted", () => this.ownRuns.prune(runId));
     }
 
-    /** Stops every later invocation. The first reason stays. */
+    /** Records a fault, which stops every later invocation. Only the first reason is kept. */
     fail(runId: string, reason: string): void {
         if (this.fault !== undefined) return;
         const fault = (this.fault = this.unpublished = { runId, reason: reason.slice(0, MAX_REASON) });
         this.orWarn("the fault was not saved on this machine", () => this.ownRuns.saveFault(fault));
     }
 
-    /** Between hosts: why no other may start. */
+    /** Called between hosts. Returns why no further host may start, if so. */
     async stopReason(): Promise<Stopped | undefined> {
         try {
             await this.checkRebooted();
@@ -127,7 +127,10 @@ export class Supervisor {
         return state;
     }
 
-    /** Every invocation would reboot a host whose requirement survives a reboot. */
+    /**
+     * Records a fault if a host still requires a reboot after it was rebooted. Every later invocation would reboot it
+     * again.
+     */
     private async checkRebooted(): Promise<void> {
         if (!this.schedule.reboots || this.run === undefined) return;
         const { hosts } = this.ports;

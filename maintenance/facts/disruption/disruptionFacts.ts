@@ -42,14 +42,14 @@ export interface DisruptionFacts {
     readonly movableIngress?: readonly MovableIngress[] | undefined;
     /** The load balancers that hold the virtual IP (VIP). */
     readonly addressOwners: readonly string[];
-    /** Not read by the gates: the move checks them again. */
+    /** Why the VIP could not move. Gates do not read this, because the move checks it again. */
     readonly vipObstacles?: readonly VipObstacle[] | undefined;
-    /** On quorate's own clusters, only before a plan. */
+    /** Other tools that reboot nodes. On a cluster that quorate created, they are read only before a plan. */
     readonly rebooters?: readonly Rebooter[];
     /** The pods to evict from the selected hosts. */
     readonly pods: readonly EvictablePod[];
     readonly budgets: readonly BudgetView[];
-    /** Only where hosts of a zone could share a batch. */
+    /** The failure domains of storage operators. Read only if hosts of a zone could share a batch. */
     readonly storageLayout?: StorageLayout | undefined;
     /** The pods whose eviction failed a dry run. Like `singles` and `forbidden`, it is empty if it was not queried. */
     readonly blocked: readonly BlockedPod[];
@@ -70,11 +70,11 @@ export interface DisruptionFacts {
      * is a refusal.
      */
     readonly baseline?: RunBaseline | undefined;
-    /** Only before a plan that drains a node. */
+    /** The results of the health checks. Read only before a plan that drains a node. */
     readonly health?: readonly HealthResult[] | undefined;
     /** Why the ingress verification would be inconclusive; empty if it would not, or if it was not queried. */
     readonly whyIngressInconclusive: string;
-    /** Only before a plan for another installer's cluster. */
+    /** The availability gaps. Read only before a plan for another installer's cluster. */
     readonly gaps?: readonly AvailabilityGap[];
 }
 

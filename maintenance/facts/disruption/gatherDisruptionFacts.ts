@@ -35,7 +35,7 @@ export interface FactsWanted {
      */
     readonly beforePlan?: {
         readonly report: Report;
-        /** The facts get no baseline. */
+        /** With `--strict`, existing faults are not accepted as a baseline. */
         readonly strict?: boolean | undefined;
         /** More nodes whose DaemonSet and static pods the run waits for. */
         readonly restarted?: readonly string[];
@@ -118,13 +118,16 @@ export async function gatherDisruptionFacts(
     };
 }
 
-/** On quorate's own clusters they are only a warning in the plan, so a failed query must not stop a run. */
+/** Reads other reboot tools. Where they cause only a warning in the plan, a failed query must not stop the run. */
 async function readRebooters(inventory: ClusterInventory, { nodes }: ClusterPorts, isBeforePlan: boolean) {
     if (!distributionOf(inventory).toleratesRebooters) return nodes.rebooters();
     return isBeforePlan ? nodes.rebooters().catch(() => []) : [];
 }
 
-/** Without it, hosts with storage go one at a time, which is safe. */
+/**
+ * Reads the failure domains of storage operators. A failure is safe to ignore: hosts with storage then go one at a
+ * time.
+ */
 async function readStorageLayout(budgets: readonly BudgetView[], { pods }: ClusterPorts) {
     return budgets.some(({ isManaged }) => isManaged) ? pods.storageLayout(budgets).catch(() => undefined) : undefined;
 }

@@ -13,9 +13,9 @@ import { remediesFor } from "../../distributions/distribution";
 import { readCertificates } from "../../facts/disruption/readCertificates";
 import type { RecoveryContext } from "../hostScope";
 
-/** What commands that change etcd check before they plan. Each refusal names the command that works instead. */
+/** Preflight checks for the commands that change etcd. Each refusal names the command to use instead. */
 
-/** For a cluster without quorum. */
+/** The advice for a cluster without quorum. */
 export const noQuorumAdvice = ({ recoverQuorum }: Remedies): string =>
     `bring the other etcd members back, or ${recoverQuorum} if they are permanently lost`;
 

@@ -14,9 +14,9 @@ type ReplaceScope = HostScope<RecoveryContext<{ readonly id: string }>>;
 
 export interface ReplacementOptions {
     readonly host: string;
-    /** The replacement has started, or its member may be replaced although it is healthy. */
+    /** Whether a healthy member may be replaced: with `--even-healthy`, or once the replacement has started. */
     readonly evenHealthy: boolean;
-    /** The new member may have started, so no other one stops any more. */
+    /** Whether the new member may already have started, so that no other member will be stopped. */
     readonly hasNewMember: boolean;
 }
 
@@ -52,7 +52,8 @@ const gateReplacement: Phase<ReplaceScope> = {
         const hasNewMember = (await progressOf(scope)).begun;
         const view = await scope.ports.etcd.view();
         const host = scope.host.name;
-        // A resumed recovery passes the hosts that have joined already, while the next one may still be a learner.
+        // A resumed recovery repeats this for hosts that have already joined. Skip them, because the next host may
+        // still be a learner.
         if (hasNewMember && view.members.some((member) => member.host === host && isHealthyVoter(member))) return;
         checkReplacement(view, { host, evenHealthy: true, hasNewMember });
     },
@@ -73,7 +74,7 @@ const stopMember: Phase<ReplaceScope> = {
         await ports.restore.stop(host.name, (line) => progress.report(line), { isImmediate });
     },
     async undo(scope) {
-        // Lets the member start again if the next phase was interrupted before it moved any data.
+        // Let the old member start again, in case the next phase was interrupted before it moved any data.
         await scope.ports.restore.rollBackData(scope.host.name, scope.settings.id);
         await restartMember(scope, scope.host.name);
     },
@@ -98,7 +99,8 @@ const removeOldMember: Phase<ReplaceScope> = {
         const view = await ports.etcd.view();
         const own = view.members.find((member) => member.host === host.name);
         await leadByIntactMember(view, scope);
-        // While the new member may not start, one that has started is the old one. An interrupted removal may have left its alarm.
+        // Until the new member is allowed to start, any started member is the old one. With no member, the call still
+        // clears an alarm that an interrupted removal has left.
         if (own === undefined || (own.started && !(await progressOf(scope)).begun))
             await ports.etcd.removeMember(host.name);
     },
@@ -134,7 +136,8 @@ export const promoteLearner: Phase<HostScope<RecoveryContext<unknown>>> = {
     purpose: "change",
     title: ({ host }) => `promote the learner on ${host.name} to a voting member`,
     async run({ host, ports, progress }) {
-        // It may restart the member, so it comes first, also when `quorate etcd promote` follows an interrupted replacement.
+        // This may restart the member, so it precedes the promotion. That also applies to `quorate etcd promote` after
+        // an interrupted replacement.
         await ports.replacement.finishJoin(host.name);
         await ports.membership.promote(host.name, (line) => progress.report(line));
     },
@@ -148,7 +151,8 @@ const startServers: Phase<ReplaceScope> = {
         try {
             await ports.restore.start(host.name, (line) => progress.report(line));
         } catch (error) {
-            // This replacement must finish, or the next corrupt member could never be replaced.
+            // While another member is corrupt, only warn: this replacement must finish before that member can be
+            // replaced.
             if (corruptHosts(await ports.etcd.view()).length === 0) throw error;
             progress.warn(
                 `${errorLine(error)}; etcd refuses writes while another member is corrupt: see \`quorate status\``,
@@ -184,7 +188,7 @@ export async function addEtcdEndpoint(scope: ReplaceScope): Promise<void> {
         return [];
     });
     if (servers.every(({ endpoints }) => endpoints.includes(host.name))) {
-        // An interrupted attempt may have stopped the last one.
+        // An interrupted attempt may have left the last API server stopped.
         for (const { name } of servers)
             if ((await ports.unreadyApiServer(name).catch(errorLine)) !== "") await restartAsBefore(scope, name);
         return;
@@ -195,7 +199,8 @@ export async function addEtcdEndpoint(scope: ReplaceScope): Promise<void> {
             await ports.restore.stop(name, report);
             await ports.recovery.setEtcdServers(name, [...endpoints, host.name]);
         }
-        // Also one that an interrupted attempt has stopped: two must not be down at the same time.
+        // Start the server in any case, because an interrupted attempt may have stopped it, and two must never be down
+        // at once.
         await ports.restore.start(name, report);
     }
 }

@@ -55,7 +55,10 @@ export const stopEtcd: Phase<SwapScope> = {
     },
 };
 
-/** Its rollback only stops what may run on the new data; that of {@link stopEtcd} swaps back. */
+/**
+ * Swaps in the staged data. Its rollback only stops members that may run on the new data; the rollback of {@link
+ * stopEtcd} then swaps the data back.
+ */
 export const swapData: Phase<SwapScope> = {
     name: "swap-data",
     purpose: "change",

@@ -6,7 +6,10 @@ import type { Context, Scope } from "../hostScope";
 
 type Ports = Pick<RecoveryPorts, "clock" | "balancers" | "restore">;
 
-/** Reverts what a defragmentation or a repair of drift has changed on the load balancers. A failure there must not block a recovery. */
+/**
+ * Returns API servers to rotation that a defragmentation or a drift repair has drained. A failure must not block a
+ * recovery.
+ */
 export const undrainApiServers: Phase<Scope<Omit<Context, "ports"> & { readonly ports: Ports }>> = {
     name: "restore-api",
     purpose: "traffic",

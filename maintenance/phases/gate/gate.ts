@@ -37,7 +37,10 @@ interface GateOptions {
     readonly afterDrain?: boolean;
     /** The change repairs the host's node, so it may be NotReady. So may workers whose certificates have expired. */
     readonly repairsNode?: boolean;
-    /** The host is back within moments and no other takes over its work, so the cluster only has to be healthy. */
+    /**
+     * Set if the host is back within moments and no other host takes over its work. The cluster then only has to be
+     * healthy.
+     */
     readonly staysInPlace?: boolean;
 }
 
@@ -128,7 +131,8 @@ async function found(scope: HostScope, options: GateOptions) {
             baseline: settings.baseline,
             runId,
             goingDown: options.staysInPlace ? [] : batch,
-            // The cluster may have shrunk since the plan. Only the plan knows whether an ingress server was in use.
+            // Check the outages again, because the cluster may have shrunk since the plan. Ingress outages are exempt:
+            // only the plan knows whether that server was in use.
             allowsDowntime: scope.outages?.every(({ part }) => settings.acceptDowntime || part === "ingress") === true,
         }),
         ...(options.afterDrain ? uncordonedReasons(facts, host.name) : []),
@@ -137,7 +141,10 @@ async function found(scope: HostScope, options: GateOptions) {
     ];
 }
 
-/** The checks excuse a cordoned node, but a resumed run must not stop the API server of another machine. */
+/**
+ * Compares the boot ID of a cordoned node with that of the machine that SSH reaches. The other checks skip a cordoned
+ * node, but a resumed run must not stop the API server of another machine.
+ */
 function wrongMachineReasons({ nodes, bootIds }: DisruptionFacts, host: string): string[] {
     return nodes
         .filter(({ name, cordoned }) => name === host && cordoned)

@@ -32,7 +32,7 @@ async function clusterFacts(scope: HostScope): Promise<GateFacts> {
     const [facts, { step }, [lock], shutdown] = await Promise.all([
         gatherDisruptionFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: batch }),
         pulumiActivity(ports.hosts, sharedHosts(inventory)),
-        // A recovery does not wait for a Lease that it cannot read.
+        // Check the host locks too, because a recovery starts without the Lease if it cannot read it.
         hostLocks(lockableHosts(inventory), (name) => ports.hosts.hostLock(name)),
         scheduledShutdown(scope),
     ]);
@@ -41,8 +41,8 @@ async function clusterFacts(scope: HostScope): Promise<GateFacts> {
 }
 
 /**
- * Repeats the preflight's refusal for the hosts that the cluster cannot lose together with another, which are few in a cluster of any
- * size. Other checks report a host that does not respond.
+ * Reports a shutdown that is scheduled on another host, as the preflight does. It queries only hosts other than
+ * workers, which are few in a cluster of any size. Other checks report a host that does not respond.
  */
 async function scheduledShutdown({ inventory, ports, batch }: HostScope): Promise<string | undefined> {
     if (distributionOf(inventory).toleratesRebooters) return undefined;

@@ -19,19 +19,24 @@ import { runsMember, ensureNotLeader } from "../etcd/moveLeaderAway";
 /** The journal note with the boot ID before the reboot. Once it exists, the reboot may have been requested. */
 export const BOOT_ID_NOTE = "boot-id";
 const INTERVAL = Duration.milliseconds(250);
-/** While a host boots, a query that hangs is sent again. */
+/** The timeout of each query while the host boots. A query that hangs is sent again. */
 const POLL_TIMEOUT = Duration.seconds(2);
-/** Between the dials of a host whose node has not reported a new boot ID. Its kubelet may never start. */
+/**
+ * The pause between SSH attempts while the node has not reported a new boot ID. They continue because its kubelet may
+ * never start.
+ */
 const DIAL_PAUSE = Duration.seconds(15);
 /** How long a failed query for the boot ID is retried. */
 const BOOT_ID_TIMEOUT = Duration.seconds(10);
 /** Long enough to give up on an API server that hangs, and get a response from another. */
 const VERIFICATION = Duration.seconds(25);
-/** Short, because the last health gate ages meanwhile. */
+/** How long to wait for shutdown inhibitors. Short, because the result of the last gate gets older meanwhile. */
 const INHIBITORS = Duration.seconds(60);
-/** The time until a worker reconnects its kubelet, minus the time for the shutdown to start. */
+/** How long a worker's kubelet is sure to stay disconnected from the API, leaving time for the shutdown to start. */
 const DISCONNECTED = Duration.seconds(RECONNECT_SECONDS - 15);
-/** Only a gate or a host that is slow every time reaches these limits. */
+/**
+ * Retry limits for taking pods out of their Services. They are reached only if the gate or the host is slow every time.
+ */
 const LEAVE = { attempts: 15, failures: 3 } as const;
 
 /** A host's boot ID, or the error if it did not respond. */
@@ -87,7 +92,8 @@ async function requestReboot(scope: HostScope, isResumed: boolean): Promise<bool
     const { host, ports, notes } = scope;
     const hasRebooted = async (): Promise<boolean> =>
         (await ports.hosts.bootId(host.name)) !== notes.read(BOOT_ID_NOTE);
-    // The gate comes last. If it was slow, or this process was suspended, the host has reconnected kubelet by then.
+    // The gate runs after the pods have left their Services. If it was slow, or this process was suspended, the host
+    // has reconnected kubelet meanwhile, so both are repeated.
     for (let attempts = 0, failures = 0; attempts < LEAVE.attempts && failures < LEAVE.failures; attempts++) {
         const start = readClock(ports.clock);
         const outcome = await leaveServices(scope, isResumed ? { hasRebooted } : {});
@@ -101,7 +107,7 @@ async function requestReboot(scope: HostScope, isResumed: boolean): Promise<bool
     const isAcknowledged = await ports.hosts.reboot(host.name);
     if (!isAcknowledged && (await hasNotRebootedYet(scope)) && (await scope.confirmOut())) {
         await ports.hosts.reboot(host.name).catch((error: unknown) => {
-            // It may be going down by now.
+            // Ignore an SSH error, because the host may be shutting down by now.
             if (!(error instanceof RemoteError)) throw error;
         });
     }
@@ -124,7 +130,8 @@ async function hasNotRebootedYet(scope: HostScope): Promise<boolean> {
 async function noteBootId(scope: HostScope): Promise<string> {
     const seen = await readBootIdWithRetries(scope);
     if ("silent" in seen) throw new Error(noBootIdMessage(scope.host.name, seen.silent));
-    // Plans leave it out, but a resumed plan may come from an older version or another machine.
+    // Never reboot the machine that runs quorate. Plans skip it, but a resumed plan may come from an older version or
+    // another machine.
     if (isOwnMachine(seen.bootId))
         throw new Error(
             `${scope.host.name} was not rebooted: ${ownMachineAdvice(scope.host.name)}, after \`quorate abort\` here`,
@@ -134,7 +141,11 @@ async function noteBootId(scope: HostScope): Promise<string> {
     return seen.bootId;
 }
 
-/** A wrong SSH destination would reboot a machine that was not drained. @throws DeadlineError */
+/**
+ * Waits until the node reports the same boot ID as the machine that SSH reaches. With a wrong SSH destination, quorate
+ * would reboot a machine that was not drained.
+ * @throws DeadlineError
+ */
 function verifyNode(scope: HostScope, bootId: string): Promise<void> {
     const { host, ports } = scope;
     return awaitNonePending(scope, {
@@ -166,7 +177,7 @@ export async function awaitNewBoot(scope: HostScope, before: string): Promise<vo
     const { host, ports, settings, progress } = scope;
     let last: BootIdResult = { bootId: before };
     let lastAt = 0;
-    // Firewalls limit SSH connections, so they are saved until the host is likely to accept one.
+    // Firewalls rate-limit SSH connections, so connect rarely until the node reports a new boot ID.
     const observe = async (): Promise<BootIdResult> => {
         const hasJustFailed = "silent" in last && ports.clock.monotonic() - lastAt < DIAL_PAUSE.milliseconds;
         if (hasJustFailed && (await nodeBootId(scope)) === before) return last;
@@ -234,7 +245,8 @@ function notRequestedMessage(host: string): string {
 
 function timeoutMessage(scope: HostScope, last: BootIdResult, before: string): string {
     const [host, deadline] = [scope.host.name, scope.settings.deadlines.boot];
-    // A slow boot looks the same, so a run never cycles the power itself. A repair needs the API.
+    // A run never power-cycles a host itself, because it may only be slow to boot. It suggests `quorate repair`, which
+    // needs the API.
     const canRepair = scope.host.power !== undefined && !scope.outages?.some(stopsApi);
     const start = canRepair ? `start it, or power-cycle it with \`quorate repair ${host}\`` : "start it";
     if ("bootId" in last) {

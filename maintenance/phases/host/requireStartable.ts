@@ -6,7 +6,7 @@ import { untilOrLast } from "../../base/until";
 import type { HostReadings } from "../../cluster/hosts";
 import type { HostScope } from "../hostScope";
 
-/** Outlasts a dropped connection, or a file that is being written. */
+/** How long problems are retried, to ride out a dropped connection or a file that is being written. */
 const RETRY_FOR = Duration.seconds(10);
 
 /**
@@ -40,7 +40,10 @@ export function requireStartable<S extends HostScope>(
     };
 }
 
-/** A failed query is a problem, too. The plan has reported the warnings. */
+/**
+ * Why the host's services would not restart. A failed query counts as a problem. Warnings are left out, because the
+ * plan has reported them.
+ */
 function restartProblems(hosts: HostReadings, host: string): Promise<string[]> {
     return hosts.rebootObstacles(host, false).then(
         ({ problems }) => problems.map((problem) => `${host}: ${problem}`),

@@ -27,7 +27,7 @@ export const awaitNode: Phase<HostScope> = {
             return { ...present, ...(absent.length > 0 ? failuresOf(absent) : await serverFailures(scope)) };
         });
     },
-    // The pods that were not ready are in the run's baseline.
+    // Pods are not tried in advance: those that are not ready are already in the run's baseline.
     trial: async (context) => ({ ...failuresOf(await notReadyTaints(context)), ...(await serverFailures(context)) }),
 };
 

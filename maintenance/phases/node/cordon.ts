@@ -31,7 +31,7 @@ export const cordon: Phase<HostScope> = {
 export const cordonForDrain: Phase<HostScope> = {
     ...cordon,
     async run(scope) {
-        // A resumed run has checked it, and may have stopped kubelet since.
+        // Skip this in a resumed run, which has already checked the network, and may have stopped kubelet since.
         if (scope.settings.strict && !scope.hasFinished(cordon.name))
             await blockAtTimeout(scope, "fix that, or run without --strict", () => requireVerifiableNetwork(scope));
         await orRollBack(scope, `the workloads of ${scope.host.name}`, "check why their pods are not ready", () =>

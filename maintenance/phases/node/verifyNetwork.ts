@@ -4,7 +4,7 @@ import { RefusedError } from "../../base/refusedError";
 import type { CheckResult, Reachable } from "../../cluster/hosts";
 import { awaitCheck, awaitVerification, checkFailures } from "../verify";
 
-/** Where older journals, and those of `quorate undrain`, have what a host reached. */
+/** The journal note with what the host reached before the run. Used by older journals, and by `quorate undrain`. */
 export const REACHABLE_NOTE = "reachable";
 
 /** Prefixes the keys of the failures of {@link networkCheck}. */
@@ -27,7 +27,8 @@ export const verifyNetwork: Phase<HostScope> = {
 };
 
 /**
- * For a strict run, before the drain: afterwards, an inconclusive check could only leave the node cordoned.
+ * For a strict run: checks before the drain that the pod network can be verified. Afterwards, an inconclusive check
+ * would leave the node cordoned.
  * @throws RefusedError, DeadlineError
  */
 export async function requireVerifiableNetwork(scope: HostScope): Promise<void> {

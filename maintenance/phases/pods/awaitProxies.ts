@@ -8,7 +8,7 @@ import { type HostScope, STILL_TRUE } from "../hostScope";
 
 /** After an outage, client-go waits for up to 60 s before it watches again, and as long again if it must relist. */
 const DEADLINE = Duration.seconds(150);
-/** The pause between a change and the query for its sync. */
+/** The pause between changing an EndpointSlice and asking the proxies whether they have synced. */
 const SYNC_MILLISECONDS = 200;
 /** If all proxies have synced this soon after the first change, that change was the cause. */
 const PROMPT_MILLISECONDS = 2000;
@@ -19,9 +19,9 @@ const ATTEMPTS = 3;
 
 /** What this process has seen of a cluster's proxies. */
 interface Observations {
-    /** Shared by the hosts of a batch. */
+    /** The check in progress, which the hosts of a batch share. */
     check?: Promise<void> | undefined;
-    /** By host, in monotonic time. */
+    /** When the proxies were last checked for each host, in monotonic time. */
     readonly checkedAt: Map<string, number>;
     /** The instances that timed out, and are not waited for again. */
     readonly stalled: Set<string>;
@@ -79,7 +79,7 @@ async function check(scope: HostScope, seen: Observations): Promise<void> {
 
 /** Sends changes, and observes which proxies sync for them. */
 class SyncRounds {
-    /** Undefined until they are listed. */
+    /** The proxies that have not synced yet; undefined until they are listed. */
     pending: readonly ServiceProxy[] | undefined;
     readonly unreachable: ServiceProxy[] = [];
     /** The failures of the latest rounds. */
@@ -114,7 +114,7 @@ class SyncRounds {
         this.failures = [];
     }
 
-    /** @param elapsed since the first change */
+    /** The nodes whose proxy is not known to follow changes yet. @param elapsed milliseconds since the first change */
     private stillBehind(syncs: ReadonlyMap<string, LastSync>, elapsed: number): ReadonlySet<string> {
         const synced = [...syncs].filter(([, { age }]) => age <= elapsed);
         if (synced.length === syncs.size && elapsed <= PROMPT_MILLISECONDS) return new Set();

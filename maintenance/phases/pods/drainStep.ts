@@ -35,7 +35,8 @@ function drainingPods(scope: HostScope, waiting: WaitingPods): PodControl {
             waiting.excusing([workload], async ([excused = workload]) => {
                 const missing = await pods.lacking(excused);
                 if (missing.length > 0 || excused === workload || scope.settings.acceptDowntime) return missing;
-                // The plan could not know that these pods wait for the node, so it has announced no downtime.
+                // The plan has announced no downtime for these pods, because it could not know that they must wait for
+                // this node.
                 const last = await pods.lacking({ ...workload, readyBefore: 2, waiting: 0 });
                 return last.map(
                     (text) => `${text}, and they fit on no other node; --accept-downtime evicts the last one`,

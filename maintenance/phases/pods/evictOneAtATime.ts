@@ -82,7 +82,10 @@ class Evictions {
     private async ask(pod: EvictablePod): Promise<void> {
         const { ports, settings, owners } = this.scope;
         let end = 0;
-        /** How many pods of the owner had left at the last attempt. The timeout restarts when another one has. */
+        /**
+         * How many of the owner's pods had been evicted at the last attempt. The timeout restarts whenever another one
+         * is.
+         */
         let left: number | undefined;
         const attempt = async (): Promise<EvictionResult | undefined> => {
             const isRetry = left !== undefined;

@@ -44,7 +44,7 @@ export async function evictPods(
         await remember(scope, note, leaving, previous);
         previous.push(...leaving);
         await evictAll(scope, leaving);
-        // By now, each pod has had its own timeout.
+        // Start the overall timeout only now, because each pod has had its own until here.
         end ??= ports.clock.monotonic() + terminationTimeout(scope, leaving).milliseconds;
         await awaitGone(scope, leaving);
     }
@@ -72,7 +72,7 @@ export async function podsThere(scope: HostScope): Promise<readonly EvictablePod
  */
 export function isBack(scope: HostScope, { namespace, owner, uid, toleratesCordon }: EvictablePod): boolean {
     if (owner === "") return false;
-    // A strict run and a host removal have no baseline.
+    // Runs without a baseline, that is, strict runs and host removals, accept only pods that tolerate the cordon.
     if (!toleratesCordon && scope.settings.baseline === undefined) return false;
     const evicted = evictedBefore(scope);
     const isSibling = (old: EvictedPod) =>

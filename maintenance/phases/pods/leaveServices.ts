@@ -6,12 +6,12 @@ import { awaitNonePending } from "../awaitNonePending";
 import type { HostScope } from "../hostScope";
 import { leavesIngressRotation } from "../traffic/behindBalancers";
 
-/** The journal note for the progress of this withdrawal. Written before kubelet is disconnected. */
+/** The journal note that tracks taking the pods out of their Services. Written before kubelet is disconnected. */
 const NOTE = "service-endpoints";
 type Progress = "leaving" | "left" | "failed";
 
 interface Options {
-    /** Whether the host stays up, and only its static pods stop. */
+    /** Set if the host stays up, and only its static pods stop. */
     readonly isForStaticPods?: boolean;
     readonly isKubeletStopped?: boolean;
     /**
@@ -76,7 +76,7 @@ export async function withoutStaticEndpoints(scope: HostScope, restart: () => Pr
     await reconnect(scope);
 }
 
-/** After a failure, the host's timer does it. */
+/** Reconnects kubelet to the API. If this fails, a timer on the host does it. */
 async function reconnect(scope: HostScope): Promise<void> {
     if (progressOf(scope) !== undefined) await scope.ports.kubelets.reconnect(scope.host.name).catch(() => undefined);
 }

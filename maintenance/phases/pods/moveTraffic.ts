@@ -15,20 +15,27 @@ import {
 import { serviceAddresses } from "../traffic/serviceAddresses";
 import { ingressRotation } from "../traffic/withdrawIngress";
 
-/** The traffic that did not follow its pods in time. The next eviction phase does not wait for it again. */
+/**
+ * The journal note with the traffic that did not move to other nodes in time. The next eviction phase does not wait for
+ * it again.
+ */
 const STUCK_NOTE = "stuck-traffic";
 
 function deferred(scope: HostScope): EntryPoint[] {
     return [serviceAddresses, ingressRotation].filter((entry) => isDeferred(scope, entry));
 }
 
-/** Makes the deferred withdrawals that no longer cut off traffic. Queries nothing if none was deferred. */
+/**
+ * Takes the node out of the load balancers and Service addresses for which that was deferred, and is now safe. Sends no
+ * query if nothing was deferred.
+ */
 export async function retryWithdrawals(scope: HostScope): Promise<void> {
     for (const entry of deferred(scope)) await withdrawOrDefer(scope, entry);
 }
 
 /**
- * If the node has all pods behind an address, moves one of them, and then the traffic. The other pods serve meanwhile.
+ * If all pods behind an address are on this node, evicts one of them, and moves the traffic to its replacement. The
+ * other pods serve meanwhile.
  * @param choose the pods that this phase may evict
  * @throws BlockedError if the traffic does not follow a replacement
  */

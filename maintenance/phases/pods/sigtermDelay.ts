@@ -49,7 +49,10 @@ export class SigtermDelay {
     private canPause = true;
     private udpPods: Promise<ReadonlySet<string>> | undefined;
 
-    /** @param isInRotation the node still gets ingress traffic, so its ingress pods must outlast their connections' age limit */
+    /**
+     * @param isInRotation whether the node still gets ingress traffic; its ingress pods must then keep running until
+     * their connections have reached the age limit
+     */
     constructor(
         private readonly scope: HostScope,
         { isInRotation = false } = {},
@@ -154,7 +157,8 @@ export class SigtermDelay {
         const wantsPause = (): boolean => this.canPause && this.queue.some(({ needsDelay }) => needsDelay);
         try {
             while (this.queue.length > 0) {
-                // A pod that needs the delay may be a moment behind, and would have to wait for these pods' hooks.
+                // Wait briefly for pods that need the delay. One that arrived just afterwards would have to wait for
+                // these pods' preStop hooks.
                 if (!wantsPause()) await this.scope.ports.clock.pause(GATHER_MILLISECONDS);
                 const end = wantsPause() ? await this.pause() : undefined;
                 await (end === undefined ? this.evictQueued() : this.evictPaused(end));
@@ -199,7 +203,10 @@ export class SigtermDelay {
         return undefined;
     }
 
-    /** Nothing shows that a hook has finished, except that its pod is gone. One that outlasts its grace period has none to lose. */
+    /**
+     * Waits for terminating pods with a preStop hook or a sidecar, which would lose grace period during a pause. Only a
+     * pod's deletion shows that its hook has finished. A pod that is past its grace period is not waited for.
+     */
     private async awaitTimedPods(poll?: () => Promise<void>): Promise<void> {
         const { host, ports, progress } = this.scope;
         let timed: readonly EvictablePod[] = [];

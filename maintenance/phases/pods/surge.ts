@@ -60,7 +60,7 @@ export const surge: Phase<HostScope> = {
         if (isResumed) await endPause(scope);
     }),
 
-    /** The rollouts continue. */
+    /** The rollback only resumes kubelet. Rollouts that have started continue. */
     async undo(scope) {
         if (surgedBefore(scope).length > 0) await endPause(scope);
     },

@@ -34,7 +34,7 @@ export class WaitingPods {
         return waiting.length === 0 ? missing : check(workloads.map((each) => this.excuse(each, waiting)));
     }
 
-    /** Makes the next host wait for them, with every policy. */
+    /** Records the waiting workloads in the journal, so that the next host waits for them under every policy. */
     async record(): Promise<void> {
         if (this.owners.size === 0) return;
         const { notes } = this.scope;
@@ -58,14 +58,14 @@ export class WaitingPods {
 
     private async observe(): Promise<readonly UnschedulablePod[]> {
         const { host, ports, settings, runId } = this.scope;
-        // A strict run and a host removal have no baseline.
+        // Runs without a baseline, that is, strict runs and host removals, tolerate no waiting pod.
         if (settings.baseline === undefined) return [];
         const before = unscheduledBefore(this.scope);
         const pods = (await ports.replacementPods.unschedulable()).filter(({ uid }) => !before.has(uid));
         const now = ports.clock.monotonic();
         this.since = new Map(pods.map(({ uid }) => [uid, this.since.get(uid) ?? now]));
         const settled = pods.filter(({ uid }) => now - (this.since.get(uid) ?? now) >= RESCHEDULING.milliseconds);
-        // A node that an operator has cordoned stays cordoned.
+        // Pods can wait only for this run's cordon. A node that an operator has cordoned stays cordoned.
         return settled.length > 0 && (await ports.nodes.node(host.name))?.cordonedByRun === runId ? settled : [];
     }
 }

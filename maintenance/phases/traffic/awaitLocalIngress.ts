@@ -9,9 +9,9 @@ import { unscheduledBefore } from "../workloadRecord";
 import { CONVERGENCE } from "./entryPoint";
 
 /**
- * Prepares an uncordoned host for backends whose pods move. Waits for a pod that was waiting for the node, or else
- * until the load balancers have detected that the node has none. They must also detect a server that was down before
- * the run. A timeout is a warning.
+ * Prepares an uncordoned host for ingress backends whose pods can move between nodes. Waits for a pod that was pending
+ * for this node, or else until the load balancers have marked the host's server as down, as they must for one that was
+ * down before the run. A timeout is only a warning.
  * @returns those backends
  */
 export async function awaitLocalIngress(scope: HostScope): Promise<readonly MovableIngress[]> {

@@ -15,7 +15,7 @@ export interface Dependent {
 
 /** A way for external traffic to enter the cluster through a node. */
 export interface EntryPoint {
-    /** The journal note that is `true` while its withdrawal is deferred. */
+    /** The journal note that is `true` while taking the node out of this entry point is deferred. */
     readonly note: string;
     dependents(scope: HostScope): Promise<readonly Dependent[]>;
     /** Sends the traffic to other nodes. Idempotent. */

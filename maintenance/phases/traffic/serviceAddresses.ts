@@ -4,7 +4,10 @@ import type { HostScope } from "../hostScope";
 import { retryUntilAccepted } from "../retryUntilAccepted";
 import { CONVERGENCE, type EntryPoint } from "./entryPoint";
 
-/** The addresses of Services of type LoadBalancer. The exclusion label moves them, and the uncordon removes it. */
+/**
+ * The addresses of Services of type LoadBalancer. The node's exclusion label moves them to other nodes, and the
+ * uncordon removes that label.
+ */
 export const serviceAddresses: EntryPoint = {
     note: "exclusion-deferred",
 

@@ -3,7 +3,10 @@ import type { HostScope } from "../hostScope";
 import { retryUntilAccepted } from "../retryUntilAccepted";
 import { CONVERGENCE } from "./entryPoint";
 
-/** Takes drained hosts out of rotation on a load balancer that has restarted. A failure must not keep this host out of service. */
+/**
+ * Takes drained hosts out of rotation again, after a load balancer's restart has reset their state. A failure here must
+ * not keep the current host out of service.
+ */
 export async function withdrawDrained(scope: HostScope): Promise<void> {
     const { inventory, ports, progress } = scope;
     if (inventory.drained === undefined) return;
